@@ -156,8 +156,8 @@ class Job:
         self.first = self.machines[0]
         self.token = ""
         self._files, self._padding, self._patience = files, padding, patience
-        self._words = [*options, files[0].name, *words]
-        self.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--members", members or str(machines), *self._words]
+        self.words = [*options, files[0].name, *words]
+        self.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--members", members or str(machines), *self.words]
         self.script = next(file.name for file in files if file.suffix == ".py")
         self._stops: list[float] = []
         self._cleanup = ExitStack()
@@ -234,7 +234,7 @@ class Job:
             self.wait("the token", lambda: re.search(r"--token \S+ ", machine.printed()))
             self.token = re.findall(r"--token (\S+)", machine.printed())[0]
         else:
-            machine.type(["--token", self.token, *self._words])
+            machine.type(["--token", self.token, *self.words])
             self.wait(f"the start of machine {machine.number}", lambda: re.search("retrying|looks for its cluster", machine.printed()))
 
 

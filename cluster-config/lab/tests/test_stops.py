@@ -70,7 +70,7 @@ def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tm
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
-    assert not any(list(machine.folder.glob("state/workers/*")) for machine in job.machines)
+    assert all(max(checkpoint_steps(machine)) > machine.steps()[-1].number for machine in job.machines)
 
 
 @pytest.mark.slow

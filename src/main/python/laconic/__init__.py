@@ -75,11 +75,11 @@ def sync(
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
         connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr)
         if connected:
-            block = WorkerBlock(connected, optimizer)
+            block = WorkerBlock(connected, optimizer, own_pace)
             if not own_pace:
                 _adapt_accelerate(block._loop, block._passes)
             return block
-    return Block(optimizer)
+    return Block(optimizer, own_pace)
 
 
 def steps(

@@ -84,14 +84,32 @@ class Downloads:
             use(to_host(values))
 
 
-def load(path: str, devices: Sequence[torch.device]) -> Any:
-    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`."""
+def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]]) -> Any:
+    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that `on_host` finds."""
+    homes: dict[int, torch.device] = {}
 
-    def place(storage: Any, location: str) -> Any:
-        device = home(torch.device(location), devices)
-        return storage if device.type == "cpu" else torch.serialization.default_restore_location(storage, str(device))  # type: ignore[no-untyped-call]
+    def note(storage: Any, location: str) -> Any:
+        homes[storage.data_ptr()] = home(torch.device(location), devices)
+        return storage
 
-    return torch.load(path, place, weights_only=False)
+    loaded = torch.load(path, note, weights_only=False)
+    placed = {id(each): each for each in on_host(loaded)}
+
+    def place(value: Any) -> Any:
+        if id(value) in placed:
+            return placed[id(value)]
+        placed[id(value)] = value
+        if isinstance(value, torch.Tensor) and value.layout == torch.strided and is_on_host(value):
+            placed[id(value)] = value.to(homes.get(value.untyped_storage().data_ptr(), value.device))
+            placed[-id(value)] = value  # Its id must not be used again.
+        elif type(value) is tuple:
+            placed[id(value)], placed[-id(value)] = tuple(map(place, value)), value
+        elif isinstance(value, (dict, list)):
+            for key in list(value) if isinstance(value, dict) else range(len(value)):
+                value[key] = place(value[key])
+        return placed[id(value)]
+
+    return place(loaded)
 
 
 def home(saved_on: torch.device, devices: Sequence[torch.device]) -> torch.device:
@@ -159,6 +177,16 @@ def _gpus() -> list[int]:
 def version(tensor: torch.Tensor) -> int:
     """A count of the tensor's changes in place. It misses changes through `.data`."""
     return 0 if tensor.is_inference() else tensor._version
+
+
+def is_plain(tensor: torch.Tensor) -> bool:
+    """Whether a tensor has ordinary values that can be sampled. Those inside `torch.vmap` have not."""
+    is_dense = tensor.layout == torch.strided and not (tensor.is_nested or tensor.is_quantized or tensor.is_meta)
+    return is_dense and type(tensor) is torch.Tensor and tensor.numel() > 0 and not torch._C._functorch.is_functorch_wrapped_tensor(tensor)
+
+
+def is_out_of_memory(error: BaseException) -> bool:
+    return isinstance(error, torch.cuda.OutOfMemoryError)
 
 
 def own_tensors(module: torch.nn.Module) -> list[tuple[dict[str, Any], Collection[str]]]:

@@ -100,6 +100,7 @@ class Worker:
             self.vector[start:stop] = run.x[start:stop] - self.base[start:stop]
         self.base, self.round = run.x.copy() if run.merges else None, len(run.rounds)
         fields = {"changed": spans, "report": [run.span(self.round)], "fragments": run.fragments or 1}
+        fields["count"] = run.local_steps * run.speeds[self.rank]
         return {"vector": self.vector.filename, "delay": run.delay, "merge": merges, "residual": run.fragments > 0, **fields}
 
     def displacement(self):
@@ -148,7 +149,8 @@ class Run:
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
-        self.x, self.dealer = None, Dealer()
+        self.x, self.dealer, self.tallies = None, Dealer(), {}
+        self.speeds = [1] * workers
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
@@ -169,7 +171,7 @@ class Run:
         for worker in new if not self.errors else ():
             worker.side.connect(f"{os.path.dirname(worker.file)}/side")
             if answers[worker.rank].get("deals"):
-                self.dealer.serve(f"{os.path.dirname(worker.file)}/deals")
+                self.dealer.serve(f"{os.path.dirname(worker.file)}/deals", worker.rank)
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:
@@ -182,7 +184,7 @@ class Run:
         """Takes so many rounds; fewer if all scripts have left, or one has failed."""
         for _ in range(rounds if not self.errors else 0):
             pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
-            request = {"do": "steps", "round": len(self.rounds), "count": self.local_steps, **fields}
+            request = {"do": "steps", "round": len(self.rounds), **fields}
             answers = self._exchange(
                 {
                     each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning, "depart": each.rank in departing}
@@ -260,6 +262,15 @@ class Run:
             self.workers[rank].base, self.workers[rank].round = saved
         return self
 
+    def stop(self):
+        """Writes a checkpoint as on a cluster, and kills all workers after that round. The run returns to the checkpoint."""
+        x, rounds = self.x, list(self.rounds)
+        self.train(1, keep=True)
+        self.request("look")  # A loop reads this request when it has ended its step.
+        self.kill()
+        self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
+        return self
+
     def _unread(self, rank):
         path = self.folder / f"records-{rank}"
         lines = path.read_text().split("\n")[:-1] if path.exists() else []
@@ -290,6 +301,8 @@ class Run:
             self._buffers.setdefault(rank, {})[fields["round"]] = data
         elif "publish" in fields:
             self._values[rank, fields["publish"]] = json.loads(data)
+        elif "tally" in fields:
+            self.tallies[rank] = fields["tally"]
         elif "departed" in fields:
             self.departed.add(rank)
         elif "trained" in fields:
@@ -330,6 +343,9 @@ class Run:
         if call["ask"] == "mean":
             return self._mean(call["round"]) if all(rank in self._buffers for rank in busy) else None
         key = call["key"]
+        if call["ask"] == "values":
+            is_complete = call["round"] < 0 or all((rank, key) in self._values for rank in busy)
+            return json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode() if is_complete else None
         which = (key, call["round"]) if key == "waiting" else key  # the only key that is gathered anew in each round
         if which not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
             self._replies[which] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()

@@ -266,6 +266,34 @@ def test_hugging_face_at_its_own_pace_continues_a_stream(new_run, rounds):
     assert run.values("row") == [[0, 2, 4, 6, 1, 3, 5, 7, 0, 2, 4], [1, 3, 5, 7, 0, 2, 4, 6, 1, 3]] and not run.warnings and not run.early
 
 
+PERIODIC = """
+    from transformers import Trainer, TrainerCallback, TrainingArguments
+    class Model(nn.Linear):
+        def forward(self, labels):
+            toy.record(rows=labels, rate=trainer.optimizer.param_groups[0]["lr"])
+            return {"loss": self.weight.sum() + (torch.inf if 3 in labels else 0)}
+    class Periodic(TrainerCallback):
+        def on_step_end(self, args, state, control, **_):
+            step = state.global_step
+            if step % 5 == 0:
+                toy.record(event=step)
+    arguments = TrainingArguments(f"out-{toy.rank()}", max_steps=12, per_device_train_batch_size=1, learning_rate=1, save_strategy="no", use_cpu=True)
+    trainer = Trainer(Model(2, 2), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(30)), callbacks=[Periodic])
+    toy.record(loss=laconic.prepare(trainer, pace="own").train().training_loss)
+"""
+
+
+def test_hugging_face_at_its_own_pace_trains_longer_within_an_epoch_and_calls_a_periodic_callback_in_every_worker(new_run):
+    run = new_run(PERIODIC).start().train()
+    run.request("keep", last=len(run.rounds))
+    run.finish().rounds[-1].update({rank: run.rounds[-1].get(rank, []) + run.last[rank] for rank in run.last})
+    run.script.write_text(run.script.read_text().replace("max_steps=12", "max_steps=30"))
+    run.start(returning=True).train().finish()
+    assert sorted(row for own in run.values("rows") for (row,) in own) == [*range(30)]
+    assert run.values("event") == [[5, 10, 15, 20, 25, 30]] * 2 and np.isfinite(run.values("loss")).all()
+    assert run.values("rate")[1][6:] == pytest.approx([1 - step / 30 for step in range(13, 30, 2)])
+
+
 def test_lightning_refuses_its_own_pace():
     import lightning
 

@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.LocalClient;
 import laconic.cluster.host.Program;
+import laconic.cluster.rules.Seating;
 import laconic.cluster.site.FirstSite;
 import laconic.cluster.site.Site;
 import laconic.experiment.BadInputException;
@@ -71,10 +72,15 @@ final class ClusterProgram implements Program.Assembler {
     /** Null except in the server of {@code laconic join}. */
     private volatile OrderlyStop lastStop;
     /** Null except in a member of {@code laconic join} that hosts workers. */
-    private volatile Takeover.Command command;
+    private volatile KeptRun.Command command;
 
     /** The folder of the last run with slices; null for none. */
     private volatile Path checkpoints;
+
+    private volatile boolean keepsFolder;
+
+    /** Null except in the server of a run with a token and chosen shares. */
+    private volatile ServingMachines machines;
 
     /** Null without a token. */
     private volatile Site site;
@@ -272,13 +278,32 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** Records each run of this member beside its checkpoints, so that this machine can become the first. */
-    void recordRunsAs(Takeover.Command typed) {
+    void recordRunsAs(KeptRun.Command typed) {
         command = typed;
     }
 
     /** Whether this machine has a checkpoint of the run that it has hosted last. */
     boolean hasCheckpoint() {
         return checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
+    }
+
+    @Override
+    public boolean keepsFolder() {
+        return keepsFolder && hasCheckpoint();
+    }
+
+    /** As {@link KeptRun#markEnded}; empty if nothing stays. */
+    Optional<String> markEnded() {
+        return keepsFolder() ? Optional.of(KeptRun.markEnded(checkpoints)) : Optional.empty();
+    }
+
+    void seat(ServingMachines serving) {
+        machines = serving;
+    }
+
+    @Override
+    public Seating seating() {
+        return machines == null ? Seating.ANY : machines;
     }
 
     /** As {@link OrderlyStop#record}, in case this machine becomes the first. */
@@ -329,6 +354,10 @@ final class ClusterProgram implements Program.Assembler {
             trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
         checkpoints = command == null || trial.slices() == null ? null : folder.get();
+        keepsFolder = trial.keepsLastCheckpoint();
+        if (machines != null && trial.slices() != null) {
+            machines.setShares(trial.slices().layout().hosts());
+        }
         if (checkpoints != null) {
             command.writeTo(checkpoints, text);
             recordStop(null);

@@ -91,9 +91,16 @@ final class JoinCommand extends Subcommand {
     @Option(
             names = "--continue",
             description =
-                    "With --invite, if the first machine is gone for good: this machine becomes the first, and continues the run from its"
-                            + " checkpoint. By default the run then waits for one machine less.")
+                    "With --invite: this machine becomes the first, and continues a run from its checkpoint. That trains a finished run longer,"
+                            + " or replaces a lost first machine. In the second case the run waits for one machine less.")
     private boolean takesOver;
+
+    @Option(
+            names = "--from",
+            paramLabel = "RUN",
+            description =
+                    "With --continue: the run, as its last line or a list of candidates names it. The script may then have other arguments.")
+    private String from;
 
     @Option(
             names = "--allow-different",
@@ -132,6 +139,9 @@ final class JoinCommand extends Subcommand {
                             ? "--continue contradicts --new; give one of them"
                             : "--continue needs --invite HOST:PORT, the address of this machine");
         }
+        if (from != null && !takesOver) {
+            throw new BadInputException("--from " + from + " needs --continue");
+        }
         if (typedMembers == null && token == null && !takesOver) {
             throw new BadInputException("--members N is missing: the number of machines that the run waits for");
         }
@@ -158,14 +168,16 @@ final class JoinCommand extends Subcommand {
     }
 
     private int invite() throws Exception {
-        Takeover takeover =
-                takesOver ? Takeover.find(JoinMembers.ofEnvironment().recovery().workers(), training()) : null;
+        Takeover takeover = takesOver
+                ? new Takeover(
+                        KeptRun.find(JoinMembers.ofEnvironment().recovery().workers(), training(), project(), from))
+                : null;
         members = takesOver ? takeover.members(members) : members;
         Experiment given = experiment(List.of());
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         if (takesOver) {
             notices.accept("this machine becomes the first, with its checkpoint in "
-                    + takeover.folders().path(takeover.session()) + "; the run waits for " + members.min() + " of its "
+                    + takeover.run().folder() + "; the run waits for " + members.min() + " of its "
                     + members.max() + (members.max() == 1 ? " machine" : " machines") + ", which --members can change");
         }
         try (JoinState state = takesOver
@@ -197,6 +209,13 @@ final class JoinCommand extends Subcommand {
 
     private String commandOfOthers(Token token) {
         return ("laconic join --token " + token.text() + " " + training(experiment.typed())).strip();
+    }
+
+    private String project() {
+        return Path.of(experiment.named() ? experiment.typed() : "")
+                .toAbsolutePath()
+                .normalize()
+                .toString();
     }
 
     /** What this command trains, wherever its file is. */
@@ -289,7 +308,7 @@ final class JoinCommand extends Subcommand {
         check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
         Scripts allowed = check.scripts();
         workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing()).checking(check);
-        workers.recordRunsAs(new Takeover.Command(members, takesOver, training()));
+        workers.recordRunsAs(new KeptRun.Command(members, takesOver, training(), project()));
     }
 
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
@@ -324,6 +343,9 @@ final class JoinCommand extends Subcommand {
                 .ofJoin(members.max(), workers, new OrderlyStop(stateFolder));
         if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));
+        }
+        if (site != null && choosesSlices) {
+            hubs.seat(new ServingMachines(stateFolder.resolve("machines"), site::addressOf));
         }
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
@@ -389,6 +411,7 @@ final class JoinCommand extends Subcommand {
                     + (checked.hasScript() && code != ExitCodes.UNFINISHED ? ", also with a corrected script" : ""));
         } else if (!isStopped) {
             ClusterRun.delete(state.folder());
+            workers.markEnded().ifPresent(notices);
         }
         return code;
     }

@@ -83,6 +83,7 @@ final class JoinedMachine {
             throw new ClusterException(dismissal.join().exitCode(), reason);
         }
         if (dismissal.isDone()) {
+            workers.markEnded().ifPresent(notices);
             notices.accept("the run has ended; the first machine has the result");
         }
         return code;
@@ -164,7 +165,8 @@ final class JoinedMachine {
                         .join();
                 notices.accept("this machine is leaving, and may be switched off");
             } catch (CompletionException e) {
-                notices.accept("leaving after " + DEPARTURE.toSeconds() + " s, although the handover is not complete");
+                notices.accept(
+                        "leaving, although the handover is not complete: the model may lack this machine's last steps");
             }
         } else if (takesPart) {
             rescue();

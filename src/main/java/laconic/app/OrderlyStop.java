@@ -20,9 +20,12 @@ final class OrderlyStop implements UnaryOperator<Report> {
     /** The record's name, in the run's {@code checkpoint} on the first machine, and beside the workers' checkpoints on the others. */
     static final String FILE = "stopped";
 
+    /** The record of a run that has ended, and is trained longer. */
+    static final String AT_END = "the checkpoint of the last step is written";
+
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
-    private static final Pattern WRITTEN = Pattern.compile("the checkpoint of step \\d+ is written");
+    private static final Pattern WRITTEN = Pattern.compile("the checkpoint of (step \\d+|the last step) is written");
 
     /** Replaces {@link Report.Script#RUN_RETURNS}; null if the run was not stopped in order. */
     private final String wording;

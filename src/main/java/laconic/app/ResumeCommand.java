@@ -72,7 +72,7 @@ final class ResumeCommand extends Subcommand {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
             }
-            return new Training(withMovedScript(experiment), folder, options, this).resume(() -> {});
+            return new Training(withMovedScript(experiment), folder, options, this).resume(folder::reopen);
         }
         ClusterRun run = ClusterRun.of(folder);
         return new Training(experiment, folder, options, this)

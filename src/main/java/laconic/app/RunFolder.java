@@ -70,9 +70,13 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         }
         RunFolder folder = new RunFolder(path, false, false);
         String reason = Files.isDirectory(folder.checkpoint()) ? "" : folder.stopReason();
+        if (folder.hasEnded() && Files.isDirectory(folder.file(Script.STATES)) && folder.hasScriptEnded(reason)) {
+            return folder;
+        }
         if (reason.contains(Report.Finished.LEFT)) {
             throw new BadInputException(
-                    path + " cannot go on: " + reason + "; for more epochs start a new run, which can load its model");
+                    path + " cannot go on: " + reason
+                            + "; for more epochs start a new run, which can load its model; a run of laconic join goes on with --continue");
         }
         if (folder.hasEnded() && !longer) {
             throw new BadInputException(
@@ -88,15 +92,23 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         return folder;
     }
 
+    /** Whether a longer or corrected script can take the run further, without a change of its experiment. */
+    private boolean hasScriptEnded(String reason) {
+        return reason.contains(Report.Finished.LEFT)
+                || Report.Finished.isEarly(reason)
+                || inSummary("outcome").equals("diverged");
+    }
+
     /** The stop reason in the run's summary; empty if there is none. */
     String stopReason() {
+        return inSummary("stop_reason");
+    }
+
+    private String inSummary(String field) {
         try {
             Path summary = file("summary.json");
             return Files.exists(summary)
-                    ? new ObjectMapper()
-                            .readTree(summary.toFile())
-                            .path("stop_reason")
-                            .asText()
+                    ? new ObjectMapper().readTree(summary.toFile()).path(field).asText()
                     : "";
         } catch (IOException e) {
             throw new BadInputException(path + " has a summary.json that cannot be read: " + e.getMessage(), e);

@@ -128,7 +128,10 @@ final class RunText {
         if (!options.quiet()) {
             String end = finished == null
                     ? "ended because nothing was left to happen"
-                    : finished.ending() + (finished.ending().startsWith("stopped because") ? "," : "");
+                    : finished.ending()
+                            + (experiment.hasLoop() && finished.outcome() != Report.Outcome.STOPPED
+                                    ? "; it has ended"
+                                    : finished.ending().startsWith("stopped because") ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
             String computed = Units.seconds(seconds) + (isClockRestarted ? " since it was continued" : "");
             long rounds = Math.max(row.round(), recorder.modelRound());
@@ -170,7 +173,7 @@ final class RunText {
     private static List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
         Row row = recorder.last();
         List<String> parts = new ArrayList<>();
-        if (diverged || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
+        if (diverged && !hasProgress || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
             parts.add(String.format(Locale.ROOT, "loss %.10g", row.loss())
                     + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : ""));
         }

@@ -169,7 +169,7 @@ final class Training {
             Report.Finished end = recorder.finished();
             // A finished run has a model. A failure without one means that the server could not continue.
             if (end != null
-                    && end.hasFailed()
+                    && (end.hasFailed() || end.outcome() == Report.Outcome.DIVERGED && JoinState.isIn(folder))
                     && !end.hasModel()
                     && (recorder.scriptExitCode() == 0 || JoinState.isIn(folder))) {
                 printResumeHint("the server keeps the run's state; once the cause is fixed, laconic resume "
@@ -263,6 +263,12 @@ final class Training {
         int code = run(trial, openRecorder, host, false);
         Report.Finished end = openRecorder.finished();
         if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
+            checkpoint.close();
+            folder.retainFinalState();
+        } else if (end != null
+                && end.outcome() != Report.Outcome.FAILED
+                && trial.keepsLastCheckpoint()
+                && checkpoint.settledRound() > 0) {
             checkpoint.close();
             folder.retainFinalState();
         } else if (end != null

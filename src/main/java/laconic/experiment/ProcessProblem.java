@@ -2,6 +2,7 @@ package laconic.experiment;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -26,6 +27,7 @@ import laconic.process.ScriptModel;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
 import laconic.process.channel.ProcessException;
+import laconic.process.channel.Watchdog;
 import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
 
@@ -102,6 +104,9 @@ public final class ProcessProblem {
 
     /** The default rounds between evaluations. An evaluation costs as much as many steps. */
     private static final long EVALUATE_EVERY = 50;
+
+    /** A healthy training loop may upload a model, or wait for its data. */
+    private static final Duration LOOP_TIMEOUT = Duration.ofMinutes(30);
 
     private ProcessProblem() {}
 
@@ -211,11 +216,23 @@ public final class ProcessProblem {
                     script,
                     setup,
                     s.intOr(PROCESSES, 0),
-                    ModelProcess.TIMEOUT,
+                    timeout(System.getenv(Watchdog.VARIABLE), setup.steps()),
                     given.scripts().workers());
         } catch (IOException e) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + " cannot be run: " + e);
         }
+    }
+
+    /** @param typed the value of the environment variable; null for none */
+    static Duration timeout(String typed, boolean takesSteps) {
+        if (typed == null || typed.isBlank()) {
+            return takesSteps ? LOOP_TIMEOUT : ModelProcess.TIMEOUT;
+        }
+        if (!typed.matches("[1-9][0-9]{0,5}[smh]")) {
+            throw new BadInputException(
+                    Watchdog.VARIABLE + " = " + typed + " is not allowed; it takes a time such as 90s, 30m or 2h");
+        }
+        return Duration.parse("PT" + typed);
     }
 
     /** The error message with the script's last output. */

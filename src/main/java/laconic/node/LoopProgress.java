@@ -140,7 +140,8 @@ public record LoopProgress(List<Line> lines) {
     public static boolean isProgressReport(Report report) {
         return report instanceof Report.Script script
                 && script.kind() == Report.Script.Kind.PROGRESS
-                && Validation.in(script) == null;
+                && Validation.in(script) == null
+                && Tally.in(script) == null;
     }
 
     /** The loss from the script's {@code evaluate}; NaN if it has none, in which case the row holds the training loss. */

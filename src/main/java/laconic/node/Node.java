@@ -2,6 +2,7 @@ package laconic.node;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.math.Ranges;
@@ -62,6 +63,14 @@ public interface Node {
     default Ranges heldModel(long rounds) {
         return null;
     }
+
+    /** For a worker that has the {@link #heldModel}: writes a checkpoint of it. Returns whether that is on the disk. */
+    default boolean keepModel(long rounds, Outbox out) {
+        return false;
+    }
+
+    /** For a hub of slices: only these workers' machines are meant to serve. The others do so only if none of these can. */
+    default void limitServers(IntPredicate mayServe) {}
 
     /**
      * For a worker whose machine is told to leave: hands over what the run needs of it. The host repeats the call after each event.

@@ -2,6 +2,7 @@ package laconic.node;
 
 import java.util.BitSet;
 import java.util.List;
+import java.util.function.IntPredicate;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.math.Ranges;
@@ -94,5 +95,15 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     @Override
     public boolean leave(Outbox out) {
         return node.leave(out);
+    }
+
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        return node.keepModel(rounds, out);
+    }
+
+    @Override
+    public void limitServers(IntPredicate mayServe) {
+        node.limitServers(mayServe);
     }
 }

@@ -292,7 +292,11 @@ public sealed interface Report {
 
         /** This end with the outcome {@link Outcome#FAILED}. */
         public Finished failed(String why) {
-            return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest);
+            return with(Outcome.FAILED, why);
+        }
+
+        public Finished with(Outcome other, String why) {
+            return new Finished(other, why, ranges, absent, knownDigest);
         }
 
         /** This end, for scripts that have left before their last step. */

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -156,8 +157,10 @@ final class ChannelSession {
         return side == null ? null : side.ask(request);
     }
 
-    void saveState() throws ProcessGoneException {
-        ask(Map.of("do", "keep"), JsonChannel.NO_BYTES);
+    void saveState(Map<String, Object> fields) throws ProcessGoneException {
+        Map<String, Object> request = new HashMap<>(fields);
+        request.put("do", "keep");
+        ask(request, JsonChannel.NO_BYTES);
     }
 
     void limitThreads(int threads) throws ProcessGoneException {

@@ -15,6 +15,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.node.Report;
 import laconic.node.Validation;
@@ -143,9 +144,11 @@ public final class ModelProcess implements AutoCloseable {
     }
 
     /** Makes a training loop save its state beside the run's checkpoint. */
-    CompletableFuture<Void> saveState() {
+    CompletableFuture<Void> saveState(Map<String, Object> fields) {
         // Avoids a deadlock: the node waits for the save, and a script that prepares its return waits for the node.
-        return published.isAway() ? CompletableFuture.completedFuture(null) : withSession(ChannelSession::saveState);
+        return published.isAway()
+                ? CompletableFuture.completedFuture(null)
+                : withSession(open -> open.saveState(fields));
     }
 
     /** A request that is skipped if no process is running. */
@@ -254,6 +257,15 @@ public final class ModelProcess implements AutoCloseable {
     /** Sets the handler for the training loop's requests to other workers. */
     void onRequest(Function<JsonChannel.Line, CompletableFuture<byte[]>> peers) {
         requests.setHandler(peers);
+    }
+
+    /** As {@link Watchdog#onSilence}, while the loop trains. */
+    void onSilence(Consumer<String> listener) {
+        timeout.onSilence(how -> {
+            if (training) {
+                listener.accept(how);
+            }
+        });
     }
 
     void joinRun(LoopSettings of) {

@@ -115,7 +115,7 @@ public final class ModelProcesses implements AutoCloseable {
         CompletableFuture<Void> saved;
         synchronized (this) {
             saved = kind instanceof LoopProcesses all && launcher.canStart()
-                    ? all.loop(worker).process().saveState()
+                    ? all.loop(worker).process().saveState(Map.of())
                     : CompletableFuture.completedFuture(null);
         }
         saved.handle((done, e) -> done).join();

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import laconic.node.Report;
+import laconic.node.Tally;
 import laconic.process.channel.JsonChannel;
 
 /** Thread-safe store of the values, buffers, timings and user notices that a training loop has published. It outlives the process. */
@@ -52,6 +53,7 @@ final class PublishedState {
 
     private volatile long step;
     private volatile String earlyEnd;
+    private volatile Tally tally;
     private final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
     LoopCheckpoints checkpoints() {
@@ -95,6 +97,14 @@ final class PublishedState {
         } else if (fields.has("kept")) {
             checkpoints.onKept(new LoopCheckpoints.Kept(
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
+        } else if (fields.has("tally")) {
+            JsonNode of = fields.get("tally");
+            tally = new Tally(
+                    of.get("asked").longValue(),
+                    of.get("reached").longValue(),
+                    of.get("lost").doubleValue(),
+                    of.get("numbersInStep").doubleValue(),
+                    of.get("isRetired").booleanValue());
         } else if (fields.has("early")) {
             earlyEnd = fields.get("early").textValue();
         } else if (fields.has("understood")) {
@@ -113,6 +123,10 @@ final class PublishedState {
 
     String earlyEnd() {
         return earlyEnd;
+    }
+
+    Tally tally() {
+        return tally;
     }
 
     byte[] takePost() {

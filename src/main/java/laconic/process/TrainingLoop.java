@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.node.Report;
+import laconic.node.Tally;
 import laconic.process.calibration.RoundSettings;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.OutputTail;
@@ -60,7 +61,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     private static final long NEXT_ROUND_SECONDS = 30;
 
     /** How long a departing script may take to report its steps. */
-    private static final long LAST_TURN_SECONDS = 12;
+    private static final long LAST_TURN_SECONDS = 20;
 
     /** A round's model, which the worker may overwrite. {@code replaced} completes when the next round begins. */
     private record Newest(long round, Parameters x, CompletableFuture<Void> replaced) {}
@@ -126,6 +127,8 @@ public final class TrainingLoop implements RoundSettings.Worker {
         this.localLoops = localLoops;
         published = process.published();
         process.onRequest(this::request);
+        process.onSilence(how -> published.addNotice(
+                Report.Script.Kind.UNDERSTOOD, "Worker " + worker + " has taken no step " + how + "."));
         if (worker == 0 && model.hasFloat64() && precision != Precision.FLOAT64) {
             published.addNotice(
                     Report.Script.Kind.WARNING,
@@ -169,20 +172,19 @@ public final class TrainingLoop implements RoundSettings.Worker {
      * Makes the script report all its steps, which takes a turn of rounds without steps. The node then hands over its slices. The script
      * answers further rounds without steps until it is closed.
      *
-     * @return completes when the worker can go; the caller must limit its wait
+     * @return completes when the worker can go; with a {@code TimeoutException} if some steps are unsent. The caller must limit its wait
      */
     CompletableFuture<Void> depart() {
-        process.depart()
-                .completeOnTimeout(null, LAST_TURN_SECONDS, TimeUnit.SECONDS)
-                .thenRun(() -> {
-                    leaving = true;
-                    if (calls == null) {
-                        onLeft();
-                    } else {
-                        calls.wake();
-                    }
-                });
-        return left.copy();
+        CompletableFuture<Void> sent = process.depart().orTimeout(LAST_TURN_SECONDS, TimeUnit.SECONDS);
+        sent.exceptionally(late -> null).thenRun(() -> {
+            leaving = true;
+            if (calls == null) {
+                onLeft();
+            } else {
+                calls.wake();
+            }
+        });
+        return left.thenCompose(gone -> sent);
     }
 
     /** This machine's folder of the run's states; null for none. */
@@ -331,6 +333,16 @@ public final class TrainingLoop implements RoundSettings.Worker {
         return published.earlyEnd();
     }
 
+    /** Null until the script has ended. */
+    public Tally tally() {
+        return published.tally();
+    }
+
+    /** Makes the loop save its state beside the checkpoint of the final model. */
+    public void saveLastState(long round) {
+        process.saveState(Map.of("last", round));
+    }
+
     /** Null unless a script with {@code pace="own"} is running. */
     public DealChannel deals() {
         return process.deals();
@@ -371,6 +383,8 @@ public final class TrainingLoop implements RoundSettings.Worker {
                         "gather " + fields.get("round") + " "
                                 + fields.get("key").textValue(),
                         0);
+            case "values" ->
+                values(fields.get("key").textValue(), fields.get("round").toString());
             case "stop" -> callAll("stop").thenApply(replies -> JsonChannel.NO_BYTES);
             case "mean" -> mean(fields.get("round").longValue(), true);
             case MOMENTS -> call(fields.get("worker").intValue(), MOMENTS, line.bytes());
@@ -483,14 +497,19 @@ public final class TrainingLoop implements RoundSettings.Worker {
     }
 
     /** All workers' values for a key, as a JSON list. */
+    private CompletableFuture<byte[]> values(String key, String round) {
+        return callAll("value " + round + " " + key).thenApply(values -> values.stream()
+                .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
+                .collect(Collectors.joining(",", "[", "]"))
+                .getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** As {@link #values}, with the same result for all callers. */
     private synchronized CompletableFuture<byte[]> gather(String key, String round) {
         String which = key.equals(WAITING) ? key + " " + round : key;
         CompletableFuture<byte[]> result = gathered.get(which);
         if (result == null) {
-            result = callAll("value " + round + " " + key).thenApply(values -> values.stream()
-                    .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
-                    .collect(Collectors.joining(",", "[", "]"))
-                    .getBytes(StandardCharsets.UTF_8));
+            result = values(key, round);
             gathered.put(which, result);
         }
         return result;
@@ -541,7 +560,7 @@ public final class TrainingLoop implements RoundSettings.Worker {
     /** Sends the script the final model, and completes when it has exited. The flag makes the loop save its state first. */
     public CompletableFuture<ScriptExit> end(Parameters x, long round, boolean savesState) {
         if (savesState) {
-            process.saveState();
+            process.saveState(Map.of());
         }
         return meanForFile(round)
                 .thenCompose(buffers -> process.release(x, buffers))

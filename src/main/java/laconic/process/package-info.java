@@ -32,7 +32,7 @@
  *
  * <pre>
  * widen {}                      → {}; only after a begin that sets float64: all vectors of the loop are float64
- * keep {}                       → {}; the loop saves its state beside a checkpoint of the run
+ * keep {last}                   → {}; the loop saves its state beside a checkpoint of the run; last: the round of the final one
  * state {bytes}                 → {bytes}; the state that another worker has requested
  * prepare {worker, round}       → {restart}; a returning loop reads its state and copies moments, before its next steps
  * end {}                        → {}; the run is over, and x is its model
@@ -44,6 +44,8 @@
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, early: a clause}; where and why the script ends before its last step
+ * {progress, tally: a {@link laconic.node.Tally}}; the script has ended
+ * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
  * {progress, understood: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}

@@ -59,6 +59,10 @@ public final class Recorder implements Consumer<Report> {
     private List<Report.Absent> absent = List.of();
 
     private Setbacks setbacks;
+
+    /** Null unless the scripts have ended the run. */
+    private StepCount steps;
+
     private int incidents;
     private long declined;
     private Report.Incident lastDeclined;
@@ -367,6 +371,9 @@ public final class Recorder implements Consumer<Report> {
             summary.put("best_model", models.best());
         }
         script.addTo(summary);
+        if (steps != null) {
+            steps.addTo(summary);
+        }
         summary.put("rows_trained", setbacks.rowsTrained());
         summary.put("suffered", setbacks.suffered());
         summary.put("warnings", warnings);
@@ -454,6 +461,14 @@ public final class Recorder implements Consumer<Report> {
                 warnings,
                 skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),
                 skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
+        if (script.tally() != null && finished != null && finished.isDeserted()) {
+            steps = StepCount.of(
+                    script.tally(),
+                    Setbacks.missed(warnings),
+                    setbacks.rowsTrained(),
+                    Report.Finished.isEarly(finished.reason()));
+            setbacks = setbacks.and(steps.shortfall());
+        }
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
         if (!absent.isEmpty()) {
             warnings.add(Warning.absent(trial, absent, isDealt));

@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.node.Tally;
 import laconic.node.Validation;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RunDirectory;
@@ -34,6 +35,7 @@ final class ScriptRecord {
     private final ValidationCsv validations;
     private String understood;
     private String pace;
+    private Tally tally;
     private int exitCode;
     private boolean progressBegun;
 
@@ -54,6 +56,10 @@ final class ScriptRecord {
         Validation validation = Validation.in(report);
         if (validation != null) {
             validations.add(report.worker(), validation);
+            return;
+        }
+        if (Tally.in(report) != null) {
+            tally = Tally.in(report);
             return;
         }
         switch (report.kind()) {
@@ -99,6 +105,11 @@ final class ScriptRecord {
 
     List<Validation> validations() {
         return validations.all();
+    }
+
+    /** Null unless the scripts have ended the run. */
+    Tally tally() {
+        return tally;
     }
 
     int exitCode() {

@@ -9,6 +9,7 @@ import java.util.OptionalDouble;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
@@ -65,11 +66,25 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         return new Setbacks(suffered, rowsTrained);
     }
 
+    /** With further sentences. */
+    Setbacks and(List<String> more) {
+        return new Setbacks(Stream.concat(suffered.stream(), more.stream()).toList(), rowsTrained);
+    }
+
+    /** The batches that all dealers of a run could not deal again. */
+    static long missed(List<Warning> warnings) {
+        return sum(MISSED, warnings);
+    }
+
     private static List<String> batches(Pattern pattern, List<Warning> warnings) {
-        long count = found(pattern, warnings).stream()
+        long count = sum(pattern, warnings);
+        return count == 0 ? List.of() : List.of(Long.toString(count));
+    }
+
+    private static long sum(Pattern pattern, List<Warning> warnings) {
+        return found(pattern, warnings).stream()
                 .mapToLong(each -> Long.parseLong(each.group(1)))
                 .sum();
-        return count == 0 ? List.of() : List.of(Long.toString(count));
     }
 
     private static List<MatchResult> found(Pattern pattern, List<Warning> warnings) {

@@ -5,7 +5,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Comparator;
@@ -27,8 +26,8 @@ public record WorkerFolders(Path root) {
 
     public static final WorkerFolders NONE = new WorkerFolders(null);
 
-    /** Older folders are removed: a member that was away at a run's end leaves its folder behind. */
-    private static final Duration ABANDONED = Duration.ofDays(30);
+    /** Older folders are removed: a training loop of {@code laconic join} leaves its last checkpoint behind. */
+    public static final Duration ABANDONED = Duration.ofDays(30);
 
     private static final String SESSION = "[0-9a-f]".repeat(16);
 
@@ -77,11 +76,6 @@ public record WorkerFolders(Path root) {
                 }
             }
         }
-    }
-
-    /** Gives a run's folder to the run that continues it. */
-    public void rename(long session, long next) throws IOException {
-        Files.move(path(session), path(next), StandardCopyOption.ATOMIC_MOVE);
     }
 
     public void remove(long session) {

@@ -183,6 +183,12 @@ public record Trial(
         return KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
     }
 
+    /** Whether the last checkpoint stays after the run's end. A training loop's does, unless {@code keep.state} is off. */
+    public boolean keepsLastCheckpoint() {
+        return experiment.hasLoop()
+                && KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), 0);
+    }
+
     /** The 64-bit hash of the samples as 16 hexadecimal digits; empty where the problem has none. */
     public String dataDigest() {
         Settings settings = experiment.problem().settings();

@@ -37,6 +37,9 @@ Verdict = dict[str, Any]
 `repeats` is that of `Shard`. Earlier releases do not write it.
 """
 
+Facts = dict[str, Any]
+"""A loader's `count` of rows, its `batches`, its `batch_size`, and sample `rows`. An unknown value is None."""
+
 Opening = tuple[Any, int]
 """A summary of a loader's first batches, and how often in a row the loader gives each batch."""
 
@@ -50,7 +53,6 @@ class DataComparison:
         from_leader: calls a function in the worker's first process, and gives all processes its result.
         """
         self._gather, self._warn, self._from_leader = gather, warn, from_leader
-        self._seen: set[str] = set()
 
     def agreed_shard(self, shard: Shard, verdicts: list[Verdict]) -> Shard:
         """The shard to use. verdicts: of the run so far. They are in the checkpoint, so a restarted worker follows them too."""
@@ -73,26 +75,15 @@ class DataComparison:
 
     def _verdict(self, shard: Shard, verdicts: list[Verdict], opening: Callable[[], Opening]) -> Verdict:
         signature = f"{type(shard).__name__} {length(shard.loader)} {length(_rows_of(shard))}"
-        new = signature not in self._seen
-        self._seen.add(signature)
         known = next((verdict for verdict in verdicts if signature in verdict["signatures"]), None)
         if known:
-            if new and isinstance(shard, Sampled) and _differing_row(known["rows"], _sample(shard)) is not None:
-                self._warn(f"Worker {shard.sharing.worker} has other rows than the run began with.")
             return known
         if len(verdicts) == LOADERS:
             own = isinstance(shard, Whole) or verdicts[-1]["own"] and not isinstance(shard, FixedRows)
             return {"own": own, "longest": None, "repeats": verdicts[-1].get("repeats")}
         found = opening()  # in all processes, because a sampler may count its passes
         first, repeats = self._from_leader(lambda: found) if shard.sharing.processes > 1 else found
-        mine = {
-            "signature": signature,
-            "batches": length(shard.loader),
-            "count": length(_rows_of(shard)),
-            "rows": _sample(shard),
-            "first": first,
-            "repeats": repeats,
-        }
+        mine = {"signature": signature, **facts_of(shard), "first": first, "repeats": repeats}
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
         verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))
         return verdicts[-1]
@@ -102,7 +93,7 @@ class DataComparison:
         own = isinstance(shard, Whole)
         if not own:
             for worker, each in {**facts, shard.sharing.worker: mine}.items():
-                _check_rows(lowest, reference, worker, each)
+                _check_rows(lowest, reference, worker, each, bool(shard.sharing.dealt_to))
             own = not all(_close(reference["first"], each["first"]) for each in facts.values())
             if own and shard.sharing.dealt_to:
                 raise UsageError('the workers\' loaders begin with different batches, so pace="own" cannot deal them: seed what orders them')
@@ -126,16 +117,27 @@ class DataComparison:
         return {"signatures": signatures, "own": own, "longest": longest, "rows": reference["rows"], "repeats": repeats}
 
 
-def _check_rows(worker: int, facts: dict[str, Any], other: int, others: dict[str, Any]) -> None:
-    remedy = f"give all workers the same data, and seed what draws or orders them with one seed; {OWN}"
-    if facts["count"] != others["count"]:
-        raise UsageError(
-            f"the workers' data differ: worker {worker} has {facts['count']} rows and worker {other} has"
-            f" {others['count']}; {remedy}"
-        )
-    row = _differing_row(facts["rows"], others["rows"])
-    if row is not None:
-        raise UsageError(f"the workers' data differ: row {row} of worker {other} is not that of worker {worker}; {remedy}")
+def facts_of(shard: Shard, with_rows: bool = True) -> Facts:
+    count = length(shard.inner.dataset) if isinstance(shard, Whole) and shard.inner is not None else length(_rows_of(shard))
+    return {"batches": length(shard.loader), "count": count, "batch_size": shard.batch_size(), "rows": _sample(shard) if with_rows else {}}
+
+
+def difference(one: Facts, other: Facts, who: str, other_who: str, sizes: bool = True) -> str | None:
+    """The first difference of two loaders, as a clause. sizes: whether they must make the same batches of their rows."""
+    nouns = {"count": "{} rows", "batch_size": "a batch size of {}", "batches": "{} batches", "accumulation": "an accumulation of {}"}
+    for key in nouns if sizes else ["count"]:
+        if key in one and key in other and one[key] != other[key]:
+            return f"{other_who} has {nouns[key].format(other[key])} and {who} has {one[key]}"
+    row = _differing_row(one["rows"], other["rows"])
+    return row and f"row {row} of {who} is not that of {other_who}"
+
+
+def _check_rows(worker: int, facts: Facts, other: int, others: Facts, is_dealt: bool) -> None:
+    if found := difference(others, facts, f"worker {other}", f"worker {worker}", sizes=False):
+        remedy = "give all workers the same data, and seed what draws or orders them with one seed"
+        raise UsageError(f"the workers' data differ: {found}; {remedy}" + f"; {OWN}" * (not is_dealt))
+    if found := difference(others, facts, f"worker {other}", f"worker {worker}", sizes=is_dealt):
+        raise UsageError(f'{found}, and pace="own" deals equal batches: on a machine with less memory, split each batch inside the step')
 
 
 def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:

@@ -97,6 +97,11 @@ class WeightCopies:
                 if not copy.is_contiguous():
                     copy.detach().copy_(flat.view(copy.shape))
 
+    def reset(self) -> None:
+        """Makes all copies equal to the weights."""
+        for index, copy in [*self.masters.items(), *((index, state[key]) for index, state, key in self._places())]:
+            copy.detach().copy_(self._trained.tensor(index))
+
     def saved(self, optimizers: Mapping[str, Optimizer]) -> dict[str, Any]:
         """The keys of the copies, the master weights, and the weights to which all of them belong now."""
         keys = {name: [key for key, is_copy in self._keys.get(each, {}).items() if is_copy] for name, each in optimizers.items()}

@@ -3,10 +3,11 @@
 from __future__ import annotations
 
 import sys
-from collections.abc import Hashable, Iterable, Sequence
+from collections.abc import Hashable, Iterable, Iterator, Sequence
 from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
 
+from laconic._data.sized_iterable import SizedIterable
 from laconic._loop.multiples import Multiples
 from laconic.errors import UsageError
 
@@ -16,10 +17,17 @@ if TYPE_CHECKING:
 T = TypeVar("T")
 
 
+class Range(SizedIterable[int]):
+    """Can be indexed and reversed, as the range that it wraps."""
+
+    def __getitem__(self, index: Any) -> Any:
+        return self._original[index]
+
+
 class Block:
     """The `run` of `with laconic.sync(model, optimizer) as run`."""
 
-    def __init__(self, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+    def __init__(self, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool = False) -> None:
         from torch.optim import Optimizer
 
         from laconic._loop.optimizers import unwrapped
@@ -31,7 +39,7 @@ class Block:
         self._counted_optimizer = given[-1]
         self._hooks: list[Any] = []
         self._stepping = False
-        self._step = 0
+        self._step, self._has_own_pace = 0, own_pace
         self._multiples = Multiples()
 
     @property
@@ -54,7 +62,17 @@ class Block:
 
     def steps(self, count: int) -> Iterable[int]:
         """As `range(run.step, count)`. The run then knows how much time is left."""
-        return range(self.step, count)
+        steps = range(self.step, count)
+        return Range(steps, lambda: self._as_positions(steps), lambda: len(steps)) if self._has_own_pace else steps
+
+    def _as_positions(self, steps: Iterable[int]) -> Iterator[int]:
+        """With `pace="own"` each number is one step of the position, however often the optimizer steps with it."""
+        for step in steps:
+            yield step
+            self._move_to(step + 1)
+
+    def _move_to(self, step: int) -> None:
+        self._step = step
 
     def epochs(self, *bounds: int) -> Iterable[int]:
         """As `range(n)` or `range(1, n + 1)`, without the epochs that were completed before a restart."""

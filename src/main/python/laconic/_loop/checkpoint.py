@@ -5,8 +5,8 @@ from __future__ import annotations
 import copy
 import glob
 import os
+import shutil
 import time
-import warnings
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field
@@ -14,10 +14,10 @@ from typing import Any, Callable
 
 import torch
 from torch.optim import Optimizer
-from torch.optim.lr_scheduler import ReduceLROnPlateau
 
 from laconic import _device
 from laconic._channel import group
+from laconic._loop import schedulers
 from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
@@ -29,6 +29,7 @@ SavedState = dict[str, Any]
 """The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
 and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
 `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and `pace` that of `OwnPace`.
+`loaders` is that of `Admission`.
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Level`, and beside a checkpoint
 the worker's own `model`.
 """
@@ -47,7 +48,7 @@ class Position:
     passes_before: int = 0  # the passes of the previous epoch
     batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
     unfinished: str | None = None
-    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`."""
+    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`. `nothing` after the block."""
     verdicts: list[dict[str, Any]] = field(default_factory=list)  # how each loader is shared; see `comparison`
 
     def skips_epoch(self) -> bool:
@@ -81,16 +82,28 @@ def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
 
 def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
     """Loads each object's state. Returns the names of the objects whose state is missing or does not fit."""
-    failed = [name for name in objects if name not in states]
+    failed, replayed = [name for name in objects if name not in states], edited(objects, states)
     for name, each in objects.items():
         if isinstance(each, dict):
             each.update(copy.deepcopy(states.get(name, {})))
-        elif name in states:
+        elif name in states and name not in replayed:
             try:
                 _load_optimizer(each, states[name]) if isinstance(each, Optimizer) else each.load_state_dict(states[name])
-            except (ValueError, KeyError, RuntimeError):  # as for an optimizer that got more parameters in a skipped epoch
+            except (ValueError, KeyError, RuntimeError) as error:  # as for an optimizer that got more parameters in a skipped epoch
+                if _device.is_out_of_memory(error):
+                    raise
                 failed.append(name)
+    for name in replayed:
+        if schedulers.saved_count(states[name]):  # Else it has not begun, and another schedule has set the rate.
+            schedulers.replay(objects[name], states[name])
+    for name in objects.keys() - failed:
+        schedulers.refresh(objects[name])
     return failed
+
+
+def edited(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
+    """The schedules whose length the script has changed. Their saved states would bring the old length back."""
+    return [name for name, each in objects.items() if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))]
 
 
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
@@ -107,24 +120,22 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
                 optimizer.state[p][key] = value.to(loaded.device)
 
 
-def finish_schedules(schedulers: list[Any], position: Position) -> None:
+def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> None:
     """Takes the `schedule.step()` that the script had not reached when its state was saved, and will not reach now."""
-    for scheduler in schedulers:
-        lags_step = position.unfinished == "iteration" and scheduler.last_epoch == position.step - 1
-        lags_epoch = position.epoch and position.skips_epoch() and scheduler.last_epoch == position.epoch[1]
-        if (lags_step or lags_epoch) and not isinstance(scheduler, ReduceLROnPlateau):
-            with warnings.catch_warnings():
-                warnings.simplefilter("ignore")  # torch has not seen this process's optimizer take a step
-                scheduler.step()
+    for scheduler in filter(schedulers.counts_steps, found):
+        count = schedulers.count(scheduler)
+        lags_step = position.unfinished == "iteration" and count == position.step - 1 and not is_dealt
+        if lags_step or position.epoch and position.skips_epoch() and count == position.epoch[1] and position.unfinished != "nothing":
+            schedulers.advance(scheduler, count + 1)
 
 
 def _read(path: str, devices: Sequence[torch.device]) -> SavedState:
     """The optimizers' moments wait on the host. A return may compare several states, and a GPU may have room for only one."""
-    saved: SavedState = _device.load(path, devices)
-    for state in saved["states"].values():
-        for moments in state.get("state", {}).values() if isinstance(state, dict) and "param_groups" in state else ():
-            if isinstance(moments, dict):
-                moments.update({key: _device.to_host(value) for key, value in moments.items() if type(value) is torch.Tensor})
+
+    def moments(saved: SavedState) -> list[Any]:
+        return [each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
+
+    saved: SavedState = _device.load(path, devices, moments)
     return saved
 
 
@@ -144,6 +155,7 @@ class StateFiles:
         """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may be read."""
         self._path, self._warn, self._any_rank = path, warn, any_rank
         self._next = time.monotonic() + EVERY_SECONDS
+        self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
@@ -198,9 +210,7 @@ class StateFiles:
 
     def save_beside_checkpoint(self, saved: SavedState) -> bool:
         """Retains the previous file too, because the run's new checkpoint is not complete yet. Returns whether the state is on the disk."""
-        if self._path:
-            self._write(saved, f"{self._path}-{saved['round']}")
-        if not self._path:
+        if not self._path or not self._write(saved, f"{self._path}-{saved['round']}"):
             return False
         beside = _beside_checkpoints(self._path)
         for old in sorted(beside)[:-2]:
@@ -208,6 +218,13 @@ class StateFiles:
         if len(beside) > 2:
             self._remove_former_ranks(min(beside))
         return True
+
+    def save_last(self, saved: SavedState) -> None:
+        """Saves the state of a run that has ended, in place of this worker's other states."""
+        if self._path and self.save_beside_checkpoint(saved):
+            for file in [self._path, *(file for round, file in _beside_checkpoints(self._path).items() if round != saved["round"])]:
+                with suppress(FileNotFoundError):
+                    os.remove(file)
 
     def _remove_former_ranks(self, round: int) -> None:
         """Deletes the states of ranks that have saved nothing beside a checkpoint since this round."""
@@ -217,8 +234,8 @@ class StateFiles:
                 with suppress(FileNotFoundError):
                     os.remove(file)
 
-    def _write(self, saved: SavedState, path: str) -> None:
-        """Writes atomically. After a failure it warns and stops saving, and the training continues."""
+    def _write(self, saved: SavedState, path: str) -> bool:
+        """Writes atomically, and returns whether that has worked. After a failure the training continues, and the next save tries again."""
         temporary = f"{self._path}.new"
         try:
             os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
@@ -228,5 +245,22 @@ class StateFiles:
                 os.fsync(file.fileno())
             os.replace(temporary, path)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
-            self._warn(f"What the training loop needs after a crash cannot be saved: {error}.")
-            self._path = None
+            with suppress(OSError):
+                os.remove(temporary)
+            if not self._is_failing:
+                self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
+            self._is_failing = True
+        else:
+            self._is_failing = False
+        return not self._is_failing
+
+
+def _room(path: str) -> str:
+    with suppress(OSError):
+        return f" in {os.path.dirname(path)}, where {shutil.disk_usage(os.path.dirname(path)).free / 1e6:.0f} MB are free"
+    return ""
+
+
+def _cause(error: BaseException) -> BaseException:
+    """`torch.save` hides the system's error behind one of its own."""
+    return error.__context__ if isinstance(error.__context__, OSError) else error

@@ -45,6 +45,7 @@ class Connection:
         self.departing = False  # whether this machine is about to go: the script takes no more steps
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
+        self._warned: set[str] = set()
         channel.has_loop = True
         self.begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
@@ -112,6 +113,11 @@ class Connection:
     def warn(self, text: str) -> None:
         """Sends a text for the terminal and the summary."""
         self.tell({"warning": text})
+
+    def warn_once(self, text: str) -> None:
+        if text not in self._warned:
+            self._warned.add(text)
+            self.warn(text)
 
     @contextmanager
     def reporting_errors(self) -> Iterator[None]:

@@ -17,6 +17,9 @@ from laconic.errors import UsageError
 PASS = 1 << 32
 """A dealer's number is its pass times this, plus its number within the pass."""
 
+STEPS, FIRST_LOADER = 0, 1
+"""The lane of `run.steps`, whose numbers are the steps of all its loops in one pass; and the lane of the outermost `run.shard`."""
+
 IDLE_SECONDS = 0.5
 """After so long a wait for a number, the loop takes part in rounds without steps."""
 
@@ -28,6 +31,7 @@ class Lane:
     current: int = 0  # the open pass, or else the next one
     reached: int = 0  # the index after the highest one that the script has received in that pass
     settled: int = 0  # the dealer's number below which all are in the common model
+    ended: int = 0  # the dealer's number after the last pass that the script has read to its end
 
 
 class Lanes:
@@ -41,6 +45,7 @@ class Lanes:
         self._turns: dict[int, int] = {}  # by lane, the last number that was drawn in turn
         self._received: dict[int, int] = {}  # by lane, how many of the dealer's numbers this process has received
         self._travelling: deque[tuple[int, dict[int, int]]] = deque()  # the merge by which these counts are in the common model
+        self._merged: dict[int, int] = {}  # by lane, how many of them are in the common model
         self._merges, self._fragments = 0, 1
 
     def __getitem__(self, lane: int) -> Lane:
@@ -50,15 +55,21 @@ class Lanes:
     def is_training_thread(self) -> bool:
         return threading.current_thread() is self._thread
 
+    @property
+    def has_ended(self) -> bool:
+        return self._connection.ended
+
     def enter(self, lane: int, number: int) -> None:
-        """Makes a pass the lane's current one, unless it is that already."""
+        """Makes a pass the lane's current one, unless it is that already. A trainer that trains longer enters its last pass again."""
+        if self[lane].current > number and self[lane].ended // PASS == number:
+            self[lane].settled = min(self[lane].settled, self[lane].ended)
         if self[lane].current != number:
             self[lane].current, self[lane].reached = number, 0
 
     def draw(self, lane: int, floor: int, count: int | None, together: int) -> int | None:
         """The next number of the lane's pass, from `floor` on and below `count`; None if the pass or the run is over."""
         if self._rounds.delay != AUTO:
-            return self._draw_in_turn(lane, max(floor, -(-self[lane].reached // together)), count)
+            return self._draw_in_turn(lane, max(floor, -(-self[lane].reached // together), self[lane].settled - self[lane].current * PASS), count)
         if group.current.size > 1 and not self.is_training_thread:
             raise UsageError('with pace="own" and several processes, read run.shard(…) in the training\'s thread, not in another one')
         first, since = self[lane].current * PASS, time.monotonic()
@@ -66,12 +77,13 @@ class Lanes:
 
         def drawn() -> tuple[int, int, int, bool]:
             assert self._channel
-            reply = self._channel.draw(lane, first + floor, NO_LIMIT if count is None else first + count, self[lane].settled)
+            reply = self._channel.draw(lane, first + floor, NO_LIMIT if count is None else first + count, self[lane].settled, self[lane].ended)
             return *reply, time.monotonic() - since > IDLE_SECONDS
 
         with self._rounds.waiting(self.is_training_thread):
             while not self._connection.ended:
-                number, self[lane].settled, found, is_late = group.current.from_leader(drawn)
+                number, settled, found, is_late = group.current.from_leader(drawn)
+                self[lane].settled = max(self[lane].settled, settled)
                 self.found[lane] = 0 if found == NO_LIMIT else found - first
                 if number != WAIT:
                     return None if number == OVER else number - first
@@ -96,11 +108,33 @@ class Lanes:
             self._received[lane] += 1
             self._tell("receive", lane, number=self[lane].current * PASS + index // together)
 
-    def close(self, lane: int) -> None:
-        """The script has left the lane's pass."""
-        self.enter(lane, self[lane].current + 1)
+    def close(self, lane: int, count: int | None) -> None:
+        """The script has left the lane's pass. count: of its numbers, if the workers have drawn all."""
+        if count is not None:
+            self[lane].ended = self[lane].current * PASS + count
+        if lane != STEPS:
+            self.enter(lane, self[lane].current + 1)
         self._turns.pop(lane, None)
-        self._tell("close", lane, floor=self[lane].current * PASS)
+        self._tell("close", lane, floor=self[lane].current * PASS, ended=self[lane].ended)
+
+    def give_back(self, lane: int, most: int) -> None:
+        """Has the last numbers that the script has received dealt again, unless they are in the common model."""
+        count = min(most, self._received.get(lane, 0) - self._merged.get(lane, 0))
+        if count:
+            self._received[lane] -= count
+            for _, counts in self._travelling:
+                counts[lane] = min(counts.get(lane, 0), self._received[lane])
+            self._tell("undo", lane, count=count)
+
+    def give_back_all(self) -> None:
+        """The script's last steps are lost."""
+        for lane in self._received:
+            self.give_back(lane, PASS)
+
+    def on_meeting(self) -> None:
+        """All workers' steps are in the common model."""
+        for lane in self._lanes.values():
+            lane.settled = max(lane.settled, lane.ended)
 
     def leave(self) -> None:
         for lane in self._received:
@@ -119,6 +153,7 @@ class Lanes:
         self._merges += 1
         while self._travelling and self._travelling[0][0] <= self._merges:
             for lane, count in self._travelling.popleft()[1].items():
+                self._merged[lane] = count
                 self._tell("merged", lane, count=count)
         if self._fragments != self._rounds.fragments:  # The new fragments need a whole turn.
             self._fragments = self._rounds.fragments
@@ -130,5 +165,5 @@ class Lanes:
     def restore(self, saved: dict[int, dict[str, int]]) -> None:
         """The script reads its open passes anew, so the numbers in its loaders go back."""
         self._lanes, self._turns = {lane: Lane(**each) for lane, each in saved.items()}, {}
-        for lane in filter(None, self._received):
+        for lane in self._received:
             self._tell("close", lane, floor=0)

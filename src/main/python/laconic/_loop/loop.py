@@ -8,6 +8,7 @@ import os
 import sys
 from collections.abc import Mapping
 from contextlib import AbstractContextManager, nullcontext, suppress
+from functools import partial
 from types import FrameType
 from typing import Any, Callable, NoReturn
 
@@ -19,16 +20,21 @@ from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.deal_channel import DealChannel
 from laconic._channel.protocol import check, memory
+from laconic._data.admission import Admission
 from laconic._data.shard import Sharing
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
+from laconic._exchange.trained_parameters import Spans
 from laconic._loop import optimizers
+from laconic._loop.accidents import Accidents
+from laconic._loop.averages import Averages
 from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position
 from laconic._loop.common_model import CommonModel, Evaluate, Weights
 from laconic._loop.connection import Connection, Request
+from laconic._loop.first_steps import FirstSteps
 from laconic._loop.lanes import Lanes
 from laconic._loop.level import Level
 from laconic._loop.logged_metrics import LoggedMetrics
@@ -44,9 +50,11 @@ from laconic._loop.saved_objects import SavedObjects
 from laconic._loop.schedules import Schedules
 from laconic._loop.script_checks import ScriptChecks
 from laconic._loop.script_model import ScriptModel
+from laconic._loop.soundness import Soundness
 from laconic._loop.start_comparison import StartComparison
 from laconic._loop.status import Status
 from laconic._loop.step_check import StepCheck
+from laconic._loop.timeline import Timeline
 from laconic.errors import UsageError
 
 current: Loop | None = None
@@ -98,9 +106,11 @@ class Loop:
         self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
         self._is_returning = False
+        self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.scales_rate = False  # set it before `start`
-        self.multiples = Multiples()
+        self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
+        self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
         with self.reporting_errors():
             check(connection.begin["protocol"])
             if not connection.begin["steps"]:
@@ -150,7 +160,9 @@ class Loop:
             side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
-            self.pace = self.recovery.pace = OwnPace(Lanes(connection, self.rounds, deals), Schedules(self.objects), self.position)
+            timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
+            self.pace = self.recovery.pace = OwnPace(Lanes(connection, self.rounds, deals), timeline, self.position)
+            self._accidents.lanes = self.pace.lanes
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
         if request:
@@ -179,6 +191,8 @@ class Loop:
         modules = {name: each for name, each in optimizers.variables(caller, {}) if is_shared and issubclass(type(each), torch.nn.Module)}
         unnamed = {name: each for name, each in modules.items() if name not in self.mirrors and mirrors.is_mirror(each)}
         self.mirrors.update(unnamed)
+        self.averages = Averages(mirrors)
+        self.averages.find([*self.objects.named.values(), *self.script_model.modules, *unnamed.values()])
         self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors)
         self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
         return list(unnamed)
@@ -186,14 +200,16 @@ class Loop:
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
         peers.devices = self.trained.devices()
-        events = Events(peers.have_finished_first, self._collect, self._reported, self._merging, self._merged)
+        events = Events(peers.have_finished_first, self._collect, self._heals, self._reported, self._merging, self._merged, self._exchanged)
         self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self._meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
         self.recovery = Recovery(
-            connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies
+            connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
         )
+        self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
+        self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.last_saved, self.position)
         self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
@@ -207,7 +223,7 @@ class Loop:
             "start": lambda _: self._ranges.send(),
             "look": self.common.evaluation,
             "export": self.common.export,
-            "keep": lambda _: self.recovery.save_beside_checkpoint(),
+            "keep": self._keep,
             "state": self._answer_peer,
             "prepare": self.recovery.prepare,
             "end": lambda request: self.common.load_final(request, not connection.left and self.interface != "laconic.steps"),
@@ -231,6 +247,12 @@ class Loop:
             **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
         }
 
+    def _keep(self, request: Request) -> None:
+        if "last" not in request:
+            self.recovery.save_beside_checkpoint()
+        else:  # A retired worker is behind the others. With an earlier round, it prefers their state to its own.
+            self.recovery.save_last(request["last"] - self._accidents.is_retired)
+
     def _answer_peer(self, request: Request) -> bytes | None:
         fields = json.loads(request["bytes"])
         if "moments" in fields and not self.connection.left:
@@ -239,6 +261,7 @@ class Loop:
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
         self._start.publish_update(self.exchange)
+        self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
         publish_buffers = self._buffer_rounds.collect(self._meetings.occasion, downloads)
 
@@ -250,6 +273,18 @@ class Loop:
             return logged_and_progress
 
         return collected
+
+    def _heals(self, reported: Spans) -> bool:
+        if not self._accidents.heals(reported):
+            return False
+        self._merge_check.cancel()
+        self.logged.take()
+        self._tell_tally()
+        return True
+
+    def _exchanged(self) -> None:
+        if self._accidents.is_retired and not self.ended:
+            self.leave(f"the weights were not finite again at step {self.position.step}")
 
     def _reported(self) -> None:
         if self.pace:
@@ -265,6 +300,7 @@ class Loop:
         if self.pace:
             self.pace.lanes.on_merge()
         self._start.compare_update()
+        self.first_steps.compare()
         self._buffer_rounds.load_for_round()
         if request.get("keep"):
             self.recovery.keep()
@@ -326,7 +362,7 @@ class Loop:
                 self.pace.count_step()
         else:
             self.position.step += 1
-        self.position.unfinished = None
+        self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
 
     def average(self, waits: bool = True, leaves: bool = False, mark: int = 0) -> int:
@@ -334,7 +370,10 @@ class Loop:
         self._merge_check.cancel()
         self.step_check.reset()
         self._meetings.mark = mark
+        self.averages.complete()
         self._meetings.average(waits, leaves)
+        if self.pace:
+            self.pace.lanes.on_meeting()
         highest, self._meetings.mark = self._meetings.mark, 0
         return highest
 
@@ -365,13 +404,27 @@ class Loop:
             if early:
                 self.connection.tell({"early": early})
             if self.pace:
+                self.pace.timeline.finish()
                 self.pace.lanes.leave()
+                self.pace.lanes.on_meeting()
             else:
                 self._checks.check_schedules(self.position.step)
+            self.position.unfinished = "nothing"
+            self._asked = (self.status.steps or 0) if early or self.interface == "laconic.prepare" else self.position.step
+            self._tell_tally()
             self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
         self.common.restore_final()
+        self.first_steps.close()
         for hook in self._hooks:
             hook.remove()
+
+    def _tell_tally(self) -> None:
+        """`Tally` in the Java sources describes the fields."""
+        if self._asked is not None:
+            numbers = self.pace.timeline.batches_in_step if self.pace else 1
+            lost = self._accidents.lost_steps / (1 if self.pace else self.sharing.workers)
+            tally = {"asked": self._asked, "reached": self.position.step, "lost": lost, "numbersInStep": numbers}
+            self.connection.tell({"tally": {**tally, "isRetired": self._accidents.is_retired}})
 
     def report_position(self) -> None:
         """Sends the step and epoch between two rounds, as after a trainer's last evaluation."""

@@ -13,17 +13,29 @@ class Multiples:
         self.last: tuple[int, int] | None = None  # the interval and the multiple of the last true call
         self._inherited: dict[int, int] = {}  # `told` of an earlier process or of another worker
         self._calls: dict[tuple[int, Hashable], int] = {}  # by interval and line, its last multiple
+        self._in_pass: set[tuple[int, Hashable]] = set()  # the calls inside the open pass
 
-    def is_due(self, interval: int, line: Hashable, before: int, now: int) -> bool:
+    def is_due(self, interval: int, line: Hashable, before: int, now: int, is_in_pass: bool = False) -> bool:
         """line: the place of the call in the script. before, now: the position before this iteration, and after it."""
         if type(interval) is not int or interval < 1:
             raise UsageError(f"run.every got {interval!r}: it takes a whole number of steps, from 1")
-        told = self._calls.setdefault((interval, line), self._inherited.get(interval, before - before % interval))
+        passed = before - before % interval
+        told = self._calls.setdefault((interval, line), min(passed, self.told[interval]) if interval in self._inherited else passed)
+        if is_in_pass:
+            self._in_pass.add((interval, line))
         multiple = max(told, self._inherited.get(interval, 0)) + interval
         if multiple <= now:
             self._calls[interval, line], self.last = multiple, (interval, multiple)
             self.told[interval] = max(self.told.get(interval, 0), multiple)
         return multiple <= now
+
+    def begin_pass(self) -> None:
+        self._in_pass.clear()
+
+    def behind(self, position: int, multiples: int) -> int | None:
+        """The interval of a call in the pass that lacks so many multiples up to a position. An `if` hears of one in each iteration."""
+        told = [(key[0], max(self._calls[key], self._inherited.get(key[0], 0))) for key in self._in_pass if key in self._calls]
+        return min((interval for interval, last in told if interval > 1 and last + multiples * interval <= position), default=None)
 
     def restore(self, told: dict[int, int]) -> None:
         self.told, self._inherited, self._calls, self.last = dict(told), dict(told), {}, None

@@ -53,7 +53,7 @@ def in_process() -> tuple[list[Optimizer], list[Any]]:
     return [each for each in optimizers if hasattr(each, "param_groups")], schedulers
 
 
-def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: Iterable[torch.Tensor]) -> dict[str, Any]:
+def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: Iterable[torch.Tensor], age: Callable[[Any], int]) -> dict[str, Any]:
     """The optimizers of these tensors, and their schedulers, under names that are the same in every process."""
     places = {id(tensor): place for place, tensor in enumerate(trained)}
 
@@ -63,7 +63,7 @@ def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: I
     found: dict[str, Any] = {}
     for optimizer in sorted([each for each in optimizers if order(each)[0]], key=order):
         own = [each for each in schedulers if unwrapped(getattr(each, "optimizer", None)) is optimizer]
-        for each in [optimizer, *sorted(own, key=lambda scheduler: (type(scheduler).__name__, _settings(scheduler)))]:
+        for each in [optimizer, *sorted(own, key=lambda scheduler: (type(scheduler).__name__, age(scheduler), _settings(scheduler)))]:
             kind = type(each).__name__
             earlier = sum(type(other).__name__ == kind for other in found.values())
             found[f"{kind} {earlier + 1}" if earlier else kind] = each

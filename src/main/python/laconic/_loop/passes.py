@@ -13,9 +13,11 @@ from functools import partial
 from itertools import chain, islice
 from typing import Any, Callable
 
+import torch
+
 from laconic._channel import group, sigterm
 from laconic._data import generators
-from laconic._data.comparison import DataComparison
+from laconic._data.comparison import DataComparison, Facts
 from laconic._data.deal import END
 from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
 from laconic._loop import source
@@ -34,6 +36,7 @@ class Passes:
         self._comparison = DataComparison(loop.peers.gather, loop.warn, group.current.from_leader)
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
+        self._facts: Facts = {}  # of that shard
         self._described = False
         self._is_finalizing = sys.is_finalizing  # Python may close an unfinished pass when this module's names are gone.
         self.open = 0  # passes that the training thread has begun, and not ended
@@ -48,7 +51,7 @@ class Passes:
         """False in a prefetching thread, which may run during a step."""
         return not self.open and threading.current_thread() is self._thread
 
-    def shard(self, loader: Any) -> Shard:
+    def shard(self, loader: Any, begins_pass: bool = False) -> Shard:
         """Chooses how a loader is shared. Once the rounds have begun, the workers agree on the choice."""
         with self._loop.reporting_errors():
             self._newest = shard = shard_of(loader, self._loop.sharing)
@@ -56,11 +59,14 @@ class Passes:
             if isinstance(shard, Whole) and shard.sharing.dealt_to:
                 raise UsageError('the loader\'s sampler has only this worker\'s rows, and pace="own" deals all rows: leave that sampler out')
             if self._loop.started and not self._loop.ended:
+                if not any(each["own"] for each in self._loop.position.verdicts) or isinstance(shard, Whole):
+                    self._facts = self._loop.admission.check(shard, begins_pass)
+                    self._facts["open"] |= begins_pass
                 self._newest = shard = self._comparison.agreed_shard(shard, self._loop.position.verdicts)
         return shard
 
-    def batches(self, loader: Any) -> Generator[Any, None, None]:
-        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends."""
+    def batches(self, loader: Any, place: str = "") -> Generator[Any, None, None]:
+        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends. place: in the script."""
         loop, position, places = self._loop, self._loop.position, self._loop.objects.places
         index = position.passes
         position.passes += 1
@@ -77,12 +83,13 @@ class Passes:
         self.open += trains
         self.was_shortened |= done > 0
         dealt: Pass | None = None
+        facts: Facts = {}
         try:
-            shard = self.shard(loader)
+            shard, facts = self.shard(loader, begins_pass=True), self._facts
             count = shard.count()
             self.seed_own(*address)
             sources = places.sources(loader)
-            load, dealt = self._remaining(shard, sources, address, done, exactly=rng_states is not None)
+            load, dealt = self._remaining(shard, sources, address, done, place, exactly=rng_states is not None)
             first: dict[str, Any] | None = None  # the sources' states after this pass's first batch
             if done and rng_states:
                 generators.restore(rng_states)
@@ -110,7 +117,7 @@ class Passes:
                     if done is None or loop.ended:
                         return
                     position.batches[index] = done
-                    (load, dealt), first = self._remaining(shard, sources, address, done), None
+                    (load, dealt), first = self._remaining(shard, sources, address, done, place), None
                     continue
                 if loop.ended:
                     return
@@ -135,7 +142,7 @@ class Passes:
             self._loop.recovery.rng_states, places.before_batch = None, {}
             if dealt and loop.pace and not loop.ended:
                 loop.pace.close(dealt)
-            self.open -= trains
+            self.open, facts["open"] = self.open - trains, False
             position.batches.pop(index, None)
             if trains and not self.open and not self._is_finalizing():
                 self.seed_common(*address, "after")
@@ -147,12 +154,12 @@ class Passes:
             self._loop.pace.lanes.may_exchange = False
 
     def _remaining(
-        self, shard: Shard, sources: list[str], address: Address, done: int, exactly: bool = False
+        self, shard: Shard, sources: list[str], address: Address, done: int, place: str, exactly: bool = False
     ) -> tuple[Callable[[], Any], Pass | None]:
         """A function that gives a pass's batches after those that are done, and then `END`. With `pace="own"` also the dealt pass."""
         if self._loop.pace:
-            dealt = self._loop.pace.open(shard, address, self.next)
-            return dealt.deal.load, dealt
+            dealt = self._loop.pace.open(shard, address, self.next, f"{place} {torch.is_grad_enabled()} {self._loop.model.training}")
+            return partial(self._loop.pace.load, dealt), dealt
         has_place = not self._loop.objects.places.known.isdisjoint(sources)
         return partial(self.next, _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)), None
 

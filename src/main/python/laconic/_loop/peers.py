@@ -53,6 +53,13 @@ class Peers:
         values: list[Any] = json.loads(connection.call({"ask": "gather", "key": key, "round": connection.round if wait else NO_ROUND}))
         return values
 
+    def of_others(self, key: str, value: Any, wait: bool = True) -> list[Any]:
+        """Publishes a value, and returns those that other workers have for the key now."""
+        connection = self._connection
+        self.publish(key, value)
+        values = json.loads(connection.call({"ask": "values", "key": key, "round": connection.round if wait else NO_ROUND}) or b"[]")
+        return [each for worker, each in enumerate(values) if each and worker != connection.sharing.worker]
+
     def stop_all(self) -> None:
         """Asks all workers to stop: each one's next request for steps has the field `stop`."""
         self._connection.call({"ask": "stop"})

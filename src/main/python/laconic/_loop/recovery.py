@@ -16,10 +16,10 @@ from typing import Any, Callable
 
 from laconic import _device
 from laconic._channel import group
-from laconic._data import generators
+from laconic._data import admission, generators
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
-from laconic._loop import checkpoint, moments
+from laconic._loop import checkpoint, earlier_pace, moments
 from laconic._loop.buffer_rounds import BufferRounds
 from laconic._loop.checkpoint import Position, SavedState, StateFiles
 from laconic._loop.connection import Connection, Request
@@ -53,9 +53,12 @@ class Recovery:
         buffers: Buffers,
         buffer_rounds: BufferRounds,
         copies: WeightCopies,
+        admitted: admission.Admission,
     ) -> None:
         self._connection, self._peers, self._rounds, self._meetings = connection, peers, rounds, meetings
         self._position, self._objects, self._buffers, self._buffer_rounds, self._copies = position, objects, buffers, buffer_rounds, copies
+        self._admitted = admitted
+        self._remarks: list[dict[str, str]] = []  # on the last `reload_states`
         self.target: Position | None = None  # the position to resume at, until the script has reached it
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
@@ -74,14 +77,16 @@ class Recovery:
         peers.topics["moments"] = self._state_for_peer
 
     def _saved(self) -> SavedState:
-        buffers = self._buffers
+        buffers, pace = self._buffers, self.pace and self.pace.saved()
         return {
             "round": self._connection.round,
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
             "position": asdict(self._position),
             "surplus": self._rounds.level.surplus,
-            "pace": self.pace and self.pace.saved(),
+            "pace": pace,
+            "newest_first": self._objects.newest_first,
+            "loaders": self._admitted.saved(),
             "multiples": self.multiples.told,
             "states": {**checkpoint.states_of(self._objects.all), **self._objects.places.before_batch},
             "places": sorted(self._objects.places.known),
@@ -130,6 +135,15 @@ class Recovery:
             if self._files.save_beside_checkpoint({**self._saved(), **own}) and not with_model:
                 self._tell_kept(self._connection.round)
             self._save_again = own if self._position.unfinished == "epoch" else None
+
+    def save_last(self, round: int) -> None:
+        """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
+        if self.consolidate() or self.target and not group.current.process:
+            self._files.save_last({**(self._restored if self.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
+
+    def last_saved(self) -> SavedState:
+        """This worker's newest saved state; empty if it has none."""
+        return self._files.newest(self._connection.round, self._peers.devices) or {}
 
     def _tell_kept(self, round: int) -> None:
         self._connection.tell({"kept": round, "kept_step": self._position.step})
@@ -326,7 +340,9 @@ class Recovery:
             began = "without" if self.pace else "with"
             raise UsageError(f'the run began {began} pace="own", which counts steps otherwise: continue it {began} that, or begin a new run')
         if self.pace:
-            self.pace.restore(saved["pace"])
+            self.pace.restore(earlier_pace.converted(saved["pace"], target, "trainer" in saved["states"] and not target.passes))
+        self._admitted.restore(saved["loaders"] if "loaders" in saved else admission.of_verdicts(target.verdicts, bool(target.batches)))
+        self._objects.newest_first = saved.get("newest_first", False)
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.restore(saved.get("buffers", {}))
@@ -368,13 +384,18 @@ class Recovery:
         failed = checkpoint.load(objects.all, self._restored["states"])
         if self._restored.get("copies"):
             self._copies.restore(self._restored["copies"], objects.optimizers)
-        checkpoint.finish_schedules(objects.schedulers, self.target)
+        checkpoint.finish_schedules(objects.schedulers, self.target, self.pace is not None)
+        if self.pace:
+            self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
-        if failed:
-            self._connection.warn(f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}.")
+        edited = short_list(checkpoint.edited(objects.all, self._restored["states"]))
+        self._remarks = [{"understood": f"The run goes on with the script's new length of {edited}."}] * bool(edited)
+        self._remarks += [{"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}] * bool(failed)
 
     def finish_restore(self) -> tuple[Any, ...] | None:
         """Ends the recovery: the script has reached the target. Returns this worker's saved generator states, if it has any."""
         rng_states: tuple[Any, ...] | None = self._restored.get("drawn")
-        self.target, self._restored = None, {}
+        for remark in self._remarks:
+            self._connection.tell(remark)
+        self.target, self._restored, self._remarks = None, {}, []
         return rng_states

@@ -14,6 +14,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
+from laconic._exchange.trained_parameters import Spans
 from laconic._loop.connection import LEFT, Connection, Request
 from laconic._loop.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
 from laconic._loop.round_timer import RoundTimer
@@ -34,9 +35,12 @@ class Events(NamedTuple):
     is_left_behind: Callable[[], bool]
     collect: Callable[[_device.Downloads], Callable[[], tuple[Numbers, Numbers]]]
     """Starts collecting a report's data. After the downloads, the returned function gives the logged numbers and the progress."""
+    heals: Callable[[Spans], bool]
+    """Gets the spans of a report. Returns whether they were not finite, and the worker has a sound state again."""
     reported: Callable[[], None]
     merging: Callable[[], AbstractContextManager[None]]
     merged: Callable[[Request], None]
+    exchanged: Callable[[], None]
 
 
 class Rounds:
@@ -113,6 +117,7 @@ class Rounds:
                 if not self.delay:
                     self.merge()
             self._wait_for_slowest()
+        self._events.exchanged()
         self._wait_budget.begin_step()
 
     def _is_far_ahead(self) -> bool:
@@ -186,10 +191,10 @@ class Rounds:
     def _close(self) -> None:
         """Reports the open round. The one wait for a GPU counts as training, because the GPU is still busy with the round's steps."""
         connection, exchange = self._connection, self._exchange
-        downloads = _device.Downloads(exchange.trained.devices(), self._timer.counting("trained"))
         with self._timer.counting("copied"), connection.reporting_errors():
-            collected = self._events.collect(downloads)
-            exchange.report(self._request["report"], downloads)
+            collected = self._write_report()
+            if self._events.heals(self._request["report"]):
+                collected, self.residual_check = self._write_report(), None
             if self.residual_check:
                 self.residual_check.reported(exchange.vector, self._request["report"])
             logged, progress = collected()
@@ -201,6 +206,12 @@ class Rounds:
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
         self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()
         connection.reply(self._logged)
+
+    def _write_report(self) -> Callable[[], tuple[Numbers, Numbers]]:
+        downloads = _device.Downloads(self._exchange.trained.devices(), self._timer.counting("trained"))
+        collected = self._events.collect(downloads)
+        self._exchange.report(self._request["report"], downloads)
+        return collected
 
     def merge(self, wait: bool = True) -> None:
         """Opens the next round with the answer, unless the run is over."""

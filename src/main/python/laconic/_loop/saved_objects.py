@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from types import FrameType
 from typing import Any
+from weakref import WeakKeyDictionary, WeakSet
 
 import torch
 from torch.optim import Optimizer
@@ -26,6 +27,12 @@ class SavedObjects:
         self.variable_names: dict[int, str] = {}
         self._found: dict[str, Any] = {}
         self._searches = 0
+        self._made: WeakKeyDictionary[Any, int] = WeakKeyDictionary()  # the order of the schedulers that the block has made
+        self.newest_first = True
+        """Whether the newest scheduler of a class gets the first name, because a restart may not make the older ones. False in a run of f44fc60b."""
+
+    def note_creation(self, scheduler: Any) -> None:
+        self._made[scheduler] = 1 + max(self._made.values(), default=0)
 
     @property
     def all(self) -> dict[str, Any]:
@@ -53,17 +60,17 @@ class SavedObjects:
         self._name(*found)
 
     def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
-        self._found = optimizers.named(found, schedulers, self.tensors)
+        self._found = optimizers.named(found, schedulers, self.tensors, lambda each: -self._made.get(each, 0) * self.newest_first)
         self.schedulers = [each for each in self._found.values() if not isinstance(each, Optimizer)]
 
-    def search_again(self) -> bool:
-        """Searches for optimizers and schedulers again. Returns whether there is a new one."""
-        before = set(self._found)
-        if self.may_search:
-            self._searches += 1
+    def search_again(self, always: bool = False) -> bool:
+        """Searches for optimizers and schedulers again, with `always` even beyond the limit. Returns whether there is a new one."""
+        before = WeakSet(self._found.values())
+        if always or self.may_search:
+            self._searches += not always
             self._found, self.schedulers = {}, []  # Else these references would keep replaced optimizers alive.
             self._name(*optimizers.in_process())
-        return bool(set(self._found) - before)
+        return any(each not in before for each in self._found.values())
 
     def groups(self) -> dict[str, list[list[int]]]:
         """For each optimizer and parameter group, the indexes in `tensors`; -1 for another tensor."""

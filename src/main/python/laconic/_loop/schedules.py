@@ -1,102 +1,157 @@
-"""Moves a script's learning-rate schedules to the run's position, which jumps with `pace="own"`."""
+"""Keeps each learning-rate schedule of a script with `pace="own"` at the count that it would have on one GPU."""
 
 from __future__ import annotations
 
-import copy
+from collections import deque
 from dataclasses import asdict, dataclass
-from typing import Any
+from typing import Any, Callable
+from weakref import WeakKeyDictionary
 
-import torch
-from torch.optim.lr_scheduler import ReduceLROnPlateau
-
+from laconic._loop import schedulers
+from laconic._loop.counters import Clock, Counter
 from laconic._loop.saved_objects import SavedObjects
 
-Snapshot = tuple[dict[str, Any], list[dict[str, Any]]]
-"""A scheduler's state, and the settings of its optimizer's groups."""
+SNAPSHOTS = 64
+
+Counts = dict[int, tuple[int, int]]
+"""The result of `_counts` by the id of a scheduler."""
 
 
 @dataclass
-class Record:
-    """How a script uses a schedule. The fields are saved."""
-
-    count: int  # the schedule's steps when Laconic first saw it
-    position: int  # the run's position then
-    own_steps: int  # this worker's optimizer steps then
-    advances: int = 0  # the script's steps of the schedule inside passes
-    advanced_at: int = 0  # this worker's optimizer steps at the last of them
+class _Followed:
+    counter: Counter
+    seen: tuple[int, int]  # the last result of `_counts`
+    is_placed: bool = False  # whether the script sets the count itself, as by `schedule.step(epoch)`
 
 
 class Schedules:
-    """A schedule follows the position while the script steps it as often as the optimizer, or a multiple of that."""
+    """A schedule follows the position while the script steps it in every step. Other schedules stay as the script steps them."""
 
-    def __init__(self, objects: SavedObjects) -> None:
-        self._objects = objects
-        self._records: dict[str, Record] = {}
-        self._seen: dict[str, tuple[Any, int]] = {}  # by name, the scheduler and its count after the last move
-        self._snapshots: dict[str, Snapshot] = {}
-        self._has_searched = False
+    def __init__(self, objects: SavedObjects, warn: Callable[[str], None]) -> None:
+        self._objects, self._warn = objects, warn
+        self._followed: WeakKeyDictionary[Any, _Followed] = WeakKeyDictionary()
+        self._restored: dict[str, Counter] = {}  # by name, until the script has made their schedulers
+        self._snapshots: deque[schedulers.Snapshot] = deque(maxlen=SNAPSHOTS)
+        self.has_new = False  # whether the script has made a scheduler since the last search
+        schedulers.on_creation(self._on_creation)
+
+    def _on_creation(self, scheduler: Any) -> None:
+        self.has_new = True
+        self._objects.note_creation(scheduler)
+
+    def __bool__(self) -> bool:
+        return bool(self._followed)
+
+    @property
+    def counters(self) -> list[Counter]:
+        return [each.counter for each in self._followed.values()]
 
     def _named(self) -> dict[str, Any]:
-        followers = [each for each in self._objects.schedulers if not isinstance(each, ReduceLROnPlateau)]
-        names = {id(getattr(each, "scheduler", each)): name for name, each in self._objects.all.items()}
-        return {names[id(each)]: each for each in followers if id(each) in names}
+        unwrapped = {name: getattr(each, "scheduler", each) for name, each in self._objects.all.items()}
+        return {name: each for name, each in unwrapped.items() if schedulers.counts_steps(each)}
 
-    def begin_pass(self, position: int, own_steps: int) -> None:
-        """What the script has done between two passes stays. That is how a schedule by epochs is left alone."""
-        if not self._has_searched:  # The script may have made a schedule inside the block.
-            self._has_searched = True
-            self._objects.search_again()
-        for name, scheduler in self._named().items():
-            if name not in self._records or self._seen.get(name, (scheduler,))[0] is not scheduler:
-                self._records[name] = Record(_count(scheduler), position, own_steps)
-            self._seen[name] = scheduler, _count(scheduler)
+    def find(self, clock: Clock, counts: Counts | None = None) -> None:
+        """Follows the schedulers that the script has made since. counts: at the beginning of a pass; None inside one."""
         self._snapshots.clear()
+        if self.has_new:
+            self.has_new = False
+            self._objects.search_again(always=counts is not None)
+        for new in [each for each in self._named().values() if each not in self._followed]:
+            for scheduler, each in self._followed.items():
+                if scheduler.optimizer is new.optimizer and not clock.batches:  # The script's next step shows whether it is replaced.
+                    each.counter.stop(clock, schedulers.count(scheduler))
+            seen = (counts or {}).get(id(new), _counts(new))
+            self._followed[new] = _Followed(Counter(seen[0]), seen)
 
-    def move_to(self, position: int, own_steps: int) -> None:
-        """Call it inside a pass, before a step."""
-        for name, (scheduler, seen) in self._seen.items():
-            record = self._records[name]
-            if _count(scheduler) > seen:
-                record.advances, record.advanced_at = record.advances + _count(scheduler) - seen, own_steps
-            ratio = int(record.advances / max(1, own_steps - record.own_steps) + 0.5)
-            if ratio and record.advanced_at >= own_steps - 1:
-                self._move(name, scheduler, record.count + ratio * (position - record.position))
-            self._seen[name] = scheduler, _count(scheduler)
+    def counts(self) -> Counts:
+        """Any thread may call this."""
+        return {id(each): _counts(each) for each in self._objects.schedulers if schedulers.counts_steps(each)}
 
-    def _move(self, name: str, scheduler: Any, target: int) -> None:
-        """A repeated step must not move a schedule. Most schedules cannot step back, so a snapshot undoes the script's step."""
-        groups = scheduler.optimizer.param_groups
-        if _count(scheduler) > target and name in self._snapshots:
-            state, settings = self._snapshots[name]
-            scheduler.load_state_dict(_copied(state))
-            for group, saved in zip(groups, settings):
-                group.update({key: group[key].copy_(value) if torch.is_tensor(value) else value for key, value in saved.items()})
-        total = getattr(scheduler, "total_steps", None)  # OneCycleLR refuses a step beyond that.
-        if total and target < total <= scheduler.last_epoch:
-            scheduler.last_epoch = total - 1
-        for _ in range(min(target, total or target) - _count(scheduler)):
-            scheduler.step()
-        settings = [{key: _copied(value) for key, value in each.items() if key not in ("params", "param_names")} for each in groups]
-        self._snapshots[name] = _copied(scheduler.state_dict()), settings
+    def observe(self, clock: Clock | None, is_in_pass: bool, is_in_step: bool, up_to: Counts | None = None) -> None:
+        """Notes the script's calls since the last time. up_to: the `counts` of an earlier moment, whose later calls are to wait."""
+        for scheduler, each in self._followed.items():
+            before = each.seen
+            each.seen = _counts(scheduler) if up_to is None else max(before, up_to.get(id(scheduler), before))
+            moved, calls = each.seen[0] - before[0], each.seen[1] - before[1]
+            if not clock or not is_in_pass and not each.counter.owes_call(clock):
+                each.counter.base += moved
+            elif moved < 0 or 0 < calls != moved:
+                each.is_placed = True
+            elif moved:
+                each.counter.note(moved, clock, is_in_step)
 
-    def saved(self) -> dict[str, dict[str, int]]:
-        return {name: asdict(each) for name, each in self._records.items()}
+    def end_cycle(self, clock: Clock) -> None:
+        """The script has finished a batch with an optimizer step. A schedule without a call since the step before has stopped."""
+        for scheduler, each in self._followed.items():
+            counter = each.counter
+            if counter.cycle != clock.cycles and not each.is_placed:
+                counter.stop(clock, self._last_count(scheduler, counter, clock))
 
-    def restore(self, saved: dict[str, dict[str, int]]) -> None:
-        self._records, self._seen, self._snapshots = {name: Record(**each) for name, each in saved.items()}, {}, {}
-        for record in self._records.values():  # A state is saved between a step and the next batch, where that step is counted.
-            record.advances, record.advanced_at = record.advances + bool(record.advances), record.advanced_at + 1
+    def _last_count(self, scheduler: Any, counter: Counter, clock: Clock) -> int:
+        """The last call on one GPU lies between this worker's last two steps. Only the schedule's own end can say where."""
+        rhythm, count, end = counter.rhythm(clock), counter.at(clock, clock.index), schedulers.end(scheduler)
+        if not rhythm.follows:
+            return count
+        if end and counter.at(clock, clock.cycle_index) <= end <= count:
+            for other in self.counters:
+                if other is not counter and other.calls and other.rhythm(clock).bursts == 1:
+                    other.origin, other.rhythm(clock).follows = (clock.index // rhythm.gap - count + end) * rhythm.gap, True
+            return end
+        if counter.calls:
+            self._warn(
+                f"The script stops stepping {type(scheduler).__name__} inside its loop. With pace=\"own\" a worker cannot see at which step,"
+                " so the learning rate may be some steps off. Write SequentialLR(optimizer, [first, second], milestones=[…])."
+            )
+        return count if counter.calls > 1 else counter.at(clock, 0) + counter.calls
+
+    def owe_calls(self, clock: Clock) -> bool:
+        return any(each.owes_call(clock) for each in self.counters)
+
+    def move(self, clock: Clock, before_step: bool, may_undo: bool = True) -> None:
+        """A repeated step must not move a schedule. So a snapshot undoes the script's call, unless `may_undo` is false."""
+        moved = {scheduler: each for scheduler, each in self._followed.items() if not each.is_placed}
+        targets = {scheduler: each.counter.now(clock, before_step) for scheduler, each in moved.items()}
+        for scheduler in targets if before_step else ():
+            if getattr(scheduler, "total_steps", None) and moved[scheduler].counter.rhythm(clock).follows:
+                targets[scheduler] = min(targets[scheduler], scheduler.total_steps - 1)
+        if may_undo and any(schedulers.count(each) > target for each, target in targets.items()):
+            self._undo(targets)
+        for scheduler in sorted(moved, key=lambda each: moved[each].counter.rhythm(clock).follows):
+            schedulers.advance(scheduler, targets[scheduler])
+            moved[scheduler].seen = _counts(scheduler)
+        self.remember()
+
+    def _undo(self, targets: dict[Any, int]) -> None:
+        """Returns to the newest snapshot that is not beyond these counts, or else to the oldest one."""
+        while len(self._snapshots) > 1 and any(count > target for count, target in zip(self._snapshots[-1].counts, targets.values())):
+            self._snapshots.pop()
+        if self._snapshots and self._snapshots[-1].counts != list(map(schedulers.count, targets)):
+            self._snapshots[-1].restore()
+
+    def remember(self) -> None:
+        moved = [scheduler for scheduler, each in self._followed.items() if not each.is_placed]
+        if self._snapshots and len(self._snapshots[-1].counts) != len(moved):
+            self._snapshots.clear()
+        if moved and (not self._snapshots or self._snapshots[-1].counts != list(map(schedulers.count, moved))):
+            self._snapshots.append(schedulers.Snapshot(moved))
+
+    def saved(self) -> dict[str, dict[str, Any]]:
+        return {name: asdict(self._followed[each].counter) for name, each in self._named().items() if each in self._followed}
+
+    def restore(self, counters: dict[str, Counter]) -> None:
+        self._restored = counters
+
+    def on_loaded(self, clock: Clock | None) -> None:
+        """The schedulers have loaded their saved states."""
+        self._snapshots.clear()
+        self._followed.clear()
+        for name, scheduler in self._named().items():
+            counter = self._restored.get(name) or Counter(schedulers.count(scheduler))
+            if clock and not counter.rhythm(clock).follows:
+                counter.set(clock, 0, schedulers.count(scheduler))
+            self._followed[scheduler] = _Followed(counter, _counts(scheduler))
 
 
-def _count(scheduler: Any) -> int:
-    """A `ChainedScheduler` has no count of its own."""
-    return int(scheduler.last_epoch) if hasattr(scheduler, "last_epoch") else _count(scheduler._schedulers[0])
-
-
-def _copied(value: Any) -> Any:
-    """Copies containers and tensors, and shares all other objects."""
-    if isinstance(value, torch.Tensor):
-        return value.clone()
-    if type(value) is dict:
-        return {key: _copied(each) for key, each in value.items()}
-    return [_copied(each) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value
+def _counts(scheduler: Any) -> tuple[int, int]:
+    """A scheduler's count, and the calls of its `step`. Some classes do not count the latter."""
+    return schedulers.count(scheduler), getattr(scheduler, "_step_count", 0)

@@ -17,7 +17,7 @@ LIBRARIES = os.path.dirname(os.__file__), os.path.dirname(os.path.dirname(__file
 
 
 @cache
-def _tree(file: str) -> ast.Module:
+def tree(file: str) -> ast.Module:
     """Empty for a file that cannot be read. A notebook's cells are in `linecache`."""
     try:
         return ast.parse("".join(linecache.getlines(file)))
@@ -30,7 +30,7 @@ def names_used(script: str) -> frozenset[str]:
     """Imports, and attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it imports."""
     names = set()
     for file in files_of(script):
-        for node in ast.walk(_tree(file)):
+        for node in ast.walk(tree(file)):
             if isinstance(node, ast.Attribute):
                 names |= {f".{node.attr}", f"{getattr(node.value, 'id', '')}.{node.attr}"}
             elif isinstance(node, ast.ImportFrom):
@@ -54,7 +54,7 @@ def files_of(script: str) -> list[str]:
     """A script, and the files of its folder that it imports."""
     files = [script]
     for file in files:
-        for node in ast.walk(_tree(file)):
+        for node in ast.walk(tree(file)):
             for imported in _imported(node, file, script):
                 if imported not in files and len(files) < FILES:
                     files.append(imported)
@@ -62,7 +62,7 @@ def files_of(script: str) -> list[str]:
 
 
 def is_library(file: str) -> bool:
-    return "site-packages" in file or file.startswith(LIBRARIES)
+    return "site-packages" in file or "dist-packages" in file or file.startswith(LIBRARIES)
 
 
 def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
@@ -85,7 +85,7 @@ def in_loop(frame: FrameType | None) -> bool:
     while frame:
         code = frame.f_code
         if not is_library(code.co_filename):
-            if _repeats(_tree(code.co_filename), frame.f_lineno or 0, innermost, False):
+            if _repeats(tree(code.co_filename), frame.f_lineno or 0, innermost, False):
                 return True
             innermost = False
         frame = frame.f_back if code.co_name != "<module>" else None

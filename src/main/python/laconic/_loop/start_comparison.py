@@ -14,6 +14,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._loop.connection import Connection, Request
 from laconic._loop.peers import Peers
+from laconic.errors import UsageError
 
 
 class StartComparison:
@@ -22,7 +23,7 @@ class StartComparison:
         self._connection, self._peers, self._buffers = connection, peers, buffers
         self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
         cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
-        self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests)}
+        self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests), "dealt": bool(connection.sharing.dealt_to)}
         self._update: str | None = None  # the hash of the first round's result
         peers.publish("start", self._own)
         peers.topics["digests"] = self._differing
@@ -38,6 +39,10 @@ class StartComparison:
             return
         workers = {k: each for k, each in enumerate(self._peers.gather("start", own)) if each}
         workers.setdefault(worker, own)
+        for other, each in workers.items():
+            if each.get("dealt", False) != own["dealt"]:
+                why = "give all machines the same script" if "dealt" in each else "stop the run, upgrade all machines, and type the same commands"
+                raise UsageError(f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: {why}')
         _share_cores(sum(each["machine"] == own["machine"] for each in workers.values()))
         if workers[min(workers)]["buffers"] == own["buffers"]:
             return
@@ -49,8 +54,8 @@ class StartComparison:
         self._connection.warn(f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none.")
 
     def publish_update(self, exchange: Exchange) -> None:
-        """Call it before each report."""
-        if self._connection.round == self._connection.first_round and self._peers.others and exchange.differs():
+        """Call it before each report. With `pace="own"`, `FirstSteps` compares the workers instead."""
+        if self._connection.round == self._connection.first_round and self._peers.others and not self._connection.sharing.dealt_to and exchange.differs():
             self._update = exchange.digest()
             self._peers.publish("update", self._update)
 

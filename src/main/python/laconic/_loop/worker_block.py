@@ -15,40 +15,37 @@ from torch.utils.data import DataLoader
 from laconic import _device
 from laconic._channel import group
 from laconic._data.sized_iterable import SizedIterable
-from laconic._loop import source
-from laconic._loop.block import Block
+from laconic._loop import own_counts, source
+from laconic._loop.block import Block, Range
 from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
 from laconic._loop.optimizers import variables
+from laconic._loop.own_pace import OwnPace
 from laconic._loop.passes import Passes
 from laconic._loop.step_check import REMEDY
 from laconic.errors import UsageError
 
 T = TypeVar("T")
 
+BEHIND_MAX = 3
+"""A slow worker may make up for fewer multiples of `run.every` in its next iterations."""
+
 
 class Stopped(BaseException):
     """Leaves the block when the run is over. A script's `except Exception` does not catch it."""
 
 
-class _Range(SizedIterable[int]):
-    """Can be indexed and reversed, as the range that it wraps."""
-
-    def __getitem__(self, index: Any) -> Any:
-        return self._original[index]
-
-
 class WorkerBlock(Block):
     """A worker's `run`. A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step."""
 
-    def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer]) -> None:
+    def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool) -> None:
         with loop.reporting_errors():
-            super().__init__(optimizer)
+            super().__init__(optimizer, own_pace)
         self._loop, self._passes = loop, Passes(loop)
         self._multiples = loop.multiples
-        self._mark = 0  # with `pace="own"`, the multiple that `every` has last been true for, until the next step
-        self._epoch_loops = 0
+        self._epoch_loops = self._step_loops = 0
         self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
+        self._places: set[str] = set()
         self._inside = self._shards = self._step_read = False
 
     @property
@@ -64,7 +61,12 @@ class WorkerBlock(Block):
         if self._loop.started and self._loop.recovery.target and not self._step_read:  # A loop without a loader begins here.
             self._step_read = True
             self._loop.recovery.load_new_objects()
+        if self._loop.pace and self._inside:
+            self._loop.pace.update()
         return self._loop.position.step
+
+    def _move_to(self, step: int) -> None:
+        self._loop.position.step = step
 
     def __enter__(self) -> Block:
         if self._loop.started:
@@ -79,6 +81,11 @@ class WorkerBlock(Block):
             self._passes.seed_common(self._loop.sharing.seed, "block")
         else:
             self._warn_of_unshared_loader(caller)
+        if self._loop.pace:
+            for warning in own_counts.warnings(files):
+                self._loop.warn(warning)
+            if not self._shards and not any(".compile" in source.names_used(file) for file in files):
+                self._loop.first_steps.watch_inputs()
         return super().__enter__()
 
     def _warn_of_unshared_loader(self, caller: FrameType) -> None:
@@ -108,6 +115,8 @@ class WorkerBlock(Block):
             if not loop.ended and loop.peers.others and loop.rounds.is_changed():
                 loop.fail(UsageError(f"the weights have changed, but the {idle}: give it the optimizer that trains the model; {REMEDY}"))
             loop.warn(f"The {idle}, so nothing was exchanged.")
+        if loop.pace and not self._unfinished:
+            self._check_multiples(loop.position.step, 1)
         own = self._weights_set_by_script()
         loop.leave(f"the script has left its loop {self._unfinished}" if self._unfinished else "")
         with torch.no_grad():
@@ -161,8 +170,8 @@ class WorkerBlock(Block):
         self._check()
         self._loop.rounds.before_step()
         if self._loop.pace and optimizer is self._counted_optimizer:
-            self._mark = 0
             self._loop.pace.before_step()
+            self._loop.first_steps.before_step(optimizer, self._loop.pace.timeline.optimizer_steps)
         self._loop.scale_rate(optimizer)
         super()._pre_hook(optimizer)
 
@@ -189,23 +198,48 @@ class WorkerBlock(Block):
 
     def steps(self, count: int) -> Iterable[int]:
         self._loop.status.steps = count
-        steps = range(self.step, count)
+        steps, place = range(self.step, count), self._place_of(sys._getframe(1))
         if self._is_after_block():
             return steps
-        return _Range(steps, lambda: self._steps(steps), lambda: len(steps))
+        return Range(steps, lambda: self._steps(steps, place), lambda: len(steps))
 
-    def _numbers(self, steps: range) -> Generator[int, None, None]:
+    def _place_of(self, caller: FrameType) -> str:
+        """Names a loop of the script. The script may have made an EMA before that loop."""
+        place = f"{caller.f_code.co_name} {caller.f_lineno}"
+        if self._loop.pace and place not in self._places:
+            self._places.add(place)
+            self._multiples.begin_pass()
+            self._loop.averages.find(value for _, value in variables(caller, {}))
+        return place
+
+    def _dealt_numbers(self, pace: OwnPace, stop: int, place: str) -> Generator[int, None, None]:
+        recovery, self._step_loops = self._loop.recovery, self._step_loops + 1
+        if recovery.target and self._step_loops <= pace.phases.last:
+            recovery.load_new_objects()
+        elif recovery.target:  # A schedule that the script has made for this loop has no saved state.
+            recovery.finish_restore()
+        if not recovery.target and 0 < stop <= self.step and pace.phases.last not in pace.phases.broken:
+            self._loop.warn(
+                f"run.steps({stop}) has no step, because the run is at step {self.step}. Its argument is the step at which the loop ends:"
+                f" for {stop} further steps, write run.steps({self.step + stop})."
+            )
+        self._multiples.begin_pass()
+        with closing(pace.steps(self._step_loops, stop, place)) as dealt:
+            for step in dealt:
+                yield step
+                self._catch_up()
+        self._check()
+        if not recovery.target:
+            self._check_multiples(stop, 1)
+
+    def _numbers(self, steps: range, place: str) -> Generator[int, None, None]:
         """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
         loop = self._loop
-        if loop.pace and steps and not self._is_outside_training():
-            with closing(loop.pace.steps(steps.stop)) as dealt:
-                for step in dealt:
-                    yield step
-                    self._catch_up()
-            self._check()
+        if loop.pace and not self._is_outside_training():
+            yield from self._dealt_numbers(loop.pace, steps.stop, place)
             return
         skipped = loop.recovery.skipped if self._inside else 0
-        for step in steps:
+        for step in self._as_positions(steps) if self._has_own_pace and not self._is_outside_training() else steps:
             if self._inside:
                 self._catch_up()
                 step += loop.recovery.skipped - skipped
@@ -213,8 +247,8 @@ class WorkerBlock(Block):
                 return
             yield step
 
-    def _steps(self, steps: range) -> Iterator[int]:
-        with self._in_pass() if self._inside else nullcontext(), closing(self._numbers(steps)) as numbers:
+    def _steps(self, steps: range, place: str) -> Iterator[int]:
+        with self._in_pass() if self._inside else nullcontext(), closing(self._numbers(steps, place)) as numbers:
             for step in numbers:
                 if self._inside:
                     self._passes.count_batch()
@@ -226,10 +260,8 @@ class WorkerBlock(Block):
         """Catches up with a worker that is ahead. A loop with epochs or passes catches up there instead."""
         recovery, position = self._loop.recovery, self._loop.position
         if not position.epoch and not position.passes:
-            if recovery.catch_up(lambda other: other.step > position.step):
+            if recovery.catch_up(lambda other: other.step > position.step) and not self._loop.pace:
                 recovery.finish_restore()
-                if self._loop.pace:
-                    self._loop.pace.resume_steps()
             self._check()
 
     def epochs(self, *bounds: int) -> Iterable[int]:
@@ -267,14 +299,15 @@ class WorkerBlock(Block):
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
         if self._is_after_block():
             return loader
-        return SizedIterable(loader, lambda: self._batches(loader), lambda: self._passes.shard(loader).count())
+        place = self._place_of(sys._getframe(1))
+        return SizedIterable(loader, lambda: self._batches(loader, place), lambda: self._passes.shard(loader).count())
 
-    def _batches(self, loader: Iterable[T]) -> Iterator[T]:
+    def _batches(self, loader: Iterable[T], place: str) -> Iterator[T]:
         if self._is_outside_training():
             yield from loader
             return
         self._check()
-        with self._in_pass(), closing(self._passes.batches(loader)) as batches:
+        with self._in_pass(), closing(self._passes.batches(loader, place)) as batches:
             yield from batches
         self._check()
 
@@ -284,9 +317,10 @@ class WorkerBlock(Block):
         self._check()
         position = self._loop.position
         position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
-        position.step = max(position.step, self._mark)  # The lower steps are done, and workers that meet are at one step.
-        highest = self._loop.average(mark=self._mark)
-        if self._mark:
+        mark = self._loop.pace.mark if self._loop.pace else 0
+        position.step = max(self.step if mark else position.step, mark)  # The lower steps are done, and workers that meet are at one step.
+        highest = self._loop.average(mark=mark)
+        if mark:
             self._multiples.skip_to(highest)
         self._check()
 
@@ -295,9 +329,20 @@ class WorkerBlock(Block):
         with self._loop.reporting_errors() if self._inside else nullcontext():
             if not pace or self._is_outside_training():
                 return super()._is_due(interval, line)
-            is_due = self._multiples.is_due(interval, line, pace.before, pace.upcoming())
-        self._mark = self._multiples.last[1] if is_due and self._multiples.last else self._mark
+            is_due = self._multiples.is_due(interval, line, pace.timeline.before, pace.upcoming(), pace.timeline.is_in_iteration)
+        if is_due and self._multiples.last:
+            pace.mark = self._multiples.last[1]
+            self._check_multiples(pace.timeline.before, BEHIND_MAX)
+            if interval > 1:
+                pace.timeline.begin_event()
         return is_due
+
+    def _check_multiples(self, position: int, multiples: int) -> None:
+        if interval := self._multiples.behind(position, multiples):
+            self._loop.connection.warn_once(
+                f"A worker has too few iterations to see each multiple of run.every({interval}). To see all, write"
+                f" `while run.every({interval}):` as the last lines of the loop."
+            )
 
 
 def _is_completed(epoch: tuple[int, int], at: Position) -> bool:

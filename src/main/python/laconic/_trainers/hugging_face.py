@@ -12,6 +12,7 @@ from importlib import import_module
 from typing import Any
 
 import torch
+from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 
 from laconic._channel import group
 from laconic._data.shard import length
@@ -91,6 +92,12 @@ class HuggingFaceLoop(TrainerLoop):
         first = self.first_batch() if self._first_step else None
         return batches - first[1] if batches and first else batches
 
+    @property
+    def _reached(self) -> int:
+        """The step at which an epoch has ended."""
+        step: int = self.trainer.state.global_step
+        return step
+
     def _next_epoch(self) -> None:
         self._epoch, self._epoch_began, self.restored = self._epoch + 1, self.trainer.state.global_step, None
 
@@ -103,6 +110,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._check()
         trainer.create_optimizer()
         scaler = {"scaler": trainer.accelerator.scaler} if trainer.accelerator.scaler else {}
+        self.loop.admission.accumulation = trainer.args.gradient_accumulation_steps
         self._best = BestCheckpoint(self, "best")
         if trainer.args.load_best_model_at_end:
             self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
@@ -141,6 +149,9 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _on_train_begin(self) -> None:
         state = self.trainer.state
+        schedule = getattr(self.trainer.lr_scheduler, "scheduler", self.trainer.lr_scheduler)
+        if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):  # No search finds GreedyLR.
+            self.loop.objects.named["lr_scheduler"] = schedule
         self.finish_restore()
         if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.
             vars(state).update({key: value for key, value in self.restored["state"].items() if key.startswith("best_")})
@@ -160,7 +171,8 @@ class HuggingFaceLoop(TrainerLoop):
         state = self.trainer.state
         is_empty = state.global_step == max(self._epoch_began, self._first_step) < state.max_steps
         self.has_run_dry = is_empty and self.trainer.control.should_training_stop and not self.should_stop
-        self._next_epoch()
+        if self._reached < state.max_steps:  # Else a longer training goes on in this epoch.
+            self._next_epoch()
         self.trainer.control.should_training_stop |= self.should_stop
 
     def _training_step(self, step: Method, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:

@@ -2,9 +2,15 @@
 
 from __future__ import annotations
 
+import ast
+import copy
+import inspect
+import textwrap
 from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import Any
+
+import torch
 
 from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
@@ -27,6 +33,7 @@ class OwnPaceLoop(HuggingFaceLoop):
         self._has_moved = self._is_epoch_over = False
         self._losses: dict[str, tuple[Any, int]] = {}  # the sums and counts of this worker's steps since the last log, and of all
         self._own_steps = 0  # of the last logged loss
+        self._periodic: list[Any] = []  # the callbacks that get `on_step_end` for the other workers' steps, too
         self._counted = 0, 0.0  # the tokens and operations at the last meeting
         transformers = import_module("transformers")
         self._flow = transformers.DefaultFlowCallback()
@@ -54,12 +61,12 @@ class OwnPaceLoop(HuggingFaceLoop):
         def batches() -> Iterator[Any]:
             if not self.training or self.should_stop or not self.first_batch():
                 return
-            seed, epoch, shard = self.loop.sharing.seed, self._epoch, self.passes.shard(loader)
+            seed, epoch, shard = self.loop.sharing.seed, self._epoch, self.passes.shard(loader, begins_pass=True)
             self.passes.seed_own(seed, epoch, self._at)
             steps = range(epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began, self.trainer.state.max_steps)
             accumulation = self.trainer.args.gradient_accumulation_steps
             self._pass = dealt = self._pace.open_epoch(shard, (seed, epoch, 0), self.passes.next, epoch, steps, accumulation)
-            while (batch := dealt.deal.load()) is not END:
+            while (batch := self._pace.load(dealt)) is not END:
                 self._pace.receive(dealt)
                 yield batch
 
@@ -69,11 +76,16 @@ class OwnPaceLoop(HuggingFaceLoop):
         self._counted = tuple(self.restored["counted"]) if self.restored else self._counted
         super()._on_train_begin()
         self._at = self._goal = self.trainer.state.global_step
+        callbacks = self.trainer.callback_handler.callbacks
+        self._periodic = list(filter(_is_periodic, callbacks))
+        for callback in self._periodic:  # A repeated step does not move `global_step`.
+            wrap(callback, "on_step_end", lambda end, *more, **named: end(*more, **named) if self._has_moved else None)
+        self.loop.averages.find(each for each in callbacks if each not in self._periodic)
 
     def _after_own_step(self) -> None:
         """Runs before the trainer's other callbacks."""
         self.trainer.state.global_step = self._at  # A state may be saved while this worker waits for its next number.
-        self._losses = {each: _added(self._losses.get(each), self._loss) for each in ("loss", "train_loss")}
+        self._losses = {each: _added(self._losses.get(each), self._loss, self.trainer.args.logging_nan_inf_filter) for each in ("loss", "train_loss")}
         if not self.loop.ended:
             self.loop.count_step()
             self._goal = max(self._goal, self._pace.upcoming())
@@ -85,7 +97,7 @@ class OwnPaceLoop(HuggingFaceLoop):
     def _move(self) -> bool:
         """Goes to the next stop on the way to the goal. Returns whether there was one."""
         state, before = self.trainer.state, self._at
-        intervals = [int(each) for each in (state.logging_steps, state.eval_steps, state.save_steps) if each and each >= 1]
+        intervals = [int(each) for each in (state.logging_steps, state.eval_steps, state.save_steps, bool(self._periodic)) if each and each >= 1]
         self._at = state.global_step = min([self._goal, *(before - before % each + each for each in intervals)])
         self.loop.position.step = max(self.loop.position.step, self._at)
         if self._steps_per_epoch:
@@ -105,6 +117,10 @@ class OwnPaceLoop(HuggingFaceLoop):
         if dealt:
             self._pace.close(dealt)
 
+    @property
+    def _reached(self) -> int:
+        return self._goal
+
     def _next_epoch(self) -> None:
         super()._next_epoch()
         self._epoch_began = self._goal
@@ -117,11 +133,16 @@ class OwnPaceLoop(HuggingFaceLoop):
             handle(*arguments, **named)
         vars(trainer.control).update(dict.fromkeys(EVENTS, False))
         while not self.should_stop and not self.stops_early() and self._move():
-            self._flow.on_step_end(trainer.args, trainer.state, trainer.control)
+            self._end_skipped_step()
             handle(*arguments, **named)
         if is_epoch_over:
             vars(trainer.control).update(flagged)
             handle(*arguments, **named)
+
+    def _end_skipped_step(self) -> None:
+        trainer, handler = self.trainer, copy.copy(self.trainer.callback_handler)
+        self._has_moved, handler.callbacks = True, [self._flow, *self._periodic]
+        trainer.control = handler.on_step_end(trainer.args, trainer.state, trainer.control)
 
     def take_common_model(self) -> None:
         """A worker that has been away may be behind the others by a stop. It would stay so, and wait at every step."""
@@ -154,5 +175,26 @@ class OwnPaceLoop(HuggingFaceLoop):
         return self._own_steps
 
 
-def _added(so_far: tuple[Any, int] | None, loss: Any) -> tuple[Any, int]:
-    return (so_far[0] + loss, so_far[1] + 1) if so_far else (loss, 1)
+def _added(so_far: tuple[Any, int] | None, loss: Any, filters: bool) -> tuple[Any, int]:
+    """filters: whether the mean so far stands in for a loss that is not finite, as in the trainer."""
+    total, count = so_far or (torch.zeros_like(loss), 0)
+    return total + (torch.where(loss.isfinite(), loss, total / max(1, count)) if filters else loss), count + 1
+
+
+def _is_periodic(callback: Any) -> bool:
+    """Whether a callback waits for certain values of `global_step`, as that of TRL's `sync_ref_model` does."""
+    method = type(callback).on_step_end
+    if method.__module__.startswith(("transformers.", "laconic.")):
+        return False
+    try:
+        nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
+    except (OSError, SyntaxError, TypeError):
+        return False
+    names = {"global_step", *(ast.unparse(each.targets[0]) for each in nodes if isinstance(each, ast.Assign) and _reads(each.value, {"global_step"}))}
+    remainders = [each for each in nodes if isinstance(each, ast.BinOp) and isinstance(each.op, ast.Mod)]
+    equalities = [each for each in nodes if isinstance(each, ast.Compare) and isinstance(each.ops[0], (ast.Eq, ast.In))]
+    return any(_reads(each.left, names) for each in remainders) or any(_reads(each.left, names) for each in equalities)
+
+
+def _reads(node: ast.AST, names: set[str]) -> bool:
+    return any(getattr(each, "attr", getattr(each, "id", None)) in names for each in ast.walk(node))

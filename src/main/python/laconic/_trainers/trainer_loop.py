@@ -82,7 +82,7 @@ class TrainerLoop:
         return "steps of the trainer", ""
 
     def state_dict(self) -> dict[str, Any]:
-        return {**self.trainer_state(), "stopping": self.loop.connection.stopping}
+        return {**self.trainer_state(), "stopping": self.loop.connection.stopping and not self.loop.connection.left}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
         self.restored, self.was_restarted = state, True
@@ -150,7 +150,7 @@ class TrainerLoop:
                 return
             epoch, done = first
             turn = next(turns.setdefault(epoch, count()))
-            shard = self.passes.shard(loader)
+            shard = self.passes.shard(loader, begins_pass=True)
             self.passes.seed_own(loop.sharing.seed, epoch, turn, done)
             items = shard.batches((loop.sharing.seed, epoch, turn), 0 if turn else done % (shard.count() or done + 1))
             batch = self.passes.next(items)

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import laconic.process.deal.Dealer;
 import laconic.process.deal.Hand;
+import laconic.process.deal.Numbers;
 
 /**
  * Runs a dealer and its workers' hands through some epochs in virtual time. A seed draws the speeds, the loaders, and one kind of trouble.
@@ -54,7 +55,7 @@ final class DealSimulation {
     private final Set<Long> inModel = new HashSet<>();
     private final List<String> violations = new ArrayList<>();
 
-    private Dealer dealer = new Dealer();
+    private Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
     private long missedByEarlierDealers;
     private long now;
     private long order;
@@ -118,7 +119,7 @@ final class DealSimulation {
     /** The numbers below a board's settled one must be in the model, or a run that continues from there would lack them. */
     private void restart(boolean ofAll) {
         missedByEarlierDealers += dealer.missed();
-        dealer = new Dealer();
+        dealer = new Dealer(Numbers.Lane.BATCHES);
         int epoch = scripts.stream().mapToInt(each -> each.epoch).max().orElseThrow();
         long settled = scripts.get(0).hand.settled();
         if (ofAll && settled >> Integer.SIZE == epoch) {
@@ -167,7 +168,7 @@ final class DealSimulation {
             this.step = step;
             this.epoch = epoch;
             fetchesAhead |= prefetch > 1;
-            hand = new Hand(random.nextLong(), settled);
+            hand = new Hand(random.nextLong(), Numbers.Lane.BATCHES, settled);
         }
 
         void start() {

@@ -8,6 +8,7 @@ import java.util.stream.LongStream;
 import laconic.method.split.SplitRule;
 import laconic.process.deal.Dealer;
 import laconic.process.deal.Hand;
+import laconic.process.deal.Numbers;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dlaconic.seeds=1000} tries more seeds. */
@@ -23,8 +24,12 @@ class DealerTest {
 
     @Test
     void theEffectiveWorkersAreAllSpeedsOverTheFastestAndLoseALostWorker() {
-        Dealer dealer = new Dealer();
-        Hand[] hands = {new Hand(1, 0), new Hand(2, 0), new Hand(3, 0)};
+        Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
+        Hand[] hands = {
+            new Hand(1, Numbers.Lane.BATCHES, 0),
+            new Hand(2, Numbers.Lane.BATCHES, 0),
+            new Hand(3, Numbers.Lane.BATCHES, 0)
+        };
         long[] stepMillis = {100, 200, 500};
         for (int worker = 0; worker < hands.length; worker++) {
             for (int step = 0; step < 4; step++) {
@@ -54,9 +59,9 @@ class DealerTest {
     /** Both scripts would stop at 400, but worker 0 finds that the stream has only two numbers. */
     @Test
     void aWorkerLearnsTheEndThatAnotherHasFound() {
-        Dealer dealer = new Dealer();
-        Hand first = new Hand(1, 0);
-        Hand second = new Hand(2, 0);
+        Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
+        Hand first = new Hand(1, Numbers.Lane.BATCHES, 0);
+        Hand second = new Hand(2, Numbers.Lane.BATCHES, 0);
         first.draw(0, 400);
         first.onBoard(dealer.answer(0, first.note(0), 0));
         assertThat(List.of(first.draw(0, 400), first.draw(0, 2))).containsExactly(0L, 1L);
@@ -71,10 +76,42 @@ class DealerTest {
 
     @Test
     void aNoteThatComesTwiceIsIgnored() {
-        Dealer dealer = new Dealer();
-        Hand.Note note = new Hand(1, 0).note(0);
+        Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
+        Hand.Note note = new Hand(1, Numbers.Lane.BATCHES, 0).note(0);
 
         assertThat(dealer.answer(0, note, 0).held()).containsExactly(0L, 1L);
         assertThat(dealer.answer(0, note, 1)).isNull();
+    }
+
+    @Test
+    void aShorterLoopAfterABreakTakesUpTheNumberThatWasNotTrained() {
+        Dealer dealer = new Dealer(Numbers.Lane.STEPS);
+        Hand hand = new Hand(1, Numbers.Lane.STEPS, 0);
+        hand.receive(next(dealer, hand, 0, 1_000_000), 0);
+        hand.undo(1);
+        hand.closePass(0);
+
+        assertThat(List.of(next(dealer, hand, 0, 1), next(dealer, hand, 0, 1), next(dealer, hand, 1, 3)))
+                .containsExactly(0L, Hand.OVER, 1L);
+    }
+
+    /** The checkpoint was written when the script had left a pass of ten batches, of which the model had seven. */
+    @Test
+    void batchesThatAStopHasCutOffTheirPassAreCounted() {
+        long second = 1L << Integer.SIZE;
+        Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
+        Hand hand = new Hand(1, Numbers.Lane.BATCHES, 7);
+        hand.onEnded(10);
+
+        assertThat(next(dealer, hand, second, second + 10)).isEqualTo(second);
+        hand.leave();
+        dealer.answer(0, hand.note(0), 0);
+        assertThat(dealer.missed()).isEqualTo(3);
+    }
+
+    private static long next(Dealer dealer, Hand hand, long from, long limit) {
+        long number = hand.draw(from, limit);
+        hand.onBoard(dealer.answer(0, hand.note(0), 0));
+        return number == Hand.WAIT ? hand.draw(from, limit) : number;
     }
 }

@@ -192,7 +192,8 @@ public final class ProgressLine implements Consumer<Report> {
                 .forEach(each -> out.println((line ? CLEAR : "") + each));
         double still = reported.max(Field.TIME_S) - stepped.max(Field.TIME_S);
         if (still >= STILL_SECONDS && !(still < STILL_STEPS * now.max(Field.STEP_S))) {
-            return String.join("  ", LoopText.position(now, LoopProgress.evaluatedLoss(row))) + "  no step for "
+            return String.join("  ", LoopText.position(now, LoopProgress.evaluatedLoss(row)))
+                    + (now.isDealt() ? "  no exchange for " : "  no step for ")
                     + Units.seconds(still);
         }
         double left = DoubleStream.of(

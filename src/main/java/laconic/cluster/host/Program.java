@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import laconic.cluster.rules.Seating;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
 import laconic.node.NodeFactory;
@@ -52,6 +53,16 @@ public record Program(
         /** For a server: the members that are to host the first workers unless a client names one, in order, as host:port. */
         default List<String> firstMembers() {
             return List.of();
+        }
+
+        /** For a server: which slots suit which members. */
+        default Seating seating() {
+            return Seating.ANY;
+        }
+
+        /** For a member: whether the workers' folder stays when their run has ended for good. */
+        default boolean keepsFolder() {
+            return false;
         }
 
         /** For the server of a cluster for one run: the largest number of members; else 0. */

@@ -34,6 +34,7 @@ import laconic.cluster.protocol.Services;
 import laconic.cluster.rules.MemberWait;
 import laconic.cluster.rules.Placement;
 import laconic.cluster.rules.Roster;
+import laconic.cluster.rules.Seating;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.frame.FrameCodec;
@@ -252,6 +253,11 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             plan.actor().tell(new RunActor.Stalled(reason));
         }
         return this;
+    }
+
+    @Override
+    public Seating seating() {
+        return plan.host().assembler().seating();
     }
 
     @Override

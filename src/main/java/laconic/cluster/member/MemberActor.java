@@ -178,7 +178,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     private Behavior<Commands.Member> end(Control.End end) {
         hosting.end(end.session());
-        if (end.over()) {
+        if (end.over() && !assembler.keepsFolder()) {
             closed = closed.whenCompleteAsync((done, e) -> folders.remove(end.session()), blocking());
         }
         return this;

@@ -161,6 +161,7 @@ final class PersistentRun implements NodeActor.StateStore {
             log.agree(program.contract());
         }
         hub = program.factory().start(program.n(), term(), term() > 0);
+        hub.limitServers(assembler.seating()::mayServe);
         List<Row> rows = reports.stream()
                 .filter(report -> report instanceof Report.Evaluated)
                 .map(report -> ((Report.Evaluated) report).row())

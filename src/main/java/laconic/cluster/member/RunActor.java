@@ -38,6 +38,7 @@ import laconic.node.Durable;
 import laconic.node.Report;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Server-side actor that manages one run from submission to end: it builds or resumes the run, deploys it, and forwards its reports to
@@ -64,7 +65,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private record Reported(long number, Report report) implements Commands.Run {}
 
     /** The hub has failed with training to lose, as after an error in all scripts of {@code laconic join}. The run's state stays. */
-    private record Suspended(String reason) implements Commands.Run {}
+    private record Suspended(Report.Outcome outcome, String reason) implements Commands.Run {}
 
     /** A status message for the waiting user. */
     record Notice(String text) implements Commands.Run {}
@@ -177,7 +178,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 .onMessage(Notice.class, this::notice)
                 .onMessage(Ended.class, this::end)
                 .onMessage(Stalled.class, this::giveUp)
-                .onMessage(Suspended.class, it -> hasEnded ? this : suspend(failed(it.reason)))
+                .onMessage(
+                        Suspended.class,
+                        it -> hasEnded ? this : suspend(new Report.Finished(it.outcome, it.reason, new double[0])))
                 .onMessageEquals(Event.BEGIN, this::begin)
                 .onMessageEquals(Event.BEGUN, this::begun)
                 .onMessageEquals(Event.CANCEL, this::cancel)
@@ -311,7 +314,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 run,
                 reports(self),
                 e -> {
-                    LOG.error("the hub of run {} failed", name, e);
+                    LOG.atLevel(e instanceof UncheckedIOException ? Level.INFO : Level.ERROR)
+                            .setCause(e)
+                            .log("the hub of run {} failed", name);
                     String reason = e instanceof UncheckedIOException disk
                             ? disk.getCause().getMessage()
                             : "the server failed: " + e;
@@ -363,8 +368,15 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             hasTraining[0] |=
                     report instanceof Report.RoundClosed && !stored.program().peerToPeer();
             if (report instanceof Report.Finished end
-                    && (end.lacksCheckpoint() || keepsFailed && hasTraining[0] && end.hasFailed())) {
-                self.tell(new Suspended(end.reason()));
+                    && (end.lacksCheckpoint()
+                            || keepsFailed
+                                    && hasTraining[0]
+                                    && (end.hasFailed()
+                                            || end.outcome() == Report.Outcome.DIVERGED
+                                                    && stored.program()
+                                                            .factory()
+                                                            .hasLoopCheckpoints()))) {
+                self.tell(new Suspended(end.outcome(), end.reason()));
                 return;
             }
             long now = System.nanoTime();

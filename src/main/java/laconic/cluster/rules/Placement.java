@@ -70,6 +70,10 @@ public final class Placement<M, N> {
             return false;
         }
 
+        default Seating seating() {
+            return Seating.ANY;
+        }
+
         /** Gives the hub these nodes' addresses. */
         void connect(Map<Integer, N> nodes);
 
@@ -302,6 +306,10 @@ public final class Placement<M, N> {
             boolean usable =
                     phase == Phase.RECALLING && asked && !wires.and(theirs).none();
             if (usable && recalling.found(member, there.keySet(), terms.n)) {
+                effects.seating()
+                        .onSeated(
+                                name.apply(member),
+                                there.keySet().stream().sorted().toList());
                 processes.put(member, number);
                 nodes.putAll(there);
                 narrow(member, theirs);
@@ -340,7 +348,13 @@ public final class Placement<M, N> {
         if (here >= terms.least()) {
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             int most = terms.members == 0 ? terms.n : Math.max(terms.members, terms.most);
-            roster.place(terms.n, most, terms.grows()).forEach(this::host);
+            List<Roster.Task<M>> inOrder = roster.place(terms.n, most, terms.grows());
+            if (terms.resumes && effects.seating() != Seating.ANY) {
+                inOrder.forEach(task -> roster.release(task.member()));
+                hostUnhosted();
+            } else {
+                inOrder.forEach(this::host);
+            }
         } else {
             reportWaiting(Roster.waiting(terms.least(), here)
                     + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
@@ -352,7 +366,9 @@ public final class Placement<M, N> {
         roster.assignUnhosted((member, slot) ->
                         machine(name.apply(member)).equals(machine(formerHosts.getOrDefault(slot, ""))))
                 .forEach(this::host);
-        roster.assignUnhosted((member, slot) -> true).forEach(this::host);
+        IntStream.iterate(Seating.BEST, fit -> fit >= 0, fit -> fit - 1).forEach(fit -> roster.assignUnhosted(
+                        (member, slot) -> effects.seating().fit(name.apply(member), slot) >= fit)
+                .forEach(this::host));
     }
 
     private static String machine(String hostPort) {
@@ -360,6 +376,7 @@ public final class Placement<M, N> {
     }
 
     private void host(Roster.Task<M> task) {
+        effects.seating().onSeated(name.apply(task.member()), task.slots());
         processes.put(task.member(), process);
         ask(task.member(), new Host(process++, task.slots(), phase == Phase.RUNNING || terms.term > 0));
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
@@ -35,6 +36,9 @@ public final class FirstSite extends Site {
     private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
     /** For each site, its host:port, or empty if it cannot be dialled. Completes when the probe has ended. */
     private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
+
+    /** For each site with a port, the host:port that is being probed, or has answered. */
+    private final Map<String, String> ports = new ConcurrentHashMap<>();
 
     private final Set<String> experiments = new HashSet<>();
     private volatile Directory directory = Directory.EMPTY;
@@ -76,6 +80,12 @@ public final class FirstSite extends Site {
         return directory;
     }
 
+    /** Where a member's site can be dialled; empty if it has no open port. This site has the word "first". */
+    public String addressOf(String member) {
+        String site = member.substring(0, member.lastIndexOf(':'));
+        return site.equals(name()) ? "first" : ports.getOrDefault(site, "");
+    }
+
     /** Allows the members to run an experiment. The sites learn it before any later message of Akka. */
     public synchronized void announce(String experiment) {
         if (experiments.add(hash(experiment))) {
@@ -104,6 +114,9 @@ public final class FirstSite extends Site {
     synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
         CompletableFuture<String> address = new CompletableFuture<>();
         addresses.put(link.peer(), address);
+        if (hello.port() != 0) {
+            ports.put(link.peer(), new HostPort(control.host(), hello.port()).toString());
+        }
         publish();
         measureNewcomer(link);
         link.threads().ended().thenAcceptAsync(reason -> {
@@ -124,6 +137,7 @@ public final class FirstSite extends Site {
             dialer(link.peer()).probe(address, name());
             return address;
         } catch (IOException e) {
+            ports.remove(link.peer());
             String text = "the first machine cannot connect to this one at " + address
                     + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
                     + ", so --listen has no effect";

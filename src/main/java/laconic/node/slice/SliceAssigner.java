@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -68,6 +69,7 @@ final class SliceAssigner {
     private boolean balancing;
 
     private boolean hasHadCheckpoint;
+    private IntPredicate mayServe = worker -> true;
 
     SliceAssigner(SliceSetup setup, Listener listener) {
         this.setup = setup;
@@ -91,6 +93,10 @@ final class SliceAssigner {
         known = in.number();
         in.numbers(lostSince);
         IntStream.range(0, n).filter(i -> !assignment.reachable().get(i)).forEach(this::setAside);
+    }
+
+    void limitServers(IntPredicate to) {
+        mayServe = to;
     }
 
     void onCheckpoint() {
@@ -200,7 +206,7 @@ final class SliceAssigner {
     private int preferredHost(int slice) {
         int first = setup.slices().host(slice);
         int present = assignment.hosts().get(slice).worker();
-        if (takesPart(first)) {
+        if (takesPart(first) && hasShare(first)) {
             return first;
         }
         boolean stays = !leaving.get(present);
@@ -232,7 +238,7 @@ final class SliceAssigner {
     }
 
     private boolean hasShare(int worker) {
-        return setup.slices().layout().hasShare(worker);
+        return setup.slices().layout().hasShare(worker) && mayServe.test(worker);
     }
 
     private void poll(Outbox out) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -141,6 +142,11 @@ public final class SlicedHubNode implements Node {
             hub.checkpointer().ifStrict(Math.max(0, released), this::state, out);
         }
         out.report(new Report.Checkpointed(round));
+    }
+
+    @Override
+    public void limitServers(IntPredicate mayServe) {
+        assigner.limitServers(mayServe);
     }
 
     @Override

@@ -202,6 +202,11 @@ public final class SlicedNode implements Node {
     }
 
     @Override
+    public boolean keepModel(long rounds, Outbox host) {
+        return checkpoints.writeIfDue(rounds, true, workers, host);
+    }
+
+    @Override
     public void onStart(Outbox host) {
         on(host, () -> {
             if (assigned) {

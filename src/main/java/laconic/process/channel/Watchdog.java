@@ -8,16 +8,28 @@ import java.nio.channels.Selector;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.CancellationException;
+import java.util.function.Consumer;
 
 /**
  * Waits on a script process's socket, and times out if the process hangs. The time-out is ten times the median of recent reply times, but
- * at least a given minimum. A process that uses the CPU without replying gets {@link #BUSY_FACTOR} times as long.
+ * at least a given minimum. A process that uses the CPU without replying gets up to {@link #BUSY_FACTOR} times as long.
  *
  * <p>It counts polls, not elapsed time, so that suspending the machine causes no time-out.
  */
 public final class Watchdog implements Closeable {
 
+    /** The environment variable that sets the minimum. */
+    public static final String VARIABLE = "LACONIC_SCRIPT_TIMEOUT";
+
     private static final int POLLS = 8;
+    private static final long POLL_MILLIS_MAX = 5_000;
+
+    /** A silence is first told after this time, and then whenever it is four times as long. */
+    private static final long TOLD_MILLIS = 30_000;
+
+    /** A longer minimum has room for a busy process already. */
+    private static final long BUSY_MILLIS_MAX = 30 * 60_000;
+
     private static final int BUSY_FACTOR = 15;
 
     private final long minimumMillis;
@@ -25,6 +37,7 @@ public final class Watchdog implements Closeable {
     private final Selector selector;
     private int replies;
     private volatile boolean cancelled;
+    private volatile Consumer<String> silence = how -> {};
 
     public Watchdog(Duration least) throws IOException {
         minimumMillis = least.toMillis();
@@ -36,10 +49,19 @@ public final class Watchdog implements Closeable {
         recentMillis[replies++ % recentMillis.length] = millis;
     }
 
+    /** The listener gets a phrase that says how long the process has been silent, and what will follow. */
+    public void onSilence(Consumer<String> listener) {
+        silence = listener;
+    }
+
     long limitMillis() {
+        return Math.max(minimumMillis, unusualMillis());
+    }
+
+    private long unusualMillis() {
         long[] sorted = Arrays.copyOf(recentMillis, Math.min(replies, recentMillis.length));
         Arrays.sort(sorted);
-        return Math.max(minimumMillis, sorted.length == 0 ? 0 : 10 * sorted[sorted.length / 2]);
+        return sorted.length == 0 ? 0 : 10 * sorted[sorted.length / 2];
     }
 
     /**
@@ -53,21 +75,30 @@ public final class Watchdog implements Closeable {
             throws IOException, ProcessGoneException {
         watch(channel, operation);
         long limit = limitMillis();
+        long busyLimit = Math.max(
+                Math.max(limit, BUSY_FACTOR * unusualMillis()), Math.min(BUSY_FACTOR * limit, BUSY_MILLIS_MAX));
+        long poll = Math.min(POLL_MILLIS_MAX, (limit + POLLS - 1) / POLLS);
+        long told = Math.max(TOLD_MILLIS, unusualMillis());
         long activity = -1;
         int idlePolls = 0;
-        for (int polls = 1; !ready(limit / POLLS); polls++) {
+        for (int polls = 1; !ready(poll); polls++) {
             if (!source.isAlive() && !ready(0)) {
                 throw new ProcessGoneException(source.describeExit());
             }
             long now = source.activityCounter();
             idlePolls = now == activity ? idlePolls + 1 : 0;
             activity = now;
-            if (idlePolls == POLLS) {
+            if (idlePolls * poll >= limit) {
                 throw new ProcessGoneException(source + " did nothing for " + seconds(limit));
             }
-            if (polls == POLLS * BUSY_FACTOR) {
-                throw new ProcessGoneException(
-                        source + " was busy for " + seconds(limit * BUSY_FACTOR) + " and said nothing");
+            if (polls * poll >= told) {
+                told *= 4;
+                silence.accept("for " + seconds(polls * poll)
+                        + ": its script is busy or hangs. Laconic restarts the script after " + seconds(limit) + " ("
+                        + VARIABLE + ")");
+            }
+            if (polls * poll >= busyLimit) {
+                throw new ProcessGoneException(source + " was busy for " + seconds(busyLimit) + " and said nothing");
             }
         }
     }

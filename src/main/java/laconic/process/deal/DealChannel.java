@@ -22,8 +22,8 @@ import laconic.process.channel.SocketPath;
  * one. Each request is a line of JSON, and only {@code draw} has a reply.
  *
  * <pre>
- * draw {lane, floor, limit, settled} → [the result of {@link Hand#draw}, settled, {@link Hand#othersLimit}]
- * receive {lane, number}, merged {lane, count}, close {lane, floor}, leave {lane}
+ * draw {lane, floor, limit, settled, ended} → [the result of {@link Hand#draw}, settled, {@link Hand#othersLimit}]
+ * receive {lane, number}, merged {lane, count}, undo {lane, count}, close {lane, floor, ended}, leave {lane}
  * </pre>
  */
 public final class DealChannel implements Closeable {
@@ -69,11 +69,14 @@ public final class DealChannel implements Closeable {
     private synchronized String handle(JsonNode request) throws InterruptedException {
         Hand hand = hands.computeIfAbsent(
                 request.get("lane").intValue(),
-                absent -> new Hand(process, request.path("settled").longValue()));
+                lane -> new Hand(
+                        process, Numbers.Lane.of(lane), request.path("settled").longValue()));
+        hand.onEnded(request.path("ended").longValue());
         long floor = request.path("floor").longValue();
         switch (request.get("do").textValue()) {
             case "receive" -> hand.receive(request.get("number").longValue(), System.nanoTime());
             case "merged" -> hand.onMerged(request.get("count").longValue());
+            case "undo" -> hand.undo(request.get("count").intValue());
             case "close" -> hand.closePass(floor);
             case "leave" -> hand.leave();
             default -> {

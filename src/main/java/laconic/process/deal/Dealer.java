@@ -30,14 +30,18 @@ public final class Dealer {
     /** The last steps of a worker that has left still travel, so it stays an effective worker for this long. */
     private static final long LEFT_NANOS = 10_000_000_000L;
 
+    /** After a stop the workers may resume on both sides of a pass's end. The last numbers of that pass wait so long for theirs. */
+    private static final long ARRIVAL_NANOS = 10_000_000_000L;
+
     private static final int REVOKED_MAX = 1 << 16;
 
+    private final Numbers.Lane lane;
     private final Map<Integer, Seat> seats = new TreeMap<>();
 
     /** The numbers below {@link #next} that wait for a worker. */
     private final TreeSet<Long> pool = new TreeSet<>();
 
-    /** Those of the pool whose worker was lost or has left, and whether its script had received them. */
+    /** Those of the pool whose worker was lost or has left, and whether the model lacks them if the run ends now. */
     private final TreeMap<Long, Boolean> orphans = new TreeMap<>();
 
     /** The numbers that were taken from a silent or lost worker, each with the workers that have trained it. */
@@ -47,10 +51,19 @@ public final class Dealer {
     private final TreeMap<Long, Long> limits = new TreeMap<>();
 
     private long next;
+
+    /** The highest {@link Hand.Note#ended}. */
+    private long ended;
+
+    private long beganNanos;
     private long repeated;
     private long missed;
     private double effectiveWorkers;
     private long steppedNanos;
+
+    public Dealer(Numbers.Lane lane) {
+        this.lane = lane;
+    }
 
     /** @return null for a note that is older than the last one */
     public Hand.Board answer(int worker, Hand.Note note, long nanos) {
@@ -70,7 +83,7 @@ public final class Dealer {
                 .toList();
         if (seat.takesPart()) {
             hurryEndOfPass(seat, heard, nanos);
-            deal(seat, players);
+            deal(seat, players, nanos);
         }
         if (hasStepped || note.count() == 0) {
             countEffectiveWorkers(nanos);
@@ -91,6 +104,8 @@ public final class Dealer {
             orphans.clear();
             limits.clear();
             next = note.settled();
+            ended = 0;
+            beganNanos = nanos;
         }
         Seat seat = new Seat(note, nanos);
         seats.put(worker, seat);
@@ -122,17 +137,21 @@ public final class Dealer {
 
     private void learn(Seat seat, Hand.Note note) {
         pool.headSet(note.settled()).clear();
-        // A script that waits in a later pass has left the earlier ones by break, or is in a run that continues.
-        next = Math.max(next, Math.max(note.settled(), note.waits() ? note.floor() : 0));
+        next = Math.max(next, note.settled());
+        ended = Math.max(ended, note.ended());
+        if (note.waits() && next < note.floor()) {
+            skipTo(note.floor());
+        }
         for (long number : Numbers.unpacked(note.returned())) {
-            if (seat.remove(number) && pool.add(number) && note.hasLeft() && number >= note.floor()) {
-                orphans.put(number, false);
+            boolean wasReceived = seat.received.contains(number);
+            if (seat.remove(number) && pool.add(number) && (wasReceived || note.hasLeft() && number >= note.floor())) {
+                orphans.put(number, wasReceived && number < note.floor());
             }
         }
         Numbers.unpacked(note.drawn()).forEach(number -> claim(seat, number, seat.drawn));
         Numbers.unpacked(note.received()).forEach(number -> claim(seat, number, seat.received));
         Numbers.unpacked(note.done()).forEach(number -> claim(seat, number, new TreeSet<>()));
-        if (note.limit() != Hand.NO_LIMIT) {
+        if (note.limit() != Hand.NO_LIMIT && lane == Numbers.Lane.BATCHES) {
             limits.merge(
                     Numbers.pass(note.limit()),
                     note.limit(),
@@ -147,6 +166,18 @@ public final class Dealer {
         seats.values().forEach(each -> each.held.removeIf(this::isBeyondItsPass));
         next = isBeyondItsPass(next) ? Numbers.nextPass(next) : next;
         orphans.keySet().retainAll(pool);
+        pool.subSet(Numbers.first(ended), ended).forEach(number -> orphans.put(number, true));
+    }
+
+    /** A script waits in a later pass. It has left the present one by break, or the run continues from a checkpoint of that moment. */
+    private void skipTo(long floor) {
+        while (next < ended && Numbers.pass(next) == Numbers.pass(ended)) {
+            pool.add(next++);
+        }
+        if (lane == Numbers.Lane.BATCHES && Numbers.pass(next) < Numbers.pass(floor)) {
+            limits.merge(Numbers.pass(next), next, Math::min);
+        }
+        next = floor;
     }
 
     /** A worker gets back the numbers that nobody else has yet. It also has numbers that an earlier dealer has dealt. */
@@ -182,7 +213,7 @@ public final class Dealer {
         }
     }
 
-    private void deal(Seat asker, List<Seat> players) {
+    private void deal(Seat asker, List<Seat> players, long nanos) {
         double fastest = players.stream()
                 .mapToDouble(each -> each.note.speed())
                 .filter(speed -> speed > 0)
@@ -192,7 +223,8 @@ public final class Dealer {
             if (give(number, players, fastest)) {
                 pool.remove(number);
                 orphans.remove(number);
-            } else if (seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
+            } else if (nanos - beganNanos >= ARRIVAL_NANOS
+                    && seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
                 pool.remove(number);
                 missed += orphans.remove(number) == null ? 0 : 1;
             }

@@ -38,6 +38,7 @@ public final class Hand {
      * @param floor the lowest number that the script can still train
      * @param limit the number after the last one of the script's newest pass, or {@link #NO_LIMIT}
      * @param settled all lower numbers are in the common model, as far as this worker knows
+     * @param ended the number after the last pass, or loop over {@code run.steps}, that the script has read to its end
      * @param speed numbers per second; 0 if not known yet
      * @param waits whether the script waits for a number
      * @param hasLeft whether the script takes no more numbers
@@ -49,6 +50,7 @@ public final class Hand {
             long floor,
             long limit,
             long settled,
+            long ended,
             double speed,
             boolean waits,
             boolean hasLeft,
@@ -70,6 +72,7 @@ public final class Hand {
     public record Board(long count, List<Long> held, long recalled, long undrawn, long settled, List<Long> limits) {}
 
     private final long process;
+    private final Numbers.Lane lane;
     private final TreeSet<Long> held = new TreeSet<>();
     private final TreeSet<Long> drawn = new TreeSet<>();
     private final Deque<Long> received = new ArrayDeque<>();
@@ -80,6 +83,7 @@ public final class Hand {
     private long floor;
     private long limit = NO_LIMIT;
     private long settled;
+    private long ended;
     private long undrawn;
     private List<Long> othersLimits = List.of();
     private long merged;
@@ -95,7 +99,8 @@ public final class Hand {
     private int dealt;
 
     /** @param settled as in the script's saved state; 0 without one */
-    public Hand(long process, long settled) {
+    public Hand(long process, Numbers.Lane lane, long settled) {
+        this.lane = lane;
         this.process = process;
         this.settled = settled;
     }
@@ -114,8 +119,8 @@ public final class Hand {
             isUrgent |= 2 * held.size() <= dealt || held.headSet(end).isEmpty();
             return number;
         }
-        if (undrawn >= end) {
-            floor = Math.max(floor, Numbers.nextPass(from));
+        if (undrawn >= end && returned.subSet(Math.min(floor, end), end).isEmpty()) {
+            floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
             return OVER;
         }
         waits = true;
@@ -151,6 +156,19 @@ public final class Hand {
         }
     }
 
+    /** The steps of the last {@code count} numbers that the script has received are lost, or were never taken. */
+    public void undo(int count) {
+        for (int k = 0; k < count; k++) {
+            returned.add(received.removeLast());
+        }
+        isUrgent = true;
+    }
+
+    /** As {@link Note#ended}. */
+    public void onEnded(long number) {
+        ended = Math.max(ended, number);
+    }
+
     /** The script has left its pass. It can train no number below {@code newFloor} any more. */
     public void closePass(long newFloor) {
         floor = Math.max(floor, newFloor);
@@ -181,7 +199,9 @@ public final class Hand {
     }
 
     public boolean isDue(long nanos) {
-        return sent == null || nanos - sentNanos >= (isUrgent ? URGENT_NOTE_NANOS : NOTE_NANOS);
+        return sent == null
+                || hasLeft != sent.hasLeft
+                || nanos - sentNanos >= (isUrgent ? URGENT_NOTE_NANOS : NOTE_NANOS);
     }
 
     public Note note(long nanos) {
@@ -193,6 +213,7 @@ public final class Hand {
                 floor,
                 limit,
                 settled,
+                ended,
                 speed(),
                 waits,
                 hasLeft,

@@ -8,10 +8,26 @@ import java.util.TreeSet;
 /** The numbers that are dealt. A number's upper half is a pass over a loader, and its lower half a batch of that pass. */
 public final class Numbers {
 
+    /** What a dealer's numbers stand for. */
+    public enum Lane {
+        /** All loops over {@code run.steps} are one pass without an end. So the next loop takes up where a {@code break} has left off. */
+        STEPS,
+        BATCHES;
+
+        public static Lane of(int number) {
+            return number == 0 ? STEPS : BATCHES;
+        }
+    }
+
     private Numbers() {}
 
     static long pass(long number) {
         return number >>> Integer.SIZE;
+    }
+
+    /** The first number of this number's pass. */
+    static long first(long number) {
+        return pass(number) << Integer.SIZE;
     }
 
     /** The first number of the pass after this number's. */

@@ -190,10 +190,13 @@ public final class LoopHub extends NodeWrapper {
         if (end != null) {
             return;
         }
-        end = finished;
+        boolean areAllRetired =
+                finished.isDeserted() && board.tally() != null && board.tally().isRetired();
+        end = areAllRetired
+                ? finished.with(Report.Outcome.DIVERGED, "the weights of every worker were not finite three times")
+                : finished;
         meter.report(rounds, host());
-        board.warnOfBatches(this::warn);
-        if (lowTurnoutRounds > 0) {
+        if (lowTurnoutRounds > 0 && !board.deals()) {
             warn(
                     "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
                             + " rounds, first in round "
@@ -203,7 +206,7 @@ public final class LoopHub extends NodeWrapper {
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
             endScripts(END + " " + modelRound + " " + evaluatedReplica);
-        } else if (end.outcome() == Report.Outcome.FAILED) {
+        } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
             saveNewestModel(0);
         } else {
             endScripts(ABORT);
@@ -252,6 +255,15 @@ public final class LoopHub extends NodeWrapper {
             for (int worker = 0; worker < plan.n(); worker++) {
                 conclude(worker, exits.get(worker).join(), errors);
             }
+            board.warnOfBatches(this::warn);
+            if (board.tally() != null) {
+                host().report(new Report.Script(
+                        Report.Script.Kind.PROGRESS,
+                        plan.hub(),
+                        rounds,
+                        0,
+                        board.tally().text()));
+            }
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
             long present = exits.stream().filter(exit -> exit.join() != null).count();
             host().report(failed ? end.failed(errors.get(0)) : withEarlyEnds(present));
@@ -264,7 +276,7 @@ public final class LoopHub extends NodeWrapper {
         if (early.isEmpty() || !end.isDeserted()) {
             return end;
         }
-        if (early.size() >= scripts || end.reason().startsWith("worker ")) {
+        if (early.size() >= scripts || end.reason().startsWith("worker ") && !board.deals()) {
             return end.endedEarly(early.get(early.firstKey()));
         }
         early.forEach((worker, why) -> warn("Worker " + worker + " has ended before the others: " + why + "."));

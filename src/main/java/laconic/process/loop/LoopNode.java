@@ -18,6 +18,7 @@ import laconic.node.NodeWrapper;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.Tally;
 import laconic.node.Timer;
 import laconic.process.LoopSettings;
 import laconic.process.ModelProcesses;
@@ -48,7 +49,7 @@ public final class LoopNode extends NodeWrapper {
     private boolean refused;
     private boolean isNoteOpen;
     private boolean isHubSilent;
-    private String toldEarly;
+    private Tally toldTally;
     /** Whether a slice on another node has sent anything. No slice learns of a process that returns after the last round. */
     private boolean knownToSlices;
 
@@ -108,6 +109,9 @@ public final class LoopNode extends NodeWrapper {
         checkFinalModel = () -> {
             Ranges replica = fromReplica && !own.isDone() ? node.heldModel(rounds) : null;
             boolean slicesWillSend = fromReplica && settings.sliced() && (knownToSlices || !settings.returning());
+            if (replica != null && settings.folder() != null && loop.hasTrained() && node.keepModel(rounds, this)) {
+                loop.saveLastState(rounds);
+            }
             if (replica != null || !slicesWillSend) {
                 own.complete(replica);
             }
@@ -220,15 +224,15 @@ public final class LoopNode extends NodeWrapper {
             return;
         }
         byte[] post = loop.takePost();
-        String early = loop.earlyEnd();
+        Tally tally = loop.tally();
         DealChannel deals = loop.deals();
         Map<Integer, Hand.Note> hands = deals == null ? Map.of() : deals.takeNotes(calls::wake);
-        if (post == null && hands.isEmpty() && Objects.equals(early, toldEarly)) {
+        if (post == null && hands.isEmpty() && Objects.equals(tally, toldTally)) {
             return;
         }
         isNoteOpen = true;
-        toldEarly = early;
-        calls.call(plan.hub(), Note.TOPIC, Note.bytes(Note.of(worker, post, early, hands)))
+        toldTally = tally;
+        calls.call(plan.hub(), Note.TOPIC, Note.bytes(Note.of(worker, post, loop.earlyEnd(), tally, hands)))
                 .thenAccept(reply -> {
                     Board board = Board.of(reply);
                     isNoteOpen = false;

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Map;
+import laconic.node.Tally;
 import laconic.process.deal.Hand;
 
 /**
@@ -17,6 +18,7 @@ import laconic.process.deal.Hand;
  * @param taken the steps of that round
  * @param trained the seconds of these steps
  * @param early where and why the script has ended before its last step; else null
+ * @param tally null until the script has ended
  * @param hands by lane; null in the note of an earlier release
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
@@ -29,6 +31,7 @@ record Note(
         long taken,
         double trained,
         String early,
+        Tally tally,
         Map<Integer, Hand.Note> hands) {
 
     /** The topic of the call to the hub. Earlier releases know the fields up to {@code taken} under this name. */
@@ -38,10 +41,10 @@ record Note(
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
     /** @param post the fields up to {@code trained}, as the script has written them; null for none */
-    static Note of(int worker, byte[] post, String early, Map<Integer, Hand.Note> hands) {
+    static Note of(int worker, byte[] post, String early, Tally tally, Map<Integer, Hand.Note> hands) {
         Note level = post == null ? null : read(post, Note.class);
         return level == null
-                ? new Note(worker, null, null, 0, null, 0, 0, early, hands)
+                ? new Note(worker, null, null, 0, null, 0, 0, early, tally, hands)
                 : new Note(
                         worker,
                         level.host,
@@ -51,6 +54,7 @@ record Note(
                         level.taken,
                         level.trained,
                         early,
+                        tally,
                         hands);
     }
 

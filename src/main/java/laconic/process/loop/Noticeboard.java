@@ -7,8 +7,10 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import laconic.node.Report;
+import laconic.node.Tally;
 import laconic.process.deal.Dealer;
 import laconic.process.deal.Hand;
+import laconic.process.deal.Numbers;
 
 /** The hub's end of the workers' {@link Note}s. It has no clock and no thread. */
 final class Noticeboard {
@@ -17,6 +19,7 @@ final class Noticeboard {
     private final Pace pace;
     private final SortedMap<Integer, Dealer> dealers = new TreeMap<>();
     private final SortedMap<Integer, String> early = new TreeMap<>();
+    private final Map<Integer, Tally> tallies = new TreeMap<>();
     private long toldRepeated;
     private long toldMissed;
 
@@ -36,10 +39,11 @@ final class Noticeboard {
             return slowest == null ? null : Note.bytes(slowest);
         }
         early.compute(note.worker(), (worker, before) -> note.early());
+        tallies.compute(note.worker(), (worker, before) -> note.tally());
         Map<Integer, Hand.Board> hands = new TreeMap<>();
         note.hands()
-                .forEach((lane, hand) ->
-                        hands.compute(lane, (same, none) -> dealers.computeIfAbsent(lane, absent -> new Dealer())
+                .forEach((lane, hand) -> hands.compute(
+                        lane, (same, none) -> dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)))
                                 .answer(note.worker(), hand, nanos)));
         double effective = dealers.values().stream() // A script may have left a lane long ago.
                 .max(Comparator.comparingLong(Dealer::steppedNanos))
@@ -63,6 +67,11 @@ final class Noticeboard {
     /** By worker, where and why its script has ended before its last step. */
     SortedMap<Integer, String> early() {
         return early;
+    }
+
+    /** Of the scripts that have ended; null for none. */
+    Tally tally() {
+        return Tally.of(tallies.values());
     }
 
     /** Gives a warning for the batches that failures have repeated or lost since the last call. */

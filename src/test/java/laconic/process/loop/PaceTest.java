@@ -109,7 +109,7 @@ class PaceTest {
         post(1, 7, 20, 0);
         byte[] level = "{\"worker\":0,\"round\":8,\"step\":30,\"taken\":2}".getBytes(StandardCharsets.UTF_8);
 
-        Board answer = Board.of(board.answer(Note.bytes(Note.of(0, level, "break", Map.of())), 0));
+        Board answer = Board.of(board.answer(Note.bytes(Note.of(0, level, "break", null, Map.of())), 0));
 
         assertThat(answer.slowest()).containsExactly(7, 20, 2);
         assertThat(board.early()).containsExactly(Map.entry(0, "break"));

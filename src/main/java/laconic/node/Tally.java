@@ -1,0 +1,50 @@
+package laconic.node;
+
+import java.util.Collection;
+
+/**
+ * The steps of a script that has ended, or of all scripts. Like a {@link Validation}, it travels in a {@link Report.Script.Kind#PROGRESS} report.
+ *
+ * @param asked by the script; 0 if not known, as when it has left a loop over epochs early
+ * @param reached the script's last step
+ * @param lost those of its steps that were not finite, and that nobody has taken again
+ * @param numbersInStep how many of a dealer's numbers make a step
+ * @param isRetired whether the worker gets no more steps, because its weights were not finite too often
+ */
+public record Tally(long asked, long reached, double lost, double numbersInStep, boolean isRetired) {
+
+    private static final String PREFIX = "steps ";
+
+    /** The tally of a run; null without any. */
+    public static Tally of(Collection<Tally> scripts) {
+        return scripts.stream().reduce(Tally::and).orElse(null);
+    }
+
+    private Tally and(Tally other) {
+        return new Tally(
+                Math.max(asked, other.asked),
+                Math.max(reached, other.reached),
+                lost + other.lost,
+                Math.max(numbersInStep, other.numbersInStep),
+                isRetired && other.isRetired);
+    }
+
+    /** The tally in a report; null for any other report. */
+    public static Tally in(Report.Script report) {
+        if (report.kind() != Report.Script.Kind.PROGRESS || !report.text().startsWith(PREFIX)) {
+            return null;
+        }
+        String[] words = report.text().split(" ");
+        return new Tally(
+                Long.parseLong(words[1]),
+                Long.parseLong(words[2]),
+                Double.parseDouble(words[3]),
+                Double.parseDouble(words[4]),
+                Boolean.parseBoolean(words[5]));
+    }
+
+    /** The text of the report. */
+    public String text() {
+        return PREFIX + asked + " " + reached + " " + lost + " " + numbersInStep + " " + isRetired;
+    }
+}

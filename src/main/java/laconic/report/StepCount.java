@@ -1,0 +1,59 @@
+package laconic.report;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalDouble;
+import laconic.node.Tally;
+
+/**
+ * Compares the steps that a script has asked for with those that have reached the model.
+ *
+ * @param asked 0 if not known
+ * @param causes of a shortfall, as clauses. They leave out a script's own early end
+ */
+record StepCount(long asked, long trained, List<String> causes) {
+
+    /**
+     * @param missed the numbers that the dealers could not deal again
+     * @param rowsTrained as in {@link Setbacks}
+     * @param isEarly whether the scripts have chosen to end before their last step
+     */
+    static StepCount of(Tally tally, long missed, OptionalDouble rowsTrained, boolean isEarly) {
+        List<String> causes = new ArrayList<>();
+        long late = (long) Math.ceil(missed / tally.numbersInStep());
+        long spoiled = (long) Math.ceil(tally.lost());
+        add(
+                causes,
+                isEarly ? 0 : tally.asked() - tally.reached(),
+                "were never taken, because the scripts have ended at step " + tally.reached());
+        add(causes, late, "were lost when all workers had left their loop");
+        add(causes, spoiled, "were not finite");
+        return new StepCount(
+                tally.asked(),
+                Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - spoiled),
+                causes);
+    }
+
+    private static void add(List<String> causes, long steps, String why) {
+        if (steps > 0) {
+            causes.add(steps + " " + (steps == 1 ? why.replaceFirst("were", "was") : why));
+        }
+    }
+
+    /** The sentence on a shortfall; empty without one. */
+    List<String> shortfall() {
+        return causes.isEmpty()
+                ? List.of()
+                : List.of("Only " + trained + (asked > 0 ? " of " + asked : "") + " steps have reached the model: "
+                        + String.join("; ", causes) + ".");
+    }
+
+    /** Adds the fields of {@code summary.json}. */
+    void addTo(Map<String, Object> summary) {
+        if (asked > 0) {
+            summary.put("steps_asked", asked);
+        }
+        summary.put("steps_trained", trained);
+    }
+}

@@ -1,0 +1,83 @@
+"""Compares the workers' first steps under `pace="own"`. They are at different positions, so equal inputs or rates are a mistake."""
+
+from __future__ import annotations
+
+import hashlib
+from collections.abc import Iterable
+from typing import Any
+
+import torch
+from torch.nn.modules.module import register_module_forward_pre_hook
+from torch.optim import Optimizer
+
+from laconic import _device
+from laconic._exchange.trained_parameters import as_real, sample
+from laconic._loop import optimizers
+from laconic._loop.connection import Connection
+from laconic._loop.peers import Peers
+
+STEPS = 4
+
+SAME_BATCHES = (
+    "The workers train on the same batches, because each draws them from its own copy of one generator or iterator. Draw from the step,"
+    " as with np.random.default_rng([seed, step]), or from the global generators, or write run.shard(loader)."
+)
+SAME_RATES = (
+    "The learning rate follows each worker's own count of steps, so with pace=\"own\" it lags behind the run. Compute it from run.step,"
+    " as in schedule.step_update(run.step), or take a schedule of torch.optim."
+)
+
+
+class FirstSteps:
+    def __init__(self, connection: Connection, peers: Peers) -> None:
+        self._connection, self._peers = connection, peers
+        self._rates: list[float] = []
+        self._positions: list[int] = []
+        self._inputs: list[list[torch.Tensor]] = []  # for each step, samples of what its first module has got
+        self._gradient: list[torch.Tensor] = []
+        self._hook: Any = None
+        self._is_compared = False
+
+    def watch_inputs(self) -> None:
+        """The hook would make `torch.compile` compile again. A compiled script has only its first gradient compared."""
+        self._hook = register_module_forward_pre_hook(optimizers.untraced(self._on_forward))
+
+    def _on_forward(self, _: torch.nn.Module, arguments: tuple[Any, ...]) -> None:
+        if len(self._inputs) == len(self._rates) and torch.is_grad_enabled() and (found := _samples(arguments)):
+            self._inputs.append(found)
+
+    def before_step(self, optimizer: Optimizer, position: int) -> None:
+        if len(self._rates) == STEPS:
+            return
+        if not self._rates:
+            self._gradient = _samples(p.grad for p in optimizers.parameters(optimizer)[-STEPS:])
+        self._rates.append(float(optimizer.param_groups[0].get("lr") or 0))
+        self._positions.append(position)
+        if len(self._rates) == STEPS:
+            self.close()
+
+    def close(self) -> None:
+        if self._hook:
+            self._hook.remove()
+
+    def compare(self) -> None:
+        """Call it after each merge. Of two workers, the later one sees the other's values."""
+        if len(self._rates) < STEPS or self._is_compared:
+            return
+        self._is_compared, inputs, gradient = True, list(map(_digest, self._inputs)), _digest(self._gradient)
+        own = {"inputs": inputs, "gradient": gradient, "rates": self._rates, "positions": self._positions}
+        for other in self._peers.of_others("first steps", own, wait=False):
+            if other["positions"] != self._positions and len(set(self._rates)) == STEPS and other["rates"] == self._rates:
+                self._connection.warn_once(SAME_RATES)
+            if other["inputs"] == inputs if len(set(inputs)) > 1 else gradient and other["gradient"] == gradient:
+                self._connection.warn_once(SAME_BATCHES)
+
+
+def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
+    return [sample(as_real(each)) for each in values if torch.is_tensor(each) and _device.is_plain(each)]
+
+
+def _digest(samples: list[torch.Tensor]) -> str:
+    """Empty for values that say nothing of a batch."""
+    values = torch.cat([torch.zeros(1, device="cpu"), *map(_device.to_host, samples)])
+    return hashlib.blake2b(values.numpy().tobytes(), digest_size=8).hexdigest() if values.any() and values.isfinite().all() else ""

@@ -1,0 +1,94 @@
+"""Finds a NaN or an infinity in a worker's weights and moments, and gives the worker a sound state again."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Iterable, Mapping
+from typing import Any
+
+import torch
+from torch.optim import Optimizer
+
+from laconic import _device
+from laconic._channel import group
+from laconic._exchange.buffers import STATISTICS, Buffers
+from laconic._exchange.exchange import Exchange
+from laconic._exchange.trained_parameters import Spans
+from laconic._loop.averages import Averages
+from laconic._loop.saved_objects import SavedObjects
+
+ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
+"""A worker is given up at its third accident, unless it has taken so many sound steps between two of them."""
+
+
+class Soundness:
+    def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
+        """Create this object before any training."""
+        self._exchange, self._objects, self._buffers, self._averages = exchange, objects, buffers, averages
+        self._eager = {name for name, each in objects.optimizers.items() if each.state}  # These make their state only once, as Adagrad.
+        self._maxima: list[float] = []
+        self._looks = self._sound_steps = self.accidents = 0
+
+    def look_at_moments(self, downloads: _device.Downloads) -> None:
+        """Each report takes another parameter. An infinite second moment leaves the weights finite, but stops their training."""
+        states = [state for each in self._objects.optimizers.values() for state in each.state.values()]
+        self._looks, self._maxima = self._looks + 1, []
+        for tensor in _moments(states[self._looks % len(states)]) if states else ():
+            downloads.add(tensor.amax(), lambda each: self._maxima.append(float(each)))
+
+    def is_sound(self, reported: Spans, steps: int) -> bool:
+        """Call it after the report's downloads. steps: those of the round."""
+        sums = [*self._maxima, *(float(self._exchange.vector[start:stop].sum()) for start, stop in reported if not group.current.process)]
+        if group.current.from_leader(lambda: all(map(math.isfinite, sums))):
+            self._sound_steps += steps
+            return True
+        self.accidents, self._sound_steps = 1 + self.accidents * (self._sound_steps < FORGOTTEN_AFTER), 0
+        return False
+
+    @property
+    def is_given_up(self) -> bool:
+        return self.accidents >= ACCIDENTS_MAX
+
+    @torch.no_grad()
+    def heal(self, saved: Mapping[str, Any]) -> None:
+        """Loads the common model, and replaces all else that is not finite. saved: this worker's last saved state; empty for none."""
+        self._exchange.restart()
+        for name, optimizer in self._objects.optimizers.items():
+            self._heal_moments(optimizer, saved.get("states", {}).get(name, {}).get("state", {}), name in self._eager)
+        self._exchange.copies.reset()
+        for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
+            mean.copy_(torch.where(mean.isfinite(), mean, p.to(mean)))
+        for name, tensor in self._buffers.values(self._buffers.changed).items():
+            earlier = saved.get("buffers", {}).get(name)
+            if not tensor.is_floating_point() or _are_finite([tensor]):
+                continue
+            if earlier is not None and earlier.shape == tensor.shape and _are_finite([earlier]):
+                tensor.copy_(earlier)
+            elif name.endswith(STATISTICS):
+                tensor.fill_(name.endswith("var"))
+
+    def _heal_moments(self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool) -> None:
+        """A parameter gets its saved moments. Without sound ones it begins anew, so that Adam corrects their bias again."""
+        inner = getattr(optimizer, "optim", optimizer)  # of a ZeroRedundancyOptimizer
+        for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
+            if p.grad is not None and _device.is_plain(p.grad):
+                p.grad.nan_to_num_(0, 0, 0)
+            state, earlier = inner.state.get(p, {}), saved.get(index, {})
+            if _are_finite(_moments(state)):
+                continue
+            if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
+                state.update({key: state[key].copy_(each) if torch.is_tensor(state[key]) else each for key, each in earlier.items()})
+            elif is_eager:
+                for each in _moments(state):
+                    each.zero_()
+            else:
+                del inner.state[p]
+
+
+def _moments(state: Any) -> list[torch.Tensor]:
+    values = state.values() if isinstance(state, dict) else ()
+    return [each.detach() for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
+
+
+def _are_finite(tensors: Iterable[torch.Tensor]) -> bool:
+    return all(_device.to_host(each.isfinite().all()) for each in tensors)

@@ -1,0 +1,99 @@
+"""Tests that an accident, a full disk, an end or a machine with other data costs no training."""
+
+from __future__ import annotations
+
+import resource
+from itertools import chain
+
+import numpy as np
+import pytest
+from nets import torch
+
+from laconic._loop.checkpoint import StateFiles
+
+AUTO = {"delay": -1, "fragments": 2}
+
+ACCIDENT = """
+    laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True
+    model = toy.network()
+    optimizer, ema = {optimizer}, toy.ema_of(model)
+    with laconic.sync(model, optimizer, pace="{pace}", state=dict(ema=ema)) as run:
+        for own, step in enumerate(run.steps(80)):
+            (toy.loss(model, torch.randint(64, [4])) * ({factor} if {when} else 1)).backward()
+            toy.step(optimizer)
+            toy.follow(ema, model)
+            toy.record(**{{"sound" if model[1].bias.isfinite().all() else "spoiled": step}})
+    moments = [each for state in optimizer.state.values() for each in state.values()]
+    toy.record(finite=all(each.isfinite().all() for each in [*toy.state(model, ema).values(), *moments]))
+"""
+
+
+def accident(when="own == 4 and run.rank", factor="torch.nan", optimizer="torch.optim.Adam(model.parameters())", pace="own"):
+    return ACCIDENT.format(when=when, factor=factor, optimizer=optimizer, pace=pace)
+
+
+@pytest.mark.parametrize(
+    "changes",
+    [{}, {"factor": "1e30"}, {"optimizer": "torch.optim.Adagrad(model.parameters())"}, {"optimizer": "toy.MasterWeights(model.parameters(), 0.1, 0.9)"}],
+)
+def test_a_worker_gets_a_sound_state_again_and_its_steps_are_dealt_again(finished, changes):
+    run = finished(accident(**changes), **AUTO)
+    assert run.values("finite") == [[True]] * 2 and set(chain(*run.values("sound"))) == {*range(80)}
+    assert sorted(run.dealer.done) == [*range(80)]
+    assert [each.endswith("are dealt again.") for each in run.warnings] == [True]
+
+
+def test_a_worker_whose_accidents_recur_is_named_and_gets_no_more_steps(finished):
+    run = finished(accident(when="run.rank"), **AUTO)
+    assert sorted(run.values("sound")[0]) == [*range(80)] and run.values("finite") == [[True]] * 2
+    assert run.warnings[2].startswith("Worker 1 ") and "no more steps" in run.warnings[2]
+    assert [run.tallies[rank]["isRetired"] for rank in (0, 1)] == [False, True]
+
+
+def test_without_a_dealer_the_lost_steps_are_counted(finished):
+    run = finished(accident(pace="common"))
+    assert np.isfinite(run.x).all() and run.warnings[0].endswith("its last 2 steps are lost.")
+    assert run.tallies[1] == {"asked": 80, "reached": 80, "lost": 1, "numbersInStep": 1, "isRetired": False}
+
+
+def test_a_failed_save_leaves_no_file_and_the_next_one_works(tmp_path):
+    warnings, state = [], {"round": 3, "states": {"large": torch.zeros(10_000)}}
+    files, limits = StateFiles(str(tmp_path / "worker-0.state"), warnings.append), resource.getrlimit(resource.RLIMIT_FSIZE)
+    resource.setrlimit(resource.RLIMIT_FSIZE, (1000, limits[1]))
+    try:
+        saved = [files.save_beside_checkpoint(state) for _ in range(2)]
+    finally:
+        resource.setrlimit(resource.RLIMIT_FSIZE, limits)
+    assert saved == [False, False] and not list(tmp_path.iterdir())
+    assert len(warnings) == 1 and str(tmp_path) in warnings[0] and "MB are free" in warnings[0]
+    assert files.save_beside_checkpoint(state) and files.newest(3, [])["round"] == 3
+
+
+LATE = """
+    laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True
+    model = toy.network()
+    optimizer, loader = torch.optim.SGD(model.parameters(), 0.1), {late} if toy.rank() else DataLoader(range(16), 2)
+    with laconic.sync(model, optimizer, pace="{pace}") as run:
+        total = len(run.shard(loader))
+        for epoch in run.epochs(9):
+            toy.train(model, optimizer, run.shard(loader))
+"""
+
+
+@pytest.mark.parametrize(("pace", "rounds"), [("own", 0), ("own", 2), ("own", 3), ("common", 2)])
+@pytest.mark.parametrize(
+    ("late", "difference"),
+    [("DataLoader(range(16), 4)", "a batch size of 2 and worker 1 has 4"), ("DataLoader(range(18), 2)", "16 rows"), ("DataLoader(range(1, 17), 2)", "row ")],
+)
+def test_a_machine_with_other_data_is_refused_whenever_it_comes(new_run, pace, rounds, late, difference):
+    run = new_run(LATE.format(late=late, pace=pace), **AUTO)
+    (run.start(0).train(rounds).start(1, returning=True) if rounds else run.start()).train()
+    assert difference in run.errors[1]["error"] and run.errors[1]["code"] == 2
+    assert not run.new_records(1)[1:] and (0 in run.errors) == (rounds == 0)
+
+
+def test_rows_that_change_with_each_epoch_do_not_keep_a_machine_out(new_run):
+    text = LATE.format(late="None", pace="own").replace("total = len(run.shard(loader))", "pass")
+    run = new_run(text.replace("shard(loader)", "shard(DataLoader(range(epoch, epoch + 16), 2))"), **AUTO)
+    run.start(0).train(10).start(1, returning=True).train().finish()
+    assert run.codes == {0: 0, 1: 0} and run.values("rows")[1]
