@@ -199,6 +199,10 @@ def values(records, field):
 
 def faults(case, lives):
     """The differences from plain PyTorch, by kind. lives: each worker's records before the stop, and if there is one, after it."""
+    if case.edit == "batch size":  # Between two epochs the run goes on, with two rows in a batch.
+        before, after = ([row for own in life for row in values(own, "row")] for life in lives)
+        missing = {*range(case.ends[-1])} - {*before, *after, *(row + 1 for row in after)}
+        return {"rows": f"missing {sorted(missing)}"} if missing else {}
     alone, found = case.edited().alone(), {}
     workers = [[each for records in own for each in records] for own in zip(*lives)]
     rows = Counter(row for own in workers for row in values(own, "row"))
@@ -231,7 +235,7 @@ def _rate_faults(case, lives, references):
             is_unsure = case.prefetching == "ahead" or case.skips and case.form != "steps" and case.schedule in ("computed", "in a row")
             if sum(loop <= step <= low for step in steps) <= (5 if case.prefetching == "threaded" else 2 if is_unsure else 1):
                 low = loop
-            if case.schedule == "in a row" and sum(WARM_UP * case.accumulation <= step <= each["place"] for step in steps) == 1:
+            if case.schedule == "in a row" and 0 < sum(WARM_UP * case.accumulation <= step <= each["place"] for step in steps) <= 1 + bool(case.skips):
                 low = min(low, WARM_UP * case.accumulation)
             if case.prefetching == "threaded":  # The thread may hold a batch that it has not noted yet.
                 high = max([high, *[row for row in values(records, "row") if row > high][:1]])
@@ -243,8 +247,8 @@ def _rate_faults(case, lives, references):
 
 def verdict(case, found, said):
     """`equal`, `refused`, `warned`, or the faults. said: the run's warnings and errors."""
-    if case.edit == "batch size":
-        return "refused" if any("batch size of 1" in each for each in said) else f"batch size: {said}"
+    if case.edit == "batch size" and "batch size of 1" in found.get("error", ""):
+        return "refused"
     if case.mistake:
         return "warned" if any(MISTAKES[case.mistake] in each for each in said) else f"{case.mistake}: no warning"
     names = {"events": "while run.every(", "rate": "SequentialLR"}

@@ -1,4 +1,4 @@
-"""Runs composed scripts as plain PyTorch and on several workers. SEEDS=1..2000 searches longer, and `-s` prints the verdicts' counts."""
+"""Runs composed scripts as plain PyTorch and on several workers. SEEDS=1..2000 searches longer."""
 
 from __future__ import annotations
 
@@ -17,10 +17,11 @@ IN_STEP = "laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True\n"
 
 
 @pytest.fixture(scope="module")
-def verdicts():
+def verdicts(pytestconfig):
     counts = Counter()
     yield counts
-    print(dict(counts))
+    with pytestconfig.pluginmanager.getplugin("capturemanager").global_and_fixture_disabled():
+        print("\nverdicts:", dict(counts))
 
 
 def taken_records(run):

@@ -13,14 +13,16 @@ class Multiples:
         self.last: tuple[int, int] | None = None  # the interval and the multiple of the last true call
         self._inherited: dict[int, int] = {}  # `told` of an earlier process or of another worker
         self._calls: dict[tuple[int, Hashable], int] = {}  # by interval and line, its last multiple
+        self._told_earlier: dict[int, int] = {}  # in other loops, which a `break` may have left just before a multiple
         self._in_pass: set[tuple[int, Hashable]] = set()  # the calls inside the open pass
 
     def is_due(self, interval: int, line: Hashable, before: int, now: int, is_in_pass: bool = False) -> bool:
         """line: the place of the call in the script. before, now: the position before this iteration, and after it."""
         if type(interval) is not int or interval < 1:
             raise UsageError(f"run.every got {interval!r}: it takes a whole number of steps, from 1")
-        passed = before - before % interval
+        passed = max(before - before % interval, self._told_earlier.get(interval, 0))
         told = self._calls.setdefault((interval, line), min(passed, self.told[interval]) if interval in self._inherited else passed)
+        self.told.setdefault(interval, told)  # A state may be saved between the first multiple's step and its call.
         if is_in_pass:
             self._in_pass.add((interval, line))
         multiple = max(told, self._inherited.get(interval, 0)) + interval
@@ -30,7 +32,7 @@ class Multiples:
         return multiple <= now
 
     def begin_pass(self) -> None:
-        self._in_pass.clear()
+        self._in_pass, self._told_earlier = set(), dict(self.told)
 
     def behind(self, position: int, multiples: int) -> int | None:
         """The interval of a call in the pass that lacks so many multiples up to a position. An `if` hears of one in each iteration."""

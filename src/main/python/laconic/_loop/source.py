@@ -7,6 +7,7 @@ import dis
 import inspect
 import linecache
 import os
+import zlib
 from collections.abc import Iterator, Sequence
 from functools import cache
 from types import FrameType
@@ -38,6 +39,13 @@ def names_used(script: str) -> frozenset[str]:
             elif isinstance(node, ast.Import):
                 names |= {each.name for each in node.names}
     return frozenset(names)
+
+
+@cache
+def line_name(file: str, number: int) -> str:
+    """A name of a line that stays if the script is edited elsewhere."""
+    lines = linecache.getlines(file)[:number]
+    return f"{zlib.crc32(lines[-1].encode())} {lines.count(lines[-1])}" if lines else str(number)
 
 
 def is_in_for_loop(frame: FrameType | None) -> bool:

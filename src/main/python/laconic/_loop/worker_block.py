@@ -205,7 +205,7 @@ class WorkerBlock(Block):
 
     def _place_of(self, caller: FrameType) -> str:
         """Names a loop of the script. The script may have made an EMA before that loop."""
-        place = f"{caller.f_code.co_name} {caller.f_lineno}"
+        place = source.line_name(caller.f_code.co_filename, caller.f_lineno)
         if self._loop.pace and place not in self._places:
             self._places.add(place)
             self._multiples.begin_pass()

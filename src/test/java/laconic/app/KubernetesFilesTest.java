@@ -209,7 +209,8 @@ class KubernetesFilesTest {
                 .getAsJsonObject()
                 .get("label")
                 .getAsString()
-                .split("=");
+                .split(" in \\(|, |\\)");
+        assertThat(label).containsExactly("app", "laconic", "train");
         String port = job.getAsJsonArray("relabel_configs")
                 .get(0)
                 .getAsJsonObject()
@@ -228,7 +229,7 @@ class KubernetesFilesTest {
                     podSpec(object).getAsJsonArray("containers").get(0).getAsJsonObject();
             if (value != null
                     && value.getAsString().equals(label[1])
-                    && names(container.getAsJsonArray("ports")).contains(port)) {
+                    && names(container.getAsJsonArray("ports")).stream().anyMatch(name -> (name + ";").matches(port))) {
                 found.add(container.get("name").getAsString());
             }
         }
