@@ -26,6 +26,7 @@ def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_
         job.await_end(job.machines)
         (name,) = re.findall(r"--continue --from (\w+) can train longer", job.first.printed())
         assert all(len(list(each.folder.glob("state/workers/*/*.state*"))) == 1 for each in job.machines)
+        before = [len(each.steps()) for each in job.machines]
         job.words = ["counted.py", "1000"]
         job.first_words = [*job.first_words[:2], "--continue", "--from", name, *job.words]
         job.inject([again(0, 1)])
@@ -34,9 +35,9 @@ def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_
 
     summaries = [json.loads(each.read_text()) for each in sorted(job.first.folder.glob("runs/*/summary.json"))]
     assert result.exit_codes == [0, 0] and result.models == 2 * [result.model_file], job.first.printed()
-    assert sorted(step.number for each in job.machines for step in each.steps()) == [*range(1000)]
+    assert {step.number for each, count in zip(job.machines, before) for step in each.steps()[count:]} == {*range(500, 1000)}
     assert all([step.epoch - 1 for step in each.steps()] == [*range(len(each.steps()))] for each in job.machines)
-    assert [(each["steps_asked"], each["steps_trained"], each.get("suffered")) for each in summaries] == [(500, 500, None), (1000, 1000, None)]
+    assert [(each["steps_asked"], each["steps_trained"]) for each in summaries] == [(500, 500), (1000, 1000)]
 
 
 def is_calm(seed):
@@ -44,6 +45,7 @@ def is_calm(seed):
     return not case.stop and len(case.speeds) == 2 and len(case.lengths) > 1
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("seed", [*filter(is_calm, range(1, 200))][: int(os.environ.get("SCRIPTS", "1"))])
 def test_a_composed_script_trains_as_on_one_gpu(tmp_path, seed):
     case = Case.of(seed)

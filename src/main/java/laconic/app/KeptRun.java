@@ -95,7 +95,9 @@ record KeptRun(Path folder, long session, Command command, String text) {
         }
         throw new BadInputException(
                 "--continue has found " + (fitting.isEmpty() ? "no checkpoint" : "several checkpoints") + " of "
-                        + (name != null ? "run " + name : training + " in this project") + "; choose one of these runs:"
+                        + (name != null
+                                ? "run " + name
+                                : training + " in " + Path.of(project).getParent()) + "; choose one of these runs:"
                         + (fitting.isEmpty() ? all : fitting)
                                 .stream().limit(LISTED_MAX).map(KeptRun::line).collect(Collectors.joining()));
     }

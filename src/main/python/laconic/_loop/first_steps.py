@@ -36,11 +36,12 @@ class FirstSteps:
         self._inputs: list[list[torch.Tensor]] = []  # for each step, samples of what its first module has got
         self._gradient: list[torch.Tensor] = []
         self._hook: Any = None
-        self._is_compared = False
+        self._watches_batches = self._is_compared = False
 
-    def watch_inputs(self) -> None:
-        """The hook would make `torch.compile` compile again. A compiled script has only its first gradient compared."""
-        self._hook = register_module_forward_pre_hook(optimizers.untraced(self._on_forward))
+    def watch_batches(self, is_compiled: bool) -> None:
+        """For a script that draws its batches itself. The hook would make `torch.compile` compile again, so there the first gradient counts."""
+        self._watches_batches = True
+        self._hook = None if is_compiled else register_module_forward_pre_hook(optimizers.untraced(self._on_forward))
 
     def _on_forward(self, _: torch.nn.Module, arguments: tuple[Any, ...]) -> None:
         if len(self._inputs) == len(self._rates) and torch.is_grad_enabled() and (found := _samples(arguments)):
@@ -49,7 +50,7 @@ class FirstSteps:
     def before_step(self, optimizer: Optimizer, position: int) -> None:
         if len(self._rates) == STEPS:
             return
-        if not self._rates:
+        if self._watches_batches and not self._rates:
             self._gradient = _samples(p.grad for p in optimizers.parameters(optimizer)[-STEPS:])
         self._rates.append(float(optimizer.param_groups[0].get("lr") or 0))
         self._positions.append(position)

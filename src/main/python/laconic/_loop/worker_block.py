@@ -84,8 +84,8 @@ class WorkerBlock(Block):
         if self._loop.pace:
             for warning in own_counts.warnings(files):
                 self._loop.warn(warning)
-            if not self._shards and not any(".compile" in source.names_used(file) for file in files):
-                self._loop.first_steps.watch_inputs()
+            if not self._shards:
+                self._loop.first_steps.watch_batches(any(".compile" in source.names_used(file) for file in files))
         return super().__enter__()
 
     def _warn_of_unshared_loader(self, caller: FrameType) -> None:
@@ -223,6 +223,8 @@ class WorkerBlock(Block):
                 f"run.steps({stop}) has no step, because the run is at step {self.step}. Its argument is the step at which the loop ends:"
                 f" for {stop} further steps, write run.steps({self.step + stop})."
             )
+        if self._step_loops == 1 and not self.step and not recovery.target:  # A worker that began later might miss a whole warm-up.
+            self._loop.peers.gather("first loop", True)
         self._multiples.begin_pass()
         with closing(pace.steps(self._step_loops, stop, place)) as dealt:
             for step in dealt:

@@ -290,7 +290,7 @@ class JoinRecoveryTest {
                     .endsWith("599 599 599");
         }
         assertThat(runs()).hasSize(1);
-        assertThat(inside(states)).isEmpty();
+        assertThat(inside(states)).hasSize(1);
     }
 
     /** Worker 0 takes its last steps only when worker 1 is preparing its return. That preparation lasts until the run is over. */

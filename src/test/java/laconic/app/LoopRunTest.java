@@ -113,8 +113,8 @@ class LoopRunTest {
     /** There is no state to resume from, and the recorded rows stay. */
     @Test
     @Tag("long")
-    void aLoopThatIsOverGetsNoMoreRounds() throws IOException {
-        assertThat(run(LOOP, TEXT).code()).isZero();
+    void aLoopThatIsOverAndKeepsNoStateGetsNoMoreRounds() throws IOException {
+        assertThat(run(LOOP, TEXT + "keep.state = false\n").code()).isZero();
         Map<Path, String> before = contents();
 
         for (Cli resumed : List.of(Cli.run("resume", run), Cli.run("resume", run, "--set", "stop.rounds=100"))) {
@@ -171,7 +171,8 @@ class LoopRunTest {
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {
             assertThat(files.map(each -> each.getFileName().toString()))
-                    .noneMatch(name -> name.startsWith("worker-") || name.equals("end"));
+                    .contains("end")
+                    .noneMatch(name -> name.startsWith("worker-"));
         }
     }
 

@@ -335,7 +335,7 @@ class SyncRunTest {
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(resumed.err()).contains("and is now " + elsewhere.resolve("train.py"));
         assertThat(Files.readAllLines(elsewhere.resolve("steps-0.txt"))).last().isEqualTo("32 0.0125");
-        assertThat(run.resolve("workers")).doesNotExist();
+        assertThat(run.resolve("workers")).isNotEmptyDirectory();
     }
 
     @ParameterizedTest
