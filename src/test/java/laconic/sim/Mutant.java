@@ -12,7 +12,7 @@ enum Mutant {
             "process/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
     HAND_HOLDS_WHAT_IT_HAS_DRAWN("process/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
     HAND_TAKES_AN_OLD_BOARD("process/deal/Hand.java", " || board.count != sent.count", ""),
-    HAND_LEAVES_A_PASS_AT_ONCE("process/deal/Hand.java", "if (undrawn >= end) {", "if (sent != null) {"),
+    HAND_LEAVES_A_PASS_AT_ONCE("process/deal/Hand.java", "if (undrawn >= end &&", "if (sent != null &&"),
     NO_ACK(
             "node/server/WorkerLink.java",
             "incarnation, round, coins, applied, offers",
