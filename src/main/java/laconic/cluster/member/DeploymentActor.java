@@ -118,7 +118,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         resumeWait = MemberWait.beforeContinuing(plan.host().membersTimeout().multipliedBy(2), this::notice);
         memberWait = new MemberWait(plan.host().membersTimeout(), this::notice);
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
-        int known = KnownMembers.hosts(plan.host().states(), program.peerToPeer());
+        // By now the file may lack the first machine's member: the old one is removed, and the new one has not joined.
+        int known = givesUp
+                ? plan.host().formerHosts()
+                : KnownMembers.hosts(plan.host().states(), program.peerToPeer());
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
                 program.peerToPeer(),

@@ -12,6 +12,7 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
+import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.Cluster;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,6 +28,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.protocol.Services;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
@@ -91,6 +93,11 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
                 .map(each -> ContactActor.at(each, context.getSystem()))
                 .toList();
         formerContacts.forEach(this::find);
+        // A server may be killed just after a member has come, before the next poll.
+        context.getSystem()
+                .receptionist()
+                .tell(Receptionist.subscribe(
+                        Services.WORKERS, context.messageAdapter(Receptionist.Listing.class, changed -> Time.POLL)));
         if (known.isEmpty()) {
             join(List.of());
         }

@@ -194,6 +194,7 @@ final class Membership {
             FrameVersions wires =
                     AkkaSettings.versions(context.getSystem().settings().config());
             Path states = config.recovery().states();
+            int formerHosts = KnownMembers.hosts(states, false); // before this server rewrites the file
             if (remembers()) {
                 context.spawn(KnownMembers.create(states, seeds, contact), "known-members");
             }
@@ -229,7 +230,8 @@ final class Membership {
                                     new MemberReservations<>(),
                                     config.membersTimeout(),
                                     wires,
-                                    states)),
+                                    states,
+                                    formerHosts)),
                             "server");
                 case WORKER -> context.spawn(member(Services.WORKERS, wires), "worker");
                 case PEER -> context.spawn(member(Services.PEERS, wires), "peer");

@@ -85,6 +85,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
      * @param membersTimeout how long a run waits for members
      * @param wires the wire versions that this server supports
      * @param states the state directory; null if runs are not stored
+     * @param formerHosts how many members with workers the previous server knew
      */
     record Host(
             Program.Assembler assembler,
@@ -94,7 +95,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             MemberReservations<ActorRef<Commands.Member>> claims,
             Duration membersTimeout,
             FrameVersions wires,
-            Path states) {}
+            Path states,
+            int formerHosts) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.run");
     /** The time that a cancelled run gets to finish its round and fetch its model. */

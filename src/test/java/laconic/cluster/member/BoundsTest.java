@@ -94,7 +94,8 @@ class BoundsTest {
                 new MemberReservations<>(),
                 Duration.ofSeconds(60),
                 FrameVersions.OURS,
-                null)));
+                null,
+                0)));
         List<TestProbe<Commands.Submit>> clients = Stream.generate(() -> KIT.<Commands.Submit>createTestProbe())
                 .limit(1_000)
                 .toList();

@@ -51,7 +51,8 @@ class SubmissionTest {
                 new MemberReservations<>(),
                 LIMIT,
                 FrameVersions.OURS,
-                null)));
+                null,
+                0)));
         TestProbe<Commands.Submit> client = KIT.createTestProbe();
         server.tell(submit(client.getRef()));
         Control.Started lost = client.expectMessageClass(Control.Started.class, LIMIT);
