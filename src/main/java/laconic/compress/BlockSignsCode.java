@@ -78,7 +78,7 @@ final class BlockSignsCode implements Code {
             throw new DecodeException("a zero vector written out");
         }
         starts[blocks] = source.position();
-        return new Planes(source.here(), starts, m);
+        return new Planes(source.here(), starts, m, bits);
     }
 
     /** Skips one plane. Returns false for a scale of 0, which ends the block. */
@@ -120,7 +120,20 @@ final class BlockSignsCode implements Code {
     }
 
     /** @param starts the first byte of each block, and the end of the last one */
-    private record Planes(Source source, int[] starts, int m) implements Ranged {
+    private record Planes(Source source, int[] starts, int m, int bits) implements Ranged {
+
+        @Override
+        public double squaredNorm(int from, int to) {
+            double sum = 0;
+            for (int b = from / BLOCK; (long) b * BLOCK < to; b++) {
+                int head = head(source, starts[b]);
+                if (bits > 1 || head >= HAS_ZEROS) {
+                    return Double.NaN;
+                }
+                sum += scale(head) * scale(head) * (Math.min(to - b * BLOCK, BLOCK) - Math.max(from - b * BLOCK, 0));
+            }
+            return sum;
+        }
 
         @Override
         public void addTo(double[] v, int at, double rate, int from, int to) {

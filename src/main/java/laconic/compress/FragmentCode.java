@@ -42,14 +42,22 @@ final class FragmentCode implements Code {
     public Ranged ranged(Input in, int m) throws DecodeException {
         Span span = span(in, m);
         Ranged part = in.ranged(span.length());
-        if (part == null) {
-            return null;
-        }
-        return (v, at, rate, from, to) -> {
+        return part == null ? null : new Within(span, part);
+    }
+
+    private record Within(Span span, Ranged part) implements Ranged {
+        @Override
+        public void addTo(double[] v, int at, double rate, int from, int to) {
             Span both = span.and(new Span(from, to));
             if (!both.isEmpty()) {
                 part.addTo(v, at + both.from() - from, rate, both.from() - span.from(), both.to() - span.from());
             }
-        };
+        }
+
+        @Override
+        public double squaredNorm(int from, int to) {
+            Span both = span.and(new Span(from, to));
+            return both.isEmpty() ? 0 : part.squaredNorm(both.from() - span.from(), both.to() - span.from());
+        }
     }
 }

@@ -122,6 +122,11 @@ public final class Payload {
         ranged.addTo(v, at, rate, from, to);
     }
 
+    /** The sum of those coordinates' squares; NaN if only decoding them can tell. */
+    public double squaredNorm(int from, int to) {
+        return ranged.squaredNorm(from, to);
+    }
+
     /**
      * At this sparse payload's entries from {@code from} to {@code to} − 1: v += rate · (sum / n), and sum := 0. Index 0 of {@code sum} is
      * coordinate {@code from}.

@@ -9,4 +9,9 @@ interface Ranged {
      * @param at the index in v of the entry {@code from}
      */
     void addTo(double[] v, int at, double rate, int from, int to);
+
+    /** The sum of those entries' squares; NaN if only decoding them can tell. */
+    default double squaredNorm(int from, int to) {
+        return Double.NaN;
+    }
 }

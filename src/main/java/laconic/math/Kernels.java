@@ -100,8 +100,19 @@ public interface Kernels {
     /** Adds {@code count} entries of x to the same entries of v, and then sets them to zero in x. Returns the sum of their squares. v may be x. */
     double drainSquares(double[] x, int from, int count, double[] v);
 
-    /** {@code v[to + j]} += rate · {@code x[from + j]} + {@code y[from + j]} for j &lt; count, except where x is zero. */
-    void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to);
+    /** As {@link #combine} with a gap of 1, and also adds rate · {@code x[from + j]}. Where x is zero, v stays as it is. */
+    void addUnlessZero(
+            double[] matrix,
+            int at,
+            int stride,
+            double[] weights,
+            int first,
+            double rate,
+            double[] x,
+            int from,
+            int count,
+            double[] v,
+            int to);
 
     /** Whether one of {@code count} finite entries has a magnitude above the bound. {@code count} is a multiple of {@link #LANES}. */
     boolean exceeds(double[] x, int from, int count, double bound);

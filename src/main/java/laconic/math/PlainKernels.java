@@ -324,10 +324,26 @@ final class PlainKernels implements Kernels {
     }
 
     @Override
-    public void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to) {
+    public void addUnlessZero(
+            double[] matrix,
+            int at,
+            int stride,
+            double[] weights,
+            int first,
+            double rate,
+            double[] x,
+            int from,
+            int count,
+            double[] v,
+            int to) {
         for (int j = 0; j < count; j++) {
             if (x[from + j] != 0) {
-                v[to + j] += rate * x[from + j] + y[from + j];
+                double sum = rate * x[from + j];
+                for (int k = 0; k < RANK; k += 2) {
+                    sum += weights[first + k] * matrix[at + k * stride + j]
+                            + weights[first + k + 1] * matrix[at + (k + 1) * stride + j];
+                }
+                v[to + j] += sum;
             }
         }
     }

@@ -467,16 +467,45 @@ final class WideKernels implements Kernels {
     }
 
     @Override
-    public void addUnlessZero(double rate, double[] x, double[] y, int from, int count, double[] v, int to) {
+    public void addUnlessZero(
+            double[] matrix,
+            int at,
+            int stride,
+            double[] weights,
+            int first,
+            double rate,
+            double[] x,
+            int from,
+            int count,
+            double[] v,
+            int to) {
         int whole = count - count % N;
+        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[first]);
+        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[first + 1]);
+        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[first + 2]);
+        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[first + 3]);
+        DoubleVector w4 = DoubleVector.broadcast(DOUBLES, weights[first + 4]);
+        DoubleVector w5 = DoubleVector.broadcast(DOUBLES, weights[first + 5]);
+        DoubleVector w6 = DoubleVector.broadcast(DOUBLES, weights[first + 6]);
+        DoubleVector w7 = DoubleVector.broadcast(DOUBLES, weights[first + 7]);
         for (int j = 0; j < whole; j += N) {
             DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
+            DoubleVector sum = value.mul(rate)
+                    .add(w0.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j))
+                            .add(w1.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j))))
+                    .add(w2.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j))
+                            .add(w3.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j))))
+                    .add(w4.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 4 * stride + j))
+                            .add(w5.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 5 * stride + j))))
+                    .add(w6.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 6 * stride + j))
+                            .add(w7.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 7 * stride + j))));
             DoubleVector before = DoubleVector.fromArray(DOUBLES, v, to + j);
-            before.add(value.mul(rate).add(DoubleVector.fromArray(DOUBLES, y, from + j)))
-                    .blend(before, value.eq(0))
-                    .intoArray(v, to + j);
+            before.add(sum).blend(before, value.eq(0)).intoArray(v, to + j);
         }
-        PLAIN.addUnlessZero(rate, x, y, from + whole, count - whole, v, to + whole);
+        if (whole < count) {
+            PLAIN.addUnlessZero(
+                    matrix, at + whole, stride, weights, first, rate, x, from + whole, count - whole, v, to + whole);
+        }
     }
 
     @Override

@@ -168,7 +168,7 @@ class WideKernelsTest {
                     double[] v = start.clone();
                     kernels.project(matrix, 1, stride, x, from, count, v, 2);
                     kernels.combine(matrix, 1, stride, start, 3, 2, count, v, 1);
-                    kernels.addUnlessZero(0.3, x, matrix, from, count, v, 3);
+                    kernels.addUnlessZero(matrix, 1, stride, start, 2, 0.3, x, from, count, v, 3);
                     int whole = count - count % Kernels.LANES;
                     double most = Arrays.stream(x, from, from + whole)
                             .map(Math::abs)

@@ -84,7 +84,7 @@ public final class SplitBench {
             for (int done = 0; done < ENTRIES; done += block.length) {
                 directions.project(block, rows, projections);
                 directions.addProduct(projections, block, rows, result);
-                directions.expand(projections, rows, result);
+                directions.addUnlessZero(new double[rows], block, projections, result, 0);
             }
         });
     }

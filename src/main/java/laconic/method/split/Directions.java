@@ -93,28 +93,27 @@ public final class Directions {
         }
     }
 
-    /** Adds the vectors of {@code count} projections to as many rows. */
-    public void expand(double[] projections, int count, double[] rows) {
-        for (int first = 0; first < rank; first += RANK) {
-            expand(first, projections, count, rows);
-        }
-    }
-
-    private void expand(int first, double[] projections, int count, double[] rows) {
+    /** Adds each row times its rate, and the vector of its projection, to v from the index {@code to} on. A row's zeros change nothing. */
+    public void addUnlessZero(double[] rates, double[] rows, double[] projections, double[] v, int to) {
         for (int from = 0; from < columns; from += COLUMNS) {
             int some = Math.min(COLUMNS, columns - from);
-            for (int row = 0; row < count; row++) {
-                int weights = row * PROJECTION + first;
-                kernels.combine(
-                        basis,
-                        first * stride + from,
-                        stride,
-                        projections,
-                        weights,
-                        1,
-                        some,
-                        rows,
-                        row * columns + from);
+            for (int first = 0; first < rank; first += RANK) {
+                for (int row = 0; row < rates.length; row++) {
+                    int j = row * columns + from;
+                    double rate = first == 0 ? rates[row] : 0;
+                    kernels.addUnlessZero(
+                            basis,
+                            first * stride + from,
+                            stride,
+                            projections,
+                            row * PROJECTION + first,
+                            rate,
+                            rows,
+                            j,
+                            some,
+                            v,
+                            to + j);
+                }
             }
         }
     }
@@ -165,7 +164,7 @@ public final class Directions {
         }
         Vectors.scale(-1, projection);
         for (int first = 0; first < k; first += RANK) {
-            expand(first, projection, 1, row);
+            kernels.combine(basis, first * stride, stride, projection, first, 1, columns, row, 0);
         }
         double energy = Vectors.squaredNorm(row);
         if (!(energy > least && least >= Double.MIN_NORMAL)) {

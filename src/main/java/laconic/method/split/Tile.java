@@ -4,7 +4,6 @@ import static laconic.math.Kernels.RANK;
 import static laconic.method.split.Directions.ENERGY;
 import static laconic.method.split.Directions.PROJECTION;
 
-import java.util.Arrays;
 import laconic.math.ParallelPasses;
 import laconic.math.Span;
 import laconic.math.Vectors;
@@ -24,9 +23,6 @@ final class Tile {
     /** The fewest rows from which a large tile learns, for each direction. */
     private static final int SAMPLE_ROWS = 4;
 
-    /** Each thread's blocks. New ones for each tile would pass through the whole cache. */
-    private static final ThreadLocal<double[][]> BLOCKS = ThreadLocal.withInitial(() -> new double[2][0]);
-
     private final Updates updates;
     private final Span span;
     private final Directions directions;
@@ -40,7 +36,7 @@ final class Tile {
         this.directions = directions;
         columns = directions.columns();
         rows = span.length() / columns;
-        blockRows = Math.max(2, Updates.BLOCK / columns);
+        blockRows = Math.max(4, Updates.BLOCK / columns);
     }
 
     void addTo(double[] v, double rate) {
@@ -50,11 +46,12 @@ final class Tile {
         measure(whole, flat);
         Factors factors = updates.factors(whole);
         double flatMax = factors.flatMax(flat);
-        ParallelPasses.each(rows, Math.max(blockRows, ParallelPasses.LENGTH / columns), (from, to) -> {
-            for (int first = from; first < to; first += blockRows) {
-                add(entries(first, Math.min(blockRows, to - first)), factors, flatMax, v, rate);
-            }
-        });
+        ParallelPasses.each(
+                rows, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / columns / blockRows), (from, to) -> {
+                    for (int first = from; first < to; first += blockRows) {
+                        add(entries(first, Math.min(blockRows, to - first)), factors, flatMax, v, rate);
+                    }
+                });
     }
 
     private void learn() {
@@ -105,39 +102,25 @@ final class Tile {
     private void add(Span block, Factors factors, double flatMax, double[] v, double rate) {
         int count = block.length() / columns;
         double[] sum = zeros(0, count);
-        double[] steep = zeros(1, count);
-        Agreement[] agreements = sumUp(block, steep, sum);
+        updates.addSum(block, sum, 0, 1);
         double[] projected = new double[count * PROJECTION];
         directions.project(sum, count, projected);
-        double[] b = new double[count];
+        double[] rates = new double[count];
         for (int row = 0; row < count; row++) {
-            Agreement whole = agreements[row];
+            Agreement whole = new Agreement(updates.count());
+            Span entries = Span.all(columns).shifted(block.from() + row * columns);
+            for (int update = 0; update < updates.count(); update++) {
+                whole.addToUpdate(update, updates.energy(update, entries));
+            }
             whole.addToSum(projected[row * PROJECTION + ENERGY]);
             double a = factors.steep(whole);
-            b[row] = Math.max(a, factors.guarded(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
+            double b = Math.max(a, factors.guarded(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
+            rates[row] = rate * b;
             for (int k = 0; k < directions.rank(); k++) {
-                projected[row * PROJECTION + k] *= rate * (a - b[row]);
+                projected[row * PROJECTION + k] *= rate * (a - b);
             }
         }
-        directions.expand(projected, count, steep);
-        for (int row = 0; row < count; row++) {
-            int at = row * columns;
-            updates.kernels().addUnlessZero(rate * b[row], sum, steep, at, columns, v, block.from() + at);
-        }
-    }
-
-    /** Adds a block's updates to {@code sum}, and returns their energies by row. {@code scratch} is zero before and after. */
-    private Agreement[] sumUp(Span block, double[] scratch, double[] sum) {
-        Agreement[] agreements = new Agreement[block.length() / columns];
-        Arrays.setAll(agreements, row -> new Agreement(updates.count()));
-        for (int update = 0; update < updates.count(); update++) {
-            updates.add(update, block, scratch);
-            for (int row = 0; row < agreements.length; row++) {
-                agreements[row].addToUpdate(
-                        update, updates.kernels().drainSquares(scratch, row * columns, columns, sum));
-            }
-        }
-        return agreements;
+        directions.addUnlessZero(rates, sum, projected, v, block.from());
     }
 
     private double steepEnergy(double[] projected, int fromRow, int toRow) {
@@ -155,14 +138,8 @@ final class Tile {
         return span.length() < LARGE ? 1 : Math.max(1, span.length() / entries);
     }
 
-    /** One of this thread's two blocks, with zeros in so many rows. */
     private double[] zeros(int which, int count) {
-        double[][] blocks = BLOCKS.get();
-        if (blocks[which].length < count * columns) {
-            blocks[which] = new double[count * columns];
-        }
-        Arrays.fill(blocks[which], 0, count * columns, 0);
-        return blocks[which];
+        return Updates.zeros(which, count * columns);
     }
 
     private Span entries(int firstRow, int count) {

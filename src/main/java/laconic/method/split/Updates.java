@@ -1,5 +1,6 @@
 package laconic.method.split;
 
+import java.util.Arrays;
 import java.util.List;
 import laconic.compress.Payload;
 import laconic.math.Kernels;
@@ -10,6 +11,9 @@ final class Updates {
 
     /** So many decoded entries fit the processor's first-level cache. */
     static final int BLOCK = 2048;
+
+    /** Each thread's blocks. New ones for each tile would pass through the whole cache. */
+    private static final ThreadLocal<double[][]> BLOCKS = ThreadLocal.withInitial(() -> new double[2][0]);
 
     /** @param whole the decoded update, if its format cannot be read in parts; else null */
     private record Update(Payload payload, Span span, double[] whole) {
@@ -81,6 +85,28 @@ final class Updates {
     /** Adds a span of one update to the beginning of v. */
     void add(int update, Span span, double[] v) {
         updates.get(update).addTo(span, v, 0, 1);
+    }
+
+    /** The energy of a span of one update. Signs tell it without being decoded. */
+    double energy(int update, Span span) {
+        Update one = updates.get(update);
+        double known = one.whole == null ? one.payload.squaredNorm(span.from(), span.to()) : Double.NaN;
+        if (!Double.isNaN(known)) {
+            return known;
+        }
+        double[] decoded = zeros(1, span.length());
+        add(update, span, decoded);
+        return kernels.drainSquares(decoded, 0, span.length(), decoded);
+    }
+
+    /** One of this thread's two blocks, which begins with so many zeros. */
+    static double[] zeros(int which, int count) {
+        double[][] blocks = BLOCKS.get();
+        if (blocks[which].length < count) {
+            blocks[which] = new double[count];
+        }
+        Arrays.fill(blocks[which], 0, count, 0);
+        return blocks[which];
     }
 
     /** Adds a multiple of the sum to v, where the span begins at the index {@code at}. */
