@@ -1,4 +1,4 @@
-# Alert rules for Prometheus; docs/operations.md says what each means and what to do. Tested by alerts-test.yml:
+# Alert rules for Prometheus; docs/reference/operations.md says what each means and what to do. Tested by alerts-test.yml:
 #   promtool test rules dashboards/alerts-test.yml
 groups:
   - name: laconic

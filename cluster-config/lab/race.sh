@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Races Laconic against PyTorch's answers to slow links: the same network, data and start, on four hosts.
-# The hosts are network namespaces (network.sh; root), a link's rate is limited both ways. docs/race.md has what came of it.
+# The hosts are network namespaces (network.sh; root), a link's rate is limited both ways. docs/guide/measurements.md has what came of it.
 #
 # usage: race.sh [--kill] DATA [OUT]
 #   DATA    the folder of Fashion-MNIST: /usr/share/datasets/fashion-mnist of Debian's dataset-fashion-mnist

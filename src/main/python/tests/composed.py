@@ -220,7 +220,7 @@ def faults(case, lives):
 
 
 def _rate_faults(case, lives, references):
-    """A step has the rate that its place has alone. docs/own-pace.md lists the exceptions, which widen the range of places here."""
+    """A step has the rate that its place has alone. docs/reference/own-pace.md lists the exceptions, which widen the range of places here."""
     highest, last, steps = 0, -1, set()
     for records, alone, ends in zip(lives, references, [case.ends, case.edited().ends]):
         rates = values(alone, "before")

@@ -84,7 +84,7 @@ public final class ProcessProblem {
             NAME,
             "a model of one's own",
             "a Python script's PyTorch module, or function over arrays",
-            "docs/pytorch.md",
+            "docs/reference/pytorch.md",
             List.of(
                     SCRIPT,
                     ARGUMENTS,

@@ -16,7 +16,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * The catalogue of Laconic's Prometheus metrics: names, units, tags and meaning. {@code docs/metrics.md} is made of this.
+ * The catalogue of Laconic's Prometheus metrics: names, units, tags and meaning. {@code docs/reference/metrics.md} is made of this.
  *
  * <p>A name is in Micrometer's form. Prometheus sees underscores for dots, then the unit, then {@code _total} for counters. Counters count
  * over all runs of a process and never fall; gauges show the newest value of the newest run, and have no sample where there is none.

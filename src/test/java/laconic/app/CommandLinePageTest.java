@@ -20,13 +20,13 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Checks that docs/command-line.md lists every command and option. {@code -Dlaconic.docs=write} regenerates its tables. */
+/** Checks that docs/reference/command-line.md lists every command and option. {@code -Dlaconic.docs=write} regenerates its tables. */
 class CommandLinePageTest {
 
-    private static final Path PAGE = Path.of("docs", "command-line.md");
+    private static final Path PAGE = Path.of("docs", "reference", "command-line.md");
     private static final String HEAD = "| Argument | Meaning |\n|---|---|\n";
 
-    /** Flags that are keys of data files, too, whose table is in docs/experiment-file.md. */
+    /** Flags that are keys of data files, too, whose table is in docs/reference/experiment-file.md. */
     private static final Set<String> READING =
             DataSource.READING.stream().map(key -> "--" + key.name()).collect(Collectors.toSet());
 

@@ -83,7 +83,7 @@ class DocumentationTest {
                     .as(String.join(" ", command))
                     .allSatisfy(named -> assertThat(named).exists());
             if (command.get(0).endsWith("laconic")) {
-                check(command.subList(1, command.size()), page.path().getNameCount() <= 2 && !extended);
+                check(command.subList(1, command.size()), !page.path().startsWith("docs/examples") && !extended);
             }
         }
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the scripts in docs/examples/loop behave as docs/recipes.md describes, and that the page quotes them correctly. */
+/** Tests that the scripts in docs/examples/loop behave as docs/guide/recipes.md describes, and that the page quotes them correctly. */
 class LoopExamplesTest {
 
     private static final Path SCRIPTS = Path.of("docs", "examples", "loop");
@@ -29,7 +29,7 @@ class LoopExamplesTest {
         for (String recipe : List.of("language_model.py", "accelerated.py", "gan.py")) {
             scripts.append(Files.readString(SCRIPTS.resolveSibling("recipes").resolve(recipe)));
         }
-        Matcher code = CODE.matcher(Files.readString(Path.of("docs", "recipes.md")));
+        Matcher code = CODE.matcher(Files.readString(Path.of("docs", "guide", "recipes.md")));
         List<String> shown = code.results()
                 .map(each -> each.group(1))
                 .filter(each -> !each.contains("..."))

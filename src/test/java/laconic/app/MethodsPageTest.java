@@ -20,7 +20,7 @@ import laconic.method.ServerMethod;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
-/** Checks the table in docs/methods.md against the catalogue: every method, its source and what it can be combined with. */
+/** Checks the table in docs/research/methods.md against the catalogue: every method, its source and what it can be combined with. */
 class MethodsPageTest {
 
     private static final String SMALL = "workers = 2, optimum = none, stop.rounds = 1\n"
@@ -28,7 +28,7 @@ class MethodsPageTest {
 
     @Test
     void hasEveryMethodOnceWithItsSource() throws IOException {
-        assertThat(Files.readAllLines(Path.of("docs", "methods.md")).stream()
+        assertThat(Files.readAllLines(Path.of("docs", "research", "methods.md")).stream()
                         .filter(line -> line.startsWith("| `"))
                         .map(line -> line.split(" *\\| *", -1))
                         .filter(row -> row.length == 7)

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests that the example in docs/python.md runs unchanged. */
+/** Tests that the example in docs/research/python.md runs unchanged. */
 class PythonPageExampleTest {
 
     @TempDir
@@ -25,7 +25,7 @@ class PythonPageExampleTest {
     void theExampleRuns() throws IOException, InterruptedException {
         PythonScripts.assumePython("numpy");
         List<String> blocks = Pattern.compile("```python\\n(.*?)```", Pattern.DOTALL)
-                .matcher(Files.readString(Path.of("docs", "python.md")))
+                .matcher(Files.readString(Path.of("docs", "research", "python.md")))
                 .results()
                 .map(found -> found.group(1))
                 .toList();

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Tests the scripts of docs/recipes.md, and both trainer integrations under faults. {@link LoopExamplesTest} has LoRA and the loop without
+ * Tests the scripts of docs/guide/recipes.md, and both trainer integrations under faults. {@link LoopExamplesTest} has LoRA and the loop without
  * a loader.
  */
 @Tag("long")

@@ -91,7 +91,7 @@ class ExperimentFileReferenceTest {
 
     @Test
     void tablesAreThoseOfTheCatalogue() throws IOException {
-        Path page = Path.of("docs", "experiment-file.md");
+        Path page = Path.of("docs", "reference", "experiment-file.md");
         String renewed = replaced(Files.readString(page), "keys", merged(table(ExperimentKeys.ALL)))
                 .replaceFirst("(`local.steps` .*)required \\|", "$1required in `local`; 16 or auto for a script |")
                 .replaceFirst(
@@ -106,7 +106,7 @@ class ExperimentFileReferenceTest {
 
     @Test
     void tableOfAMembersFileIsThatOfItsKeys() throws IOException {
-        Path page = Path.of("docs", "permanent-cluster.md");
+        Path page = Path.of("docs", "reference", "permanent-cluster.md");
         String table = table(MemberConfig.KEYS)
                 .replace("| Key |", "| Key, variable |")
                 .replaceAll("(`(discovery)\\..* )required \\|", "$1required in `$2` |");
@@ -153,7 +153,7 @@ class ExperimentFileReferenceTest {
         return text.replaceFirst(pattern, Matcher.quoteReplacement(start + content + "<!-- end -->"));
     }
 
-    /** A row for each part with the names of its keys, then a row for each key. docs/methods.md says what each method is. */
+    /** A row for each part with the names of its keys, then a row for each key. docs/research/methods.md says what each method is. */
     private static String section(Catalogue.Section section) {
         List<? extends Entry<?>> entries = Catalogue.entries(section);
         List<Shared> keys = Shared.of(entries);
@@ -235,7 +235,7 @@ class ExperimentFileReferenceTest {
     private static String linked(String source) {
         return source.replaceAll("\\p{Lu}[\\p{L} ,.]* \\d{4}, (?=arXiv)", "")
                 .replaceAll("arXiv:(\\d+\\.\\d+)", "[arXiv:$1](https://arxiv.org/abs/$1)")
-                .replaceAll("docs/(\\S+\\.md)", "[$1]($1)");
+                .replaceAll("docs/reference/(\\S+\\.md)", "[$1]($1)");
     }
 
     /** The key's name, with its default where that is another one than in the table of keys. */

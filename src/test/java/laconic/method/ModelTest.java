@@ -18,7 +18,7 @@ class ModelTest {
 
     private static final int D = 40;
 
-    /** D float32 values behind a tag and D itself, a byte each (docs/wire.md, kind 1). */
+    /** D float32 values behind a tag and D itself, a byte each (docs/internals/wire.md, kind 1). */
     private static final long MESSAGE = 32 * D + 16;
 
     private final List<Report.RoundClosed> rounds = new ArrayList<>();

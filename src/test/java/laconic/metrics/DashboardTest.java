@@ -197,7 +197,7 @@ class DashboardTest {
 
     @Test
     void everyAlertIsDocumented() throws Exception {
-        String page = Files.readString(Path.of("docs", "operations.md"));
+        String page = Files.readString(Path.of("docs", "reference", "operations.md"));
         List<String> names = Files.readAllLines(DIRECTORY.resolve("alerts.yml")).stream()
                 .filter(line -> line.contains("- alert: "))
                 .map(line -> line.replaceAll(".*: ", ""))

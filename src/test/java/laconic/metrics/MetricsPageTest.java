@@ -11,10 +11,10 @@ import java.util.regex.Matcher;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks that docs/metrics.md lists what {@link Metric} declares. {@code -Dlaconic.docs=write} regenerates the page. */
+/** Checks that docs/reference/metrics.md lists what {@link Metric} declares. {@code -Dlaconic.docs=write} regenerates the page. */
 class MetricsPageTest {
 
-    private static final Path FILE = Path.of("docs", "metrics.md");
+    private static final Path FILE = Path.of("docs", "reference", "metrics.md");
 
     /** The page says once that a gauge without a value is absent. */
     private static final String NO_VALUE = "; absent (without|before|for others|if the optimum).*";

@@ -134,7 +134,7 @@ class OfferTest {
         gone.removeAll(offered);
         gone.removeIf(line -> offered.stream().anyMatch(each -> needsNoMore(each, line)));
         assertThat(gone)
-                .as("what a release offered and the program no longer has (docs/upgrade.md)")
+                .as("what a release offered and the program no longer has (docs/reference/upgrade.md)")
                 .isEmpty();
     }
 

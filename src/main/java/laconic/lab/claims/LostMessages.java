@@ -154,7 +154,7 @@ final class LostMessages {
                 what
                         + " ruined for good by few lost or repeated messages or restarts where every copy advances"
                         + " by itself; with the protocol the same faults leave what no faults leave.",
-                "docs/protocol.md",
+                "docs/internals/protocol.md",
                 laboratory -> find(laboratory, each));
     }
 

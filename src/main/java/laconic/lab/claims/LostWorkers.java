@@ -75,7 +75,7 @@ final class LostWorkers {
                 each.name,
                 "What a server remembers of lost workers keeps the run from the optimum; where they leave the mean, it"
                         + " goes on to that of the others' data.",
-                "docs/faults.md",
+                "docs/research/faults.md",
                 laboratory -> find(laboratory, each));
     }
 

@@ -1,6 +1,6 @@
 package laconic.method.split;
 
-/** The factors on the sum of the updates, for a tile or for entries that are not split. docs/worth.md has them as formulas. */
+/** The factors on the sum of the updates, for a tile or for entries that are not split. docs/reference/split-rule.md has them as formulas. */
 final class Factors {
 
     /**

@@ -21,7 +21,7 @@ import laconic.node.Row;
 
 /**
  * Writes and reads {@code summary.json}: a run's last row under the column names of {@code rounds.csv}, then facts about the whole run.
- * {@code docs/run-directory.md} explains each field. Unknown values are {@code null}. Non-finite values are the strings {@code "NaN"},
+ * {@code docs/reference/run-directory.md} explains each field. Unknown values are {@code null}. Non-finite values are the strings {@code "NaN"},
  * {@code "Infinity"} and {@code "-Infinity"}.
  */
 public final class SummaryJson {

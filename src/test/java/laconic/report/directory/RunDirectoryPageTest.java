@@ -11,10 +11,10 @@ import laconic.node.Column;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Checks docs/run-directory.md against the writers. {@code -Dlaconic.docs=write} regenerates its table of columns. */
+/** Checks docs/reference/run-directory.md against the writers. {@code -Dlaconic.docs=write} regenerates its table of columns. */
 class RunDirectoryPageTest {
 
-    private static final Path PAGE = Path.of("docs", "run-directory.md");
+    private static final Path PAGE = Path.of("docs", "reference", "run-directory.md");
 
     @TempDir
     private Path directory;
