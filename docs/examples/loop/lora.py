@@ -36,7 +36,7 @@ def evaluate():
     return {"loss": model(**held_out).loss.item()}
 
 
-with laconic.sync(model, optimizer, evaluate=evaluate, scale_lr=True) as run:
+with laconic.sync(model, optimizer, pace="own", evaluate=evaluate, scale_lr=True) as run:
     for epoch in run.epochs(2):
         for batch in run.shard(loader):
             loss = model(**batch).loss

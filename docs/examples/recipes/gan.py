@@ -11,8 +11,8 @@ critic = nn.Sequential(nn.Linear(1, 32), nn.LeakyReLU(), nn.Linear(32, 1))
 of_critic = torch.optim.Adam(critic.parameters(), 0.01, betas=(0.5, 0.999))
 of_generator = torch.optim.Adam(generator.parameters(), 0.005, betas=(0.5, 0.999))
 
-with laconic.sync({"generator": generator, "critic": critic}, [of_critic, of_generator]) as run:
-    for step in run.steps(1200):
+with laconic.sync({"generator": generator, "critic": critic}, [of_critic, of_generator], pace="own") as run:
+    for step in run.steps(2400):
         real, fake = 3 + torch.randn(64, 1), generator(torch.randn(64, 1))
         of_critic.zero_grad()
         (softplus(-critic(real)) + softplus(critic(fake.detach()))).mean().backward()

@@ -32,7 +32,7 @@ trainer = Trainer(
     train_dataset=rows[held_out : held_out + options.rows],
     eval_dataset=rows[:held_out],
 )
-trainer = laconic.prepare(trainer)  # new
+trainer = laconic.prepare(trainer, pace="own")  # new
 trainer.train()
 trainer.save_model()
 loss = trainer.evaluate()["eval_loss"]

@@ -112,8 +112,8 @@ class RecipesTest {
 
         assertThat(printed(
                         "language_model.py", "", Path.of("LICENSE").toAbsolutePath(), "--model", "tiny", "--rows", 80))
-                .contains("after 20 steps, learning rate 0.0")
-                .containsPattern("step 20, epoch 2.00, loss \\S+, eval \\S+, \\d+ tokens/s");
+                .contains("after 40 steps, learning rate 0.0")
+                .containsPattern("step 40, epoch 2.00, loss \\S+, eval \\S+, \\d+ tokens/s");
         assertThat(directory.resolve("fine-tuned/model.safetensors")).exists();
         assertThat(directory.resolve("run/report.html"))
                 .content()
@@ -143,7 +143,7 @@ class RecipesTest {
 
     @Test
     void twoOptimizers() throws Exception {
-        assertThat(printed("gan.py", "")).containsPattern("mean (2\\.[6-9]|3\\.[0-3])\\d after 1200 steps");
+        assertThat(printed("gan.py", "")).containsPattern("mean (2\\.[6-9]|3\\.[0-3])\\d after 2400 steps");
     }
 
     @Test
