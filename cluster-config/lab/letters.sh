@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Races Laconic against PyTorch's answers to slow links: seconds until four hosts have trained a small GPT to a test loss.
-# The hosts are network namespaces (root), and several calls can run at once. docs/guide/measurements.md has the rules and what came of it.
+# The hosts are network namespaces (root), and several calls can run at once. docs/guide/measurements.md has the result.
 #
 # usage: letters.sh race TEXT OUT                                  all runs of letters/plan.py that OUT lacks, then the results
 #        letters.sh run TEXT OUT SIDE LINK SEED STEPS [OPTIONS]    one run with a budget of STEPS

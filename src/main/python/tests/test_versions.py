@@ -43,7 +43,7 @@ def test_prepare_refuses_an_old_trainer(module, version, oldest, monkeypatch):
 
 def test_the_oldest_versions_are_documented_and_tested():
     pinned = dict(re.findall(r"(\w+)==([\d.]+)", (ROOT / ".ci/tools").read_text()))
-    documented = dict(re.findall(r"^\| (\w+) \| (\d+\.\d+\.\d+) \|", (ROOT / "docs/guide/recipes.md").read_text().lower(), re.MULTILINE))
+    documented = dict(re.findall(r"^\| (\w+) \| (\d+\.\d+\.\d+) \|", (ROOT / "docs/reference/trainers.md").read_text().lower(), re.MULTILINE))
 
     assert pinned == documented
     assert {**pinned, "pytorch_lightning": pinned["lightning"]} == versions.OLDEST

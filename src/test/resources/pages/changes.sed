@@ -8,6 +8,7 @@
 /\/(race|letters|worth)\.sh /d        # They take from 20 minutes to hours.
 /\/(busy|lossy)\.py/d                 # They take minutes, and a machine to themselves.
 / # zsh$/d                            # It is for another shell.
+/^HTTPS_PROXY=/d                      # Its proxy is only an example.
 
 # Shorter, because they take a minute or more.
 s/\b1\.\.100\b/1..3/

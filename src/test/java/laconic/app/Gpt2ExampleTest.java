@@ -38,7 +38,7 @@ class Gpt2ExampleTest {
             AutoTokenizer.from_pretrained("openai-community/gpt2").save_pretrained("small")
             """;
 
-    /** Loads a run directory as docs/reference/training-loop.md says, and prints the perplexity on the whole held-out text. */
+    /** Loads a run directory as docs/research/compression.md says, and prints the perplexity on the whole held-out text. */
     private static final String LOAD = """
             import sys
             import torch

@@ -30,7 +30,7 @@ class PageCommandsTest {
 
     private static final Path SANDBOX = Path.of("src", "test", "resources", "pages", "sandbox.sh");
     private static final int LEFT_OUT = 77;
-    private static final int FIRST_BLOCKS = 4;
+    private static final int FIRST_BLOCKS = 3;
     private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.");
     private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
 
@@ -79,7 +79,7 @@ class PageCommandsTest {
         }
     }
 
-    /** The README's first commands: the quick start, a script, and a script on several machines. */
+    /** The README's commands: the first example, the quick start, and a script on several machines. */
     static List<Block> firstBlocks() throws IOException {
         return blocks().subList(0, FIRST_BLOCKS);
     }
