@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import laconic.ChildProcess;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,6 +44,21 @@ class DocumentationTest {
 
     static List<Page> pages() throws IOException {
         return Page.all();
+    }
+
+    /** Counts as {@code wc -w} does. */
+    @ParameterizedTest
+    @CsvSource({"README.md, 1000", "docs/guide, 14000"})
+    void aNewUserHasLittleToRead(Path part, int limit) throws IOException {
+        int words = 0;
+        for (Page page : Page.all()) {
+            if (page.path().startsWith(part)) {
+                words += page.text().split("\\s+").length;
+            }
+        }
+        assertThat(words)
+                .as("words of %s; move a whole topic to docs/reference, and keep the sentences complete", part)
+                .isBetween(1, limit);
     }
 
     @ParameterizedTest
