@@ -33,6 +33,7 @@ def files(folder):
     return {file.relative_to(folder): file.read_bytes() for file in folder.rglob("worker-*")}
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("script", ["own_loop.py", "trainer.py"] if "STOPS" in os.environ else ["own_loop.py"])
 def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, monkeypatch, script):
     monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")  # It saves most imports of PyTorch.

@@ -307,7 +307,7 @@ class Run:
             self.departed.add(rank)
         elif "trained" in fields:
             self.statuses[rank].append(fields)
-        for kind, texts in ("warning", self.warnings), ("understood", self.understood), ("early", self.early):
+        for kind, texts in ("warning", self.warnings), ("understood", self.understood), ("remark", self.understood), ("early", self.early):
             texts.extend([fields[kind]] if kind in fields else [])
 
     def _exchange(self, requests, data=b""):

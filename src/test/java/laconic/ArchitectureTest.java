@@ -74,6 +74,7 @@ class ArchitectureTest {
                 "metrics",
                 "frame",
                 "store",
+                "loop",
                 "process",
                 "check",
                 "sim",
@@ -103,17 +104,19 @@ class ArchitectureTest {
                 .whereLayer("data")
                 .mayOnlyAccessLayers("objective", "math")
                 .whereLayer("experiment")
-                .mayOnlyAccessLayers(with(CORE, "data", "process", "store"))
+                .mayOnlyAccessLayers(with(CORE, "data", "loop", "process", "store"))
                 .whereLayer("trial")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "process", "store"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "loop", "process", "store"))
                 .whereLayer("metrics")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("frame")
                 .mayOnlyAccessLayers(CORE)
                 .whereLayer("store")
                 .mayOnlyAccessLayers(CORE)
+                .whereLayer("loop")
+                .mayOnlyAccessLayers(CORE)
                 .whereLayer("process")
-                .mayOnlyAccessLayers(with(CORE, "store"))
+                .mayOnlyAccessLayers(with(CORE, "loop", "store"))
                 .whereLayer("check")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("sim")
@@ -244,6 +247,23 @@ class ArchitectureTest {
                                 "org.slf4j..")
                         .or(type(Thread.class)))
                 .allowEmptyShould(true)
+                .check(MAIN);
+    }
+
+    /** A future may carry a result there. It must not start a thread, or have a time-out. */
+    @Test
+    void loopsAndTheirHubDecideWithoutClocksAndThreads() {
+        String owners =
+                "(java\\.(time|io|net|nio\\.file|nio\\.channels)|org\\.slf4j)\\..*|java\\.lang\\.(Thread|Process).*|java\\.util\\.Timer.*"
+                        + "|java\\.util\\.concurrent\\.(?!CompletableFuture$|ConcurrentLinkedQueue$).*";
+        Predicate<AccessTarget> forbidden = target -> UNREPEATABLE.contains(id(target))
+                || target.getOwner().getName().matches(owners)
+                || target.getName().matches(".*(Async|Timeout|Executor)|parallel.*|wait");
+        noClasses()
+                .that()
+                .resideInAPackage("laconic.loop..")
+                .should()
+                .accessTargetWhere(describe("a clock or a thread", access -> forbidden.test(access.getTarget())))
                 .check(MAIN);
     }
 

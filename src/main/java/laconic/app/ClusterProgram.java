@@ -2,8 +2,10 @@ package laconic.app;
 
 import java.io.IOException;
 import java.lang.ref.WeakReference;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -11,21 +13,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.LocalClient;
 import laconic.cluster.host.Program;
 import laconic.cluster.rules.Seating;
 import laconic.cluster.site.FirstSite;
 import laconic.cluster.site.Site;
+import laconic.cluster.wire.AkkaSettings;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.method.GossipMethod;
 import laconic.metrics.RunOutline;
 import laconic.node.Report;
+import laconic.node.ScriptQuestion;
+import laconic.node.StoredText;
 import laconic.process.ModelProcesses;
 import laconic.process.Scripts;
+import laconic.process.TrainingLoop;
 import laconic.report.Recorder;
 import laconic.store.WorkerFolders;
 import laconic.trial.Trial;
@@ -51,16 +56,13 @@ final class ClusterProgram implements Program.Assembler {
     /** A training loop that was started to complete an experiment's settings. It keeps running and becomes this worker. */
     private record Waiting(String submittedText, int worker, Trial trial) {}
 
-    /** Matches {@link #forWorker}. */
-    private static final Pattern FOR_WORKER = Pattern.compile("(?s)for worker (\\d{1,7})\n(.*)");
-
     private final boolean hosts;
     private final boolean persistent;
     private final Scripts scripts;
     private final LocalClient localClient = new LocalClient();
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
-    /** Completes when the script of {@link #forWorker} has started; at once if the run's request for nodes came first. */
+    /** Completes when the script of a question's worker has started; at once if the run's request for nodes came first. */
     private final AtomicReference<CompletableFuture<Void>> earlyStart = new AtomicReference<>();
 
     private Optional<Report.ModelFile> interrupted;
@@ -98,25 +100,21 @@ final class ClusterProgram implements Program.Assembler {
         this.scripts = scripts;
     }
 
-    /** Declares that the server runs in this JVM, too, and shares its memory. */
-    void besideServer() {
-        besideServer = true;
-    }
-
     /** In a run with a token, a server announces its experiments, and a member runs no others. */
     ClusterProgram in(Site of) {
         site = of;
         return this;
     }
 
-    /** The members of {@code laconic join} compare their trainings: a server asks, and the others answer. */
-    ClusterProgram checking(TrainingCheck training) {
+    /** For the workers of {@code laconic join}. Each run is recorded beside its checkpoints, so that this machine can become the first. */
+    ClusterProgram ofJoin(TrainingCheck training, KeptRun.Command typed) {
+        command = typed;
         check = training;
         return this;
     }
 
     @Override
-    public Program.Survey survey() {
+    public TrainingCheck survey() {
         return check;
     }
 
@@ -142,6 +140,8 @@ final class ClusterProgram implements Program.Assembler {
     ClusterProgram ofJoin(int members, ClusterProgram workers, OrderlyStop stop) {
         lastStop = stop;
         ownWorkers = workers;
+        check = workers.check;
+        workers.besideServer = true;
         membersMax = members;
         return this;
     }
@@ -165,7 +165,7 @@ final class ClusterProgram implements Program.Assembler {
     private Trial trial(String text, List<Integer> nodes) {
         Path here = Path.of("").toAbsolutePath();
         try {
-            ScriptQuestion question = ScriptQuestion.parse(text);
+            ScriptQuestion question = StoredText.question(text);
             return trial(
                     Experiment.parse(question.experiment(), SUBMITTED, here, List.of()),
                     question.ifServed() == null
@@ -175,7 +175,8 @@ final class ClusterProgram implements Program.Assembler {
         } catch (BadInputException e) {
             String reason = e.getMessage().replaceFirst("^" + SUBMITTED + "(, line \\d+)?: ", "");
             throw new BadInputException(
-                    reason.contains(" does not exist")
+                    Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                                    .anyMatch(NoSuchFileException.class::isInstance)
                             ? reason + "; each member reads it itself, at the same path or by its name in " + here
                             : reason,
                     e);
@@ -191,26 +192,19 @@ final class ClusterProgram implements Program.Assembler {
         return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
     }
 
-    /** A text for {@link #resolve} that starts a worker's script before its run is submitted. Earlier releases decline it. */
-    static String forWorker(int worker, String text) {
-        return "for worker " + worker + "\n" + text;
-    }
-
     @Override
     public String resolve(String text) {
-        if (check != null && TrainingCheck.isQuestion(text)) {
+        ScriptQuestion question = StoredText.question(text);
+        if (check != null && question.training() != null) {
             return check.answer(text);
         }
         checkAnnounced(text);
-        Matcher early = FOR_WORKER.matcher(text);
-        if (!early.matches()) {
+        if (question.worker() == null) {
             return resolve(text, List.of());
         }
         CompletableFuture<Void> started = new CompletableFuture<>();
         try {
-            return earlyStart.compareAndSet(null, started)
-                    ? resolve(early.group(2), List.of(Integer.parseInt(early.group(1))))
-                    : "";
+            return earlyStart.compareAndSet(null, started) ? resolve(text, List.of(question.worker())) : "";
         } finally {
             started.complete(null);
         }
@@ -272,14 +266,10 @@ final class ClusterProgram implements Program.Assembler {
         return interrupted.orElse(null);
     }
 
-    /** The processes of the scripts that this member hosts; empty if there are none. */
-    Optional<ModelProcesses> processes() {
-        return Optional.ofNullable(hosted.get()).flatMap(Trial::processes);
-    }
-
-    /** Records each run of this member beside its checkpoints, so that this machine can become the first. */
-    void recordRunsAs(KeptRun.Command typed) {
-        command = typed;
+    /** The training loops that this member hosts. */
+    Stream<TrainingLoop> loops() {
+        return Optional.ofNullable(hosted.get()).flatMap(Trial::processes).stream()
+                .flatMap(ModelProcesses::loops);
     }
 
     /** Whether this machine has a checkpoint of the run that it has hosted last. */
@@ -311,12 +301,6 @@ final class ClusterProgram implements Program.Assembler {
         if (checkpoints != null) {
             OrderlyStop.record(checkpoints, said);
         }
-    }
-
-    /** As {@link Trial#depart}. */
-    CompletableFuture<Void> depart() {
-        Trial trial = hosted.get();
-        return trial == null ? CompletableFuture.completedFuture(null) : trial.depart();
     }
 
     @Override
@@ -375,6 +359,9 @@ final class ClusterProgram implements Program.Assembler {
         }
         if (!trial.extensionCode().isEmpty()) {
             contract.put(Program.EXTENSIONS, trial.extensionCode());
+        }
+        if (trial.experiment().hasLoop()) {
+            contract.put(Program.RELEASE, AkkaSettings.release());
         }
         return new Program(
                 trial.n(),

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
+import laconic.node.ScriptQuestion;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -234,5 +235,12 @@ final class ExperimentOptions {
                             + " process instead (cluster-config/lab), or --set faults.crash=[]");
         }
         return experiment;
+    }
+
+    /** @param worker whose script starts; null for the first */
+    ScriptQuestion question(Experiment checked, Integer worker) {
+        Experiment served = ifServed();
+        return new ScriptQuestion(
+                null, worker, checked.textForScript(), served == null ? null : served.textForScript());
     }
 }

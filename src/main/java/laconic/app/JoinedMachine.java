@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
@@ -12,8 +13,10 @@ import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
+import laconic.loop.message.RemoteCalls;
 import laconic.node.Report;
-import laconic.process.ModelProcesses;
+import laconic.node.StoredText;
+import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
 
@@ -28,9 +31,6 @@ final class JoinedMachine {
 
     /** After this time without a server, the user learns what to do if the server is gone for good. */
     private static final Duration ADVICE_AFTER = Duration.ofSeconds(30);
-
-    /** {@link JoinCommand#SERVER_STOPPED} of earlier releases. */
-    private static final String FORMER_SERVER_STOPPED = "the server's member was stopped";
 
     private static final long POLL_MILLIS = 200;
 
@@ -76,7 +76,7 @@ final class JoinedMachine {
         int code = end.join();
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
             String reason = dismissal.join().reason();
-            if (reason.startsWith(JoinCommand.SERVER_STOPPED) || reason.startsWith(FORMER_SERVER_STOPPED)) {
+            if (StoredText.isStopOfFirst(reason)) {
                 workers.recordStop(reason);
                 advise("if the first machine will not come back");
             }
@@ -114,10 +114,10 @@ final class JoinedMachine {
                         + " If the first machine is gone for good, Ctrl-C ends the wait");
             }
             advised = silence.compareTo(ADVICE_AFTER) > 0;
-            workers.processes()
-                    .map(ModelProcesses::refusalOfReturn)
-                    .ifPresent(
-                            sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
+            workers.loops()
+                    .map(TrainingLoop::refusalOfReturn)
+                    .filter(Objects::nonNull)
+                    .forEach(sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
             Thread.sleep(POLL_MILLIS);
         }
         return null;
@@ -129,7 +129,8 @@ final class JoinedMachine {
             return;
         }
         isRescued = true;
-        workers.processes().ifPresent(ModelProcesses::onServerLost);
+        // Calls to other machines must fail at once, so that a script can still write its model.
+        workers.loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
         Report.ModelFile model = workers.newestModel();
         if (model != null) {
             try {
@@ -160,7 +161,8 @@ final class JoinedMachine {
         if (takesPart && member.isReady()) {
             notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
             try {
-                workers.depart()
+                CompletableFuture.allOf(
+                                workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new))
                         .orTimeout(DEPARTURE.toSeconds(), TimeUnit.SECONDS)
                         .join();
                 notices.accept("this machine is leaving, and may be switched off");

@@ -6,13 +6,15 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.regex.Pattern;
 import laconic.node.Report;
+import laconic.node.RunEvent;
+import laconic.node.RunEvent.WentBack;
+import laconic.node.StoredText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Remembers that a signal has stopped {@code laconic join}, and rewords the continued run's warning of lost nodes. The nodes themselves
+ * Remembers that a signal has stopped {@code laconic join}, and corrects the continued run's warning of lost nodes. The nodes themselves
  * cannot tell a stop from a power cut.
  */
 final class OrderlyStop implements UnaryOperator<Report> {
@@ -21,26 +23,21 @@ final class OrderlyStop implements UnaryOperator<Report> {
     static final String FILE = "stopped";
 
     /** The record of a run that has ended, and is trained longer. */
-    static final String AT_END = "the checkpoint of the last step is written";
+    static final String AT_END = "ended";
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
-    private static final Pattern WRITTEN = Pattern.compile("the checkpoint of (step \\d+|the last step) is written");
-
-    /** Replaces {@link Report.Script#RUN_RETURNS}; null if the run was not stopped in order. */
-    private final String wording;
+    /** Null for a run that had ended. */
+    private final WentBack.After after;
 
     /** The nodes that have returned since the stop. Their next loss is a real one. */
-    private final Set<String> returned = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> returned = ConcurrentHashMap.newKeySet();
 
     /** Takes the record of the last stop out of the folder, so that it cannot explain a later crash. */
     OrderlyStop(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
-        wording = !Files.exists(file)
-                ? null
-                : WRITTEN.matcher(Files.readString(file)).find()
-                        ? Report.Script.RUN_CONTINUES
-                        : Report.Script.STOPPED_RUN_RETURNS;
+        String said = Files.exists(file) ? Files.readString(file) : null;
+        after = said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said);
         Files.deleteIfExists(file);
     }
 
@@ -59,15 +56,13 @@ final class OrderlyStop implements UnaryOperator<Report> {
 
     @Override
     public Report apply(Report report) {
-        if (wording == null || !(report instanceof Report.Script it) || it.kind() != Report.Script.Kind.WARNING) {
-            return report;
+        if (report instanceof Report.Script it && it.event() instanceof WentBack back && returned.add(back.who())) {
+            boolean lacksCheckpoint = back.round() < 0 && after != WentBack.After.LOSS;
+            RunEvent event = after == null && !lacksCheckpoint
+                    ? new RunEvent.Remark("The run had ended, and is trained longer.")
+                    : new WentBack(back.who(), back.round(), lacksCheckpoint ? WentBack.After.HASTY_STOP : after);
+            return new Report.Script(it.worker(), it.round(), event);
         }
-        int at = it.text().indexOf(Report.Script.RUN_RETURNS);
-        if (at < 0 || !returned.add(it.text().substring(0, at))) {
-            return report;
-        }
-        String words = it.text().contains("checkpoint of round") ? wording : Report.Script.STOPPED_RUN_RETURNS;
-        return new Report.Script(
-                it.kind(), it.worker(), it.round(), it.code(), it.text().replace(Report.Script.RUN_RETURNS, words));
+        return report;
     }
 }

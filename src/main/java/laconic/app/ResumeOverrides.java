@@ -11,7 +11,7 @@ import java.util.Map;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.GlobalSnapshot;
-import laconic.node.Report;
+import laconic.node.StoredText;
 import laconic.store.Checkpoint;
 import laconic.trial.ResumeRules;
 
@@ -42,8 +42,7 @@ final class ResumeOverrides {
             done = checkpoint.newest().map(GlobalSnapshot::round).orElse(0L);
         }
         ResumeRules.check(old, longer, done, folder.hasEnded() ? folder.stopReason() : "");
-        String text =
-                noted(longer.text(), Report.Script.withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
+        String text = noted(longer.text(), StoredText.withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
         String originLine = String.format(ORIGIN_LINE, contract(before).replaceFirst(".* ", ""), hash(text));
         return new ResumeOverrides(folder, longer, originLine + text);
     }
@@ -77,7 +76,7 @@ final class ResumeOverrides {
 
     /** Hashes an experiment's text without comments and without the settings that its run has added. */
     static String hash(String text) {
-        return Experiment.hash(Report.Script.withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
+        return Experiment.hash(StoredText.withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
     }
 
     /** Copies the comments on computed values from {@code earlier} to the same lines of {@code text}. */

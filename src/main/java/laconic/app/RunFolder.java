@@ -13,7 +13,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
-import laconic.node.Report;
+import laconic.node.StoredText;
 import laconic.process.Script;
 import laconic.report.directory.RunDirectory;
 import laconic.store.TemporaryFolder;
@@ -73,7 +73,7 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         if (folder.hasEnded() && Files.isDirectory(folder.file(Script.STATES)) && folder.hasScriptEnded(reason)) {
             return folder;
         }
-        if (reason.contains(Report.Finished.LEFT)) {
+        if (StoredText.cause(reason).isByLeaving()) {
             throw new BadInputException(
                     path + " cannot go on: " + reason
                             + "; for more epochs start a new run, which can load its model; a run of laconic join goes on with --continue");
@@ -94,9 +94,7 @@ record RunFolder(Path path, boolean made, boolean fresh) {
 
     /** Whether a longer or corrected script can take the run further, without a change of its experiment. */
     private boolean hasScriptEnded(String reason) {
-        return reason.contains(Report.Finished.LEFT)
-                || Report.Finished.isEarly(reason)
-                || inSummary("outcome").equals("diverged");
+        return StoredText.cause(reason).isByLeaving() || inSummary("outcome").equals("diverged");
     }
 
     /** The stop reason in the run's summary; empty if there is none. */

@@ -16,6 +16,7 @@ import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.report.JsonLine;
 import laconic.report.Recorder;
 import laconic.report.Units;
@@ -32,8 +33,7 @@ final class RunText {
     private final PrintWriter out;
     private final PrintWriter err;
     private final Set<String> shown = new HashSet<>();
-    private final Set<String> told = new HashSet<>();
-    private boolean understood;
+    private final Set<Object> told = new HashSet<>();
     private boolean isClockRestarted;
 
     /** @param experiment as requested, before assembly */
@@ -69,9 +69,7 @@ final class RunText {
         int all = resolved.workers();
         return least + " of the " + all + (least == 1 ? " workers suffices. " : " workers suffice. ")
                 + (resolved.hasLoop()
-                        ? "Unless the script has pace=\"own\", an absent worker's batches are skipped: with " + least
-                                + (least == 1 ? " worker" : " workers") + " an epoch trains "
-                                + Math.round(100.0 * least / all) + " % of the rows"
+                        ? "With pace=\"own\" the others take an absent worker's batches; else they are skipped"
                         : "An absent worker's data are left out");
     }
 
@@ -83,26 +81,22 @@ final class RunText {
     /** Prints a script's output, but not to standard output under {@code --json}. */
     void show(Report.Script script) {
         PrintWriter lines = options.json() ? err : out;
-        if (script.kind() == Report.Script.Kind.OUTPUT && script.worker() == 0) {
-            lines.print(script.text());
-        } else if (script.namesDevices() || script.namesChange()) {
-            if (told.add(script.text())) { // A worker that returns reports the devices again.
-                lines.println("  " + script.text());
-            }
-        } else if (script.namesPace()) {
-            if (told.add(script.text().split(":")[0])) { // A restarted server repeats the report.
-                lines.println("  " + script.text());
-            }
-        } else if (script.kind() == Report.Script.Kind.UNDERSTOOD && !understood) {
-            understood = true;
-            lines.println("  " + script.text());
-        } else if (script.kind() == Report.Script.Kind.CHOICE) {
-            lines.println("  " + script.text().lines().findFirst().orElse("").replaceFirst("^# ", ""));
-        } else if (script.kind() == Report.Script.Kind.WARNING && shown.add(script.text())) {
-            err.println("warning: " + script.text());
+        RunEvent event = script.event();
+        if (event instanceof RunEvent.Output && script.worker() == 0) {
+            lines.print(event.text());
+        } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
+            lines.println("  " + event.text());
+        } else if (event instanceof RunEvent.Trouble && shown.add(event.text())) {
+            err.println("warning: " + event.text());
         }
         out.flush();
         err.flush();
+    }
+
+    /** A worker or server that returns repeats its news. */
+    private boolean isNews(RunEvent event) {
+        return event instanceof RunEvent.News
+                && told.add(event instanceof RunEvent.PaceSetter it ? it.worker() : event);
     }
 
     /** Prints the result, and warnings on standard error. {@code virtual} is whether the run used virtual time. */
@@ -131,7 +125,7 @@ final class RunText {
                     : finished.ending()
                             + (experiment.hasLoop() && finished.outcome() != Report.Outcome.STOPPED
                                     ? "; it has ended"
-                                    : finished.ending().startsWith("stopped because") ? "," : "");
+                                    : finished.cause() == Report.Finished.Cause.DESERTED ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
             String computed = Units.seconds(seconds) + (isClockRestarted ? " since it was continued" : "");
             long rounds = Math.max(row.round(), recorder.modelRound());
@@ -141,11 +135,13 @@ final class RunText {
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
-            LoopProgress all = RunDirectory.progress(folder.path()).merged();
-            LoopProgress loops = all.without(finished == null ? List.of() : finished.absent());
+            LoopProgress all = RunDirectory.progress(folder.path());
+            LoopProgress loops = all.current().without(finished == null ? List.of() : finished.absent());
             if (!loops.lines().isEmpty()) {
-                out.println("  " + String.join(", ", LoopText.parts(loops, Double.NaN, all.shares())));
-                loops.findings().forEach(each -> out.println("  " + each));
+                List<String> parts = LoopText.position(loops, loops, Double.NaN);
+                parts.addAll(LoopText.speeds(loops, all.shares()));
+                out.println("  " + String.join(", ", parts));
+                loops.findings().values().forEach(each -> out.println("  " + each));
             }
             List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
             if (!result.isEmpty()) {
@@ -170,10 +166,11 @@ final class RunText {
         out.flush();
     }
 
-    private static List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
+    private List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
         Row row = recorder.last();
         List<String> parts = new ArrayList<>();
-        if (diverged && !hasProgress || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
+        if (diverged && !experiment.hasLoop()
+                || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
             parts.add(String.format(Locale.ROOT, "loss %.10g", row.loss())
                     + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : ""));
         }
@@ -184,7 +181,7 @@ final class RunText {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
         }
         // A run in slices that gives up has counted its bits only until the last evaluation.
-        if (row.round() >= recorder.modelRound()) {
+        if (row.round() >= recorder.modelRound() && (row.round() > 0 || !experiment.hasLoop())) {
             parts.add(Units.bits(row.totalBits()));
         } else if (row.round() > 0) {
             parts.add(Units.bits(row.totalBits()) + " until round " + row.round());
@@ -209,13 +206,14 @@ final class RunText {
     }
 
     private void warn(Recorder recorder) {
-        if (!shown.isEmpty()) {
-            err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings")
-                    + " during the run: see above, or " + folder.file("summary.json"));
-        }
+        boolean hasEarlier = !shown.isEmpty();
         recorder.unprintedWarnings().stream()
-                .filter(each -> !shown.contains(each.text()))
+                .filter(each -> shown.add(each.text()))
                 .forEach(each -> err.println("warning: " + each.text()));
+        if (hasEarlier) {
+            err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings") + " in all: see above, or "
+                    + folder.file("summary.json"));
+        }
         err.flush();
     }
 }

@@ -10,7 +10,8 @@ import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.experiment.LocalConfig;
+import laconic.node.ScriptQuestion;
+import laconic.node.StoredText;
 import laconic.trial.Trial;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -64,7 +65,7 @@ final class SubmitCommand extends Subcommand {
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");
-            ClusterSubmission.Resolved resolved = resolve(ScriptQuestion.of(checked, experiment.ifServed()), notices);
+            ClusterSubmission.Resolved resolved = resolve(experiment.question(checked, null), notices);
             checked = Experiment.parse(resolved.text(), "the member's answer", Path.of(""), List.of());
             first = resolved.member();
             experiment.whyNotAutomatic(checked).ifPresent(notices);
@@ -80,7 +81,7 @@ final class SubmitCommand extends Subcommand {
         try {
             return ClusterSubmission.resolve(cluster, client.client(), question.text(), first, notices);
         } catch (ClusterException e) {
-            if (question.ifServed() == null || !e.getMessage().contains(LocalConfig.ONLY_FOR_LOOPS)) {
+            if (question.ifServed() == null || !StoredText.isOnlyForLoops(e.getMessage())) {
                 throw e;
             }
             // A member of an earlier release has read only the first experiment.

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -20,9 +21,11 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ParticipationConfig;
+import laconic.loop.message.LoopRequest;
 import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
@@ -321,9 +324,7 @@ final class Training {
         }
         Experiment resolved = trial.experiment();
         progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), waitReason(resolved), virtual);
-        if (resolved.hasLoop() && !virtual) {
-            progress.awaitLoops();
-        }
+        progress.expect(resolved.hasLoop(), resolved.gossips());
         if (!options.quiet()) {
             text.introduce(trial);
         }
@@ -331,7 +332,7 @@ final class Training {
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
         if (script != null && resolved.hasLoop()) {
             ScriptVersion.update(folder, script)
-                    .ifPresent(change -> shown.accept(new Report.Script(Report.Script.Kind.WARNING, 0, 0, 0, change)));
+                    .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";
         try {
@@ -345,8 +346,7 @@ final class Training {
                 throw e;
             } finally {
                 progress.close();
-                warnings.get()
-                        .forEach(each -> recorder.accept(new Report.Script(Report.Script.Kind.WARNING, 0, 0, 0, each)));
+                warnings.get().forEach(each -> recorder.accept(new Report.Script(0, 0, new RunEvent.Warning(each))));
                 if (interrupted) {
                     recorder.interrupt(newestModel);
                 }
@@ -375,7 +375,10 @@ final class Training {
 
     /** The newest model of a training loop on this machine; null if there is none in time. */
     static Report.ModelFile newestModel(Trial trial) {
-        return trial.newestModel(0)
+        return trial.processes()
+                .flatMap(all -> all.loops().findFirst())
+                .map(loop -> loop.export(new LoopRequest.Export(0, 0), null))
+                .orElse(CompletableFuture.completedFuture(null))
                 .completeOnTimeout(null, MODEL_SECONDS + trial.dimension() / PARAMETERS_A_SECOND, TimeUnit.SECONDS)
                 .exceptionally(e -> null)
                 .join();

@@ -10,6 +10,8 @@ import java.util.function.Consumer;
 import laconic.cluster.host.Program;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.node.ScriptQuestion;
+import laconic.node.StoredText;
 import laconic.process.Script;
 import laconic.process.Scripts;
 
@@ -18,9 +20,6 @@ import laconic.process.Scripts;
  * its {@link TrainingDescription} to each member, which answers with the difference. Both then warn.
  */
 final class TrainingCheck implements Program.Survey {
-
-    /** The prefix of the server's question. No experiment begins with it, so earlier releases decline the question. */
-    private static final String QUESTION = "? training\n";
 
     /** How long a member waits for the question before it starts a script. A server of an earlier release never asks. */
     private static final long QUESTION_SECONDS = 10;
@@ -88,16 +87,13 @@ final class TrainingCheck implements Program.Survey {
 
     @Override
     public String question() {
-        return QUESTION + own.text();
-    }
-
-    static boolean isQuestion(String text) {
-        return text.startsWith(QUESTION);
+        return new ScriptQuestion(own.text(), null, null, null).text();
     }
 
     /** Answers the server with the difference and its consequence, and also warns of it here; empty for no difference. */
     String answer(String question) {
-        TrainingDescription servers = TrainingDescription.parse(question.substring(QUESTION.length()));
+        TrainingDescription servers =
+                TrainingDescription.parse(StoredText.question(question).training());
         server.complete(servers);
         Optional<String> answer = own.difference(servers)
                 .map(difference -> difference

@@ -8,8 +8,8 @@ import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import laconic.process.calibration.AutomaticChoice;
-import laconic.process.calibration.ServerRule;
+import laconic.loop.choice.AutomaticChoice;
+import laconic.loop.choice.ServerRule;
 
 /** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
 final class AutomaticSettings {

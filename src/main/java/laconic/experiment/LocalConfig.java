@@ -2,9 +2,10 @@ package laconic.experiment;
 
 import java.util.List;
 import java.util.Locale;
+import laconic.loop.choice.LocalStepPlan;
+import laconic.loop.choice.ServerRule;
 import laconic.method.Method;
-import laconic.process.LocalStepPlan;
-import laconic.process.calibration.ServerRule;
+import laconic.node.StoredText;
 
 /** The experiment's section {@code local}: the local optimizer steps that replace each gradient, and their delay. */
 public final class LocalConfig {
@@ -29,9 +30,6 @@ public final class LocalConfig {
 
     /** A server step that applies less than this fraction of the local displacement is probably a mistake. */
     private static final double FOLLOWS = 0.5;
-
-    /** In the refusal of the automatic settings for a served model. A client also reads it from members of earlier releases. */
-    public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
 
     private LocalConfig() {}
 
@@ -80,7 +78,7 @@ public final class LocalConfig {
         if (isAutomatic(experiment)) {
             throw experiment
                     .place(ExperimentKeys.METHOD)
-                    .refuse("is missing: " + ONLY_FOR_LOOPS
+                    .refuse("is missing: " + StoredText.ONLY_FOR_LOOPS
                             + " with laconic.sync or laconic.steps; take method.type = sgd with a step");
         }
         if (delay(local) != 0) {

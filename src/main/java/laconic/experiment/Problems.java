@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.compress.Wire;
+import laconic.loop.choice.LocalStepPlan;
 import laconic.math.Randomness;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
 import laconic.objective.Problem;
-import laconic.process.LocalStepPlan;
 import laconic.process.ScriptModel;
 import laconic.process.Scripts;
 

@@ -111,8 +111,7 @@ public final class ProcessProblem {
     private ProcessProblem() {}
 
     private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
-        processes.setAutomatic(given.rounds()
-                .automatic(given.workers(), processes.begun().join().dimension()));
+        processes.setAutomatic(given.rounds().automatic(processes.begun().join().dimension()));
         int rows = s.intOr(EVALUATION_ROWS, Integer.MAX_VALUE);
         return new ScriptModel(
                 processes,

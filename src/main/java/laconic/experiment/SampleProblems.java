@@ -294,7 +294,8 @@ final class SampleProblems {
         try {
             return reading.get();
         } catch (DataException e) {
-            throw s.place(key).refuse("= " + shown(s.textOf(key.name())) + ": " + e.getMessage());
+            String rest = "= " + shown(s.textOf(key.name())) + ": " + e.getMessage();
+            throw new BadInputException(s.place(key).refuse(rest).getMessage(), e);
         }
     }
 

@@ -1,6 +1,6 @@
 package laconic.experiment;
 
-import laconic.process.calibration.RoundSettings;
+import laconic.loop.choice.RoundSettings;
 
 /**
  * The facts about a user's script that a method needs.

@@ -10,7 +10,8 @@ import laconic.node.Report;
 import laconic.node.SliceMessage;
 
 /**
- * Encodes the nodes' messages as checksummed binary frames, and decodes them. Each value has one byte string, and no other string decodes.
+ * Encodes the nodes' messages as checksummed binary frames, and decodes them. Each value has one byte string, and no other string decodes,
+ * except that an event may also have the form of an earlier release.
  *
  * <p>A frame is: version and kind (one byte), hub − sender (varint), the fields, CRC-32C over the seal and all of it. The seal is the
  * session's number; from version 2 on it is that number xor the node's key, between the hub and a node. From version 3 on it
@@ -206,11 +207,11 @@ public final class FrameCodec {
             start(out, Kind.EVALUATION_FAILURE, from).varint(failure.round()).text(failure.why());
         } else if (message instanceof Message.Call call) {
             start(out, Kind.CALL, from).fixed64(call.id()).varint(call.peer());
-            out.text(call.topic()).blob(call.argument()).varint(call.offset());
+            out.blob(call.request()).varint(call.index());
         } else if (message instanceof Message.Reply reply) {
             start(out, Kind.REPLY, from).fixed64(reply.id()).varint(reply.peer());
-            out.varint((long) reply.length() - Message.Reply.PENDING)
-                    .varint(reply.offset())
+            out.varint((long) reply.count() - Message.Reply.PENDING)
+                    .varint(reply.index())
                     .blob(reply.piece());
         } else if (message instanceof SliceMessage ofSlices) {
             SliceFrames.write(ofSlices, start(out, Kind.SLICES, from), inner -> content(from, inner, out));
@@ -238,8 +239,7 @@ public final class FrameCodec {
         } else if (report instanceof Report.Finished finished) {
             ReportFrames.finished(finished, start(out, Kind.FINISHED, from));
         } else if (report instanceof Report.Script script) {
-            start(out, Kind.SCRIPT, from).varint(script.kind().ordinal()).varint(script.worker());
-            out.varint(script.round()).varint(script.code()).text(script.text());
+            ReportFrames.script(script, start(out, Kind.SCRIPT, from));
         } else {
             throw new IllegalArgumentException("no frame for " + report);
         }
@@ -343,7 +343,7 @@ public final class FrameCodec {
             case FETCH -> new Message.Fetch(in.zigzag(), in.number());
             case FILE_CHUNK -> new Message.FileChunk(in.zigzag(), in.number(), in.number(), Chunks.Chunk.of(in.blob()));
             case SEGMENT -> throw new DecodeException("a segment where a whole message is due");
-            case CALL -> new Message.Call(in.fixed64(), in.number(), in.text(), in.blob(), in.number());
+            case CALL -> new Message.Call(in.fixed64(), in.number(), in.blob(), in.number());
             case REPLY ->
                 new Message.Reply(
                         in.fixed64(), in.number(), in.number() + Message.Reply.PENDING, in.number(), in.blob());
@@ -353,9 +353,7 @@ public final class FrameCodec {
 
     private static Report report(Kind kind, FrameReader in) throws DecodeException {
         return switch (kind) {
-            case SCRIPT ->
-                new Report.Script(
-                        in.choice(Report.Script.Kind.values()), in.number(), in.varint(), in.number(), in.text());
+            case SCRIPT -> ReportFrames.script(in);
             case MODEL_FILE -> new Report.ModelFile(in.varint(), in.blob());
             case ROUND_CLOSED -> ReportFrames.closed(in);
             case EVALUATED -> new Report.Evaluated(ReportFrames.row(in));

@@ -6,12 +6,15 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import laconic.coding.DecodeException;
+import laconic.coding.Records;
 import laconic.math.Ranges;
 import laconic.node.Column;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.node.StoredText;
 
 /** Encodes and decodes the reports of a run, so that they can be sent to another process. */
 final class ReportFrames {
@@ -19,7 +22,37 @@ final class ReportFrames {
     /** Added to the outcome of a run whose end has the model's digest in place of the model. */
     private static final int DIGEST = 8;
 
+    /** The kind of a warning that travels as its sentence. Runs without a training loop have such warnings, and may mix releases. */
+    private static final int SENTENCE = 2;
+
+    /** The kind of an event that travels as a record. {@link StoredText#event} reads the lower kinds. */
+    private static final int RECORD = 6;
+
     private ReportFrames() {}
+
+    static void script(Report.Script script, FrameWriter out) {
+        RunEvent event = script.event();
+        boolean isSentence = event instanceof RunEvent.Trouble && !(event instanceof RunEvent.Batches);
+        out.varint(isSentence ? SENTENCE : RECORD).varint(script.worker()).varint(script.round());
+        if (isSentence) {
+            out.varint(0).text(event.text());
+        } else {
+            out.blob(Records.encode(RunEvent.class, event));
+        }
+    }
+
+    static Report.Script script(FrameReader in) throws DecodeException {
+        int kind = in.number();
+        if (kind > RECORD) {
+            throw new DecodeException("there is no event " + kind);
+        }
+        return new Report.Script(
+                in.number(),
+                in.varint(),
+                kind == RECORD
+                        ? Records.decode(RunEvent.class, in.blob())
+                        : StoredText.event(kind, in.number(), in.text()));
+    }
 
     static void part(Message.Part part, FrameWriter out) {
         out.varint(part.round());
@@ -170,6 +203,6 @@ final class ReportFrames {
         while (in.hasMore()) {
             absent.add(new Report.Absent(in.number(), in.varint()));
         }
-        return new Report.Finished(outcome, reason, model, absent, digest);
+        return new Report.Finished(outcome, reason, model, absent, digest, StoredText.cause(reason));
     }
 }

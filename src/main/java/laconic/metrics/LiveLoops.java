@@ -22,7 +22,7 @@ final class LiveLoops {
     boolean accept(Report report) {
         double before = recent.max(Field.TIME_S);
         recent = recent.after(report);
-        LoopProgress now = recent.merged();
+        LoopProgress now = recent.current();
         if (Double.isFinite(now.mean(Field.TRAIN_LOSS))) {
             points.add(new double[] {now.position(Field.STEP), now.max(Field.TIME_S), now.mean(Field.TRAIN_LOSS)});
         }
@@ -34,14 +34,14 @@ final class LiveLoops {
 
     /** The loops' state for a JSON writer; null for a run without training loops, and before their first report. */
     Map<String, Object> view(Row newest) {
-        LoopProgress now = recent.merged();
+        LoopProgress now = recent.current();
         if (now.lines().isEmpty()) {
             return null;
         }
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("left", LiveRun.known(recent.secondsLeft()));
         view.put("evaluated_loss", LiveRun.known(LoopProgress.evaluatedLoss(newest)));
-        view.put("findings", now.findings());
+        view.put("findings", List.copyOf(now.findings().values()));
         view.put("workers", now.lines().stream().map(line -> worker(now, line)).toList());
         view.put("curves", Map.of("step", curve(0), "time_s", curve(1), "train_loss", curve(2)));
         return view;

@@ -16,6 +16,7 @@ import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 
 /**
  * Collects the newest run's state for the live web page: downsampled curves, latest values, participants and recent events. Its size is
@@ -144,17 +145,15 @@ public final class LiveRun implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.isProgressReport(report)) {
+        } else if (LoopProgress.in(report) != null) {
             wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
-        } else if (report instanceof Report.Script script && script.kind() == Report.Script.Kind.CHOICE) {
-            choice = Report.Script.choiceIn(script.text());
+        } else if (report instanceof Report.Script script && script.event() instanceof RunEvent.Chosen chosen) {
+            choice = chosen.text();
         } else if (report instanceof Report.Finished finished) {
             active = false;
-            end = Report.Finished.isTrainedToEnd(finished.reason())
-                    ? "finished"
-                    : Report.Finished.isEarly(finished.reason())
-                            ? finished.reason()
-                            : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
+            end = finished.isDeserted()
+                    ? finished.ending()
+                    : finished.outcome().name().toLowerCase(Locale.ROOT) + ": " + finished.reason();
             event(newestRound, "ends", -1, end);
         }
     }

@@ -231,7 +231,7 @@ public final class RunMetrics implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.isProgressReport(report)) {
+        } else if (LoopProgress.in(report) != null) {
             progress(report);
         } else if (report instanceof Report.Finished finished) {
             finished(finished);
@@ -241,7 +241,7 @@ public final class RunMetrics implements Consumer<Report> {
     private void progress(Report report) {
         active();
         recent = recent.after(report);
-        loops = recent.merged();
+        loops = recent.current();
         for (int node : loops.byWorker().keySet()) {
             if (node < nodesMax && !timed.get(node)) {
                 timed.set(node);

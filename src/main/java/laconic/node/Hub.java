@@ -10,6 +10,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Vectors;
+import laconic.node.Report.Finished.Cause;
 
 /**
  * Runs the evaluations of a server or coordinator, reports their rows, and finishes the run when its {@link StopCheck} says so. Without a local
@@ -38,6 +39,7 @@ public final class Hub {
     /** Why the run must end; null while it continues. */
     private String endReason;
 
+    private Cause cause = Cause.OTHER;
     private boolean finished;
     private PendingEvaluation evaluation;
 
@@ -136,14 +138,15 @@ public final class Hub {
     }
 
     /** Makes {@link #continues} end the run, after a last evaluation if a node can compute it. */
-    public void end(String why) {
+    public void end(Cause by, String why) {
+        cause = by;
         endReason = why;
     }
 
     /** For a model that was rolled back: drops the open evaluation and the reason to end. */
     public void abandon() {
         evaluation = null;
-        endReason = null;
+        end(Cause.OTHER, null);
     }
 
     public boolean isEnding() {
@@ -163,7 +166,7 @@ public final class Hub {
         stopCheck.continueAt(rounds);
         gap = evaluated == rounds ? gap : Double.NaN;
         if (endReason == null && schedule.remote().cancelled().getAsBoolean()) {
-            endReason = Report.Finished.CANCELLED;
+            end(Cause.CANCELLED, Report.Finished.CANCELLED);
         }
         String met = met(rounds, gap, counts, out);
         boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
@@ -339,15 +342,20 @@ public final class Hub {
 
     /** Ends the run; nobody may write to the model afterwards. Always returns false, so that callers can return it. */
     public boolean finish(Report.Outcome outcome, String reason, Outbox out) {
+        return finish(outcome, outcome == Report.Outcome.STOPPED ? cause : Cause.OTHER, reason, out);
+    }
+
+    public boolean finish(Report.Outcome outcome, Cause by, String reason, Outbox out) {
         if (!finished) {
             finished = true;
             evaluation = null;
             out.report(new Report.Finished(
-                    reason.equals(Report.Finished.CANCELLED) ? Report.Outcome.FAILED : outcome,
+                    by == Cause.CANCELLED ? Report.Outcome.FAILED : outcome,
                     reason,
                     model.ranges(),
                     absent.get(),
-                    schedule.remote().reportsModel() ? OptionalLong.empty() : OptionalLong.of(model.digest())));
+                    schedule.remote().reportsModel() ? OptionalLong.empty() : OptionalLong.of(model.digest()),
+                    by));
         }
         return false;
     }

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,11 +17,11 @@ import java.util.stream.DoubleStream;
 
 /**
  * Progress statistics of the workers' training loops (steps, losses, throughput, waiting times), with detection of slow workers and links.
- * It travels as lines of {@code progress.csv} in a {@link Report.Script.Kind#PROGRESS} report.
+ * {@code progress.csv} stores it.
  *
  * @param lines oldest first; a worker may have several
  */
-public record LoopProgress(List<Line> lines) {
+public record LoopProgress(List<Line> lines) implements RunEvent {
 
     public static final LoopProgress NONE = new LoopProgress(List.of());
 
@@ -49,6 +50,11 @@ public record LoopProgress(List<Line> lines) {
 
     /** How long a worker is measured before it or its link is called slow. The first steps of a process load libraries. */
     private static final double WARM_UP_SECONDS = 20;
+
+    /** Loops stand still if they have made no step for so long, and for the time of so many steps. */
+    private static final double STILL_SECONDS = 10;
+
+    private static final double STILL_STEPS = 3;
 
     /** The columns in file order. Those up to {@link #VALIDATION_LOSS} are current values; the others cover the preceding window. */
     public enum Field {
@@ -84,9 +90,11 @@ public record LoopProgress(List<Line> lines) {
     }
 
     /** One worker's statistics; an unknown value is NaN. */
-    public static final class Line {
+    public record Line(Map<Field, Double> values) {
 
-        private final Map<Field, Double> values = new EnumMap<>(Field.class);
+        public Line() {
+            this(new EnumMap<>(Field.class));
+        }
 
         public double get(Field field) {
             return values.getOrDefault(field, Double.NaN);
@@ -105,6 +113,11 @@ public record LoopProgress(List<Line> lines) {
         public double steps() {
             double steps = get(Field.WINDOW_S) * get(Field.TRAIN_SHARE) / get(Field.STEP_S);
             return Double.isFinite(steps) ? steps : 0;
+        }
+
+        /** Whether so many seconds without a step are a standstill. */
+        public boolean isStillAfter(double seconds) {
+            return seconds >= STILL_SECONDS && !(seconds < STILL_STEPS * get(Field.STEP_S));
         }
 
         public String text() {
@@ -137,11 +150,9 @@ public record LoopProgress(List<Line> lines) {
         return new LoopProgress(lines);
     }
 
-    public static boolean isProgressReport(Report report) {
-        return report instanceof Report.Script script
-                && script.kind() == Report.Script.Kind.PROGRESS
-                && Validation.in(script) == null
-                && Tally.in(script) == null;
+    /** The progress in a report; null for any other report. */
+    public static LoopProgress in(Report report) {
+        return report instanceof Report.Script script && script.event() instanceof LoopProgress it ? it : null;
     }
 
     /** The loss from the script's {@code evaluate}; NaN if it has none, in which case the row holds the training loss. */
@@ -149,18 +160,19 @@ public record LoopProgress(List<Line> lines) {
         return row == null || row.loss() == row.get("batch_loss") ? Double.NaN : row.loss();
     }
 
+    @Override
     public String text() {
         return lines.stream().map(Line::text).collect(Collectors.joining());
     }
 
     /** Adds a progress report, and retains the recent lines of the workers in it. Any other report changes nothing. */
     public LoopProgress after(Report report) {
-        if (!isProgressReport(report)) {
+        if (in(report) == null) {
             return this;
         }
         Map<Integer, List<Line>> before = byWorker();
         List<Line> recent = new ArrayList<>();
-        for (Line line : parse(((Report.Script) report).text()).lines) {
+        for (Line line : in(report).lines) {
             List<Line> own = new ArrayList<>(before.getOrDefault(line.worker(), List.of()));
             if (own.isEmpty() || line.get(Field.WINDOW_S) > 0) {
                 own.add(line);
@@ -178,6 +190,22 @@ public record LoopProgress(List<Line> lines) {
     public LoopProgress merged() {
         return new LoopProgress(
                 byWorker().values().stream().map(LoopProgress::merged).toList());
+    }
+
+    /** As {@link #merged}, but a worker that stands still while others train has no loss, no speed and no steps. */
+    public LoopProgress current() {
+        LoopProgress now = merged();
+        Map<Integer, Double> stepped = new TreeMap<>();
+        lines.stream()
+                .filter(line -> line.steps() > 0)
+                .forEach(line -> stepped.put(line.worker(), line.get(Field.TIME_S)));
+        double newest = stepped.values().stream().reduce(0.0, Math::max);
+        for (Line line : now.lines) {
+            if (isDealt() && line.isStillAfter(newest - stepped.getOrDefault(line.worker(), 0.0))) {
+                line.values.keySet().retainAll(List.of(Field.WORKER, Field.STEP, Field.ROUND_TRIP_S));
+            }
+        }
+        return now;
     }
 
     /** Without the lines of absent workers, whose last step is not the run's. If no other worker has a line, all lines stay. */
@@ -257,10 +285,12 @@ public record LoopProgress(List<Line> lines) {
         return known(Field.TURN_STEPS).findFirst().orElse(Double.NaN);
     }
 
-    /** The estimated time until the worker that is furthest behind finishes; NaN if the script does not report its length. */
+    /** The estimated time until the run's {@link #position} is at its end; NaN if the script does not report its length. */
     public double secondsLeft() {
+        int behind = isDealt() ? -1 : 1;
         return byWorker().values().stream()
-                .min(Comparator.comparingDouble(own -> own.get(own.size() - 1).get(Field.DONE)))
+                .min(Comparator.comparingDouble(
+                        own -> behind * own.get(own.size() - 1).get(Field.DONE)))
                 .map(LoopProgress::secondsLeft)
                 .orElse(Double.NaN);
     }
@@ -298,25 +328,25 @@ public record LoopProgress(List<Line> lines) {
         return others.length == 0 ? Double.NaN : others[others.length / 2];
     }
 
-    /** One sentence for each slow worker or link. The text before its colon is constant while the condition lasts. */
-    public List<String> findings() {
-        List<String> findings = new ArrayList<>();
+    /** A slow worker, or its slow link. */
+    public record Finding(int worker, boolean isOfLink) {}
+
+    /** Each finding with its sentence. */
+    public Map<Finding, String> findings() {
+        Map<Finding, String> findings = new LinkedHashMap<>();
         for (Line line : lines) {
             if (isSlow(line)) {
-                double seconds = line.get(Field.STEP_S);
-                findings.add(String.format(
-                        Locale.ROOT,
-                        "Worker %d is slow: its steps take %.1f times as long as the others'.",
-                        line.worker(),
-                        seconds / medianOfOthers(line, Field.STEP_S)));
+                double times = line.get(Field.STEP_S) / medianOfOthers(line, Field.STEP_S);
+                String words = "Worker %d is slow: its steps take %.1f times as long as the others'.";
+                findings.put(
+                        new Finding(line.worker(), false), String.format(Locale.ROOT, words, line.worker(), times));
             }
             if (hasSlowLink(line)) {
-                findings.add(String.format(
-                        Locale.ROOT,
-                        "The link of worker %d is slow: it is busy for %.0f %% of the time, and the others for %.0f %%.",
-                        line.worker(),
-                        100 * line.get(Field.LINK_BUSY_SHARE),
-                        100 * medianOfOthers(line, Field.LINK_BUSY_SHARE)));
+                long own = Math.round(100 * line.get(Field.LINK_BUSY_SHARE));
+                long others = Math.round(100 * medianOfOthers(line, Field.LINK_BUSY_SHARE));
+                String words =
+                        "The link of worker %s is slow: it is busy for %s %% of the time, and the others for %s %%.";
+                findings.put(new Finding(line.worker(), true), words.formatted(line.worker(), own, others));
             }
         }
         return findings;

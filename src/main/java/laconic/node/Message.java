@@ -307,12 +307,13 @@ public sealed interface Message {
      *
      * @param id chosen by the caller; a retry has the same
      * @param peer on the way to the hub the callee, on the way from it the caller
-     * @param offset the first byte of the result that is wanted
+     * @param request an encoded {@code LoopRequest}; empty after the first piece
+     * @param index the piece of the result that is wanted
      */
-    record Call(long id, int peer, String topic, byte[] argument, int offset) implements Message {
+    record Call(long id, int peer, byte[] request, int index) implements Message {
         @Override
         public long otherBytes() {
-            return argument.length;
+            return request.length;
         }
     }
 
@@ -320,9 +321,9 @@ public sealed interface Message {
      * A piece of the result of a {@link Call}.
      *
      * @param peer on the way to the hub the caller, on the way from it the callee
-     * @param length of the whole result, {@link #NONE} or {@link #PENDING}
+     * @param count of the result's pieces, {@link #NONE} or {@link #PENDING}
      */
-    record Reply(long id, int peer, int length, int offset, byte[] piece) implements Message {
+    record Reply(long id, int peer, int count, int index, byte[] piece) implements Message {
 
         /** There is no result. */
         public static final int NONE = -1;

@@ -111,7 +111,7 @@ public sealed interface Report {
 
         /** Whether a node is lost only because its script has finished training. */
         public boolean isEndOfLoop() {
-            return (kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST) && detail.endsWith(Finished.LOOP_OVER);
+            return (kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST) && StoredText.isLoopOver(detail);
         }
 
         public enum Kind {
@@ -150,89 +150,8 @@ public sealed interface Report {
         }
     }
 
-    /**
-     * Output or an event of a worker's script.
-     *
-     * @param round the number of finished rounds
-     * @param code the exit code of {@link Kind#EXIT}; else 0
-     */
-    record Script(Kind kind, int worker, long round, int code, String text) implements Report {
-
-        /** Begins the text of a {@link Kind#CHOICE}. */
-        public static final String CHOSEN = "# Laconic has chosen ";
-
-        /** Begins the {@link Kind#UNDERSTOOD} text that names the workers' devices. Earlier releases could not decode a new kind. */
-        public static final String DEVICES = "devices = ";
-
-        /** Begins a warning, with the slice, its workers before and after, and the round. A run's summary is made from this text. */
-        public static final String SLICE_LOST =
-                "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s";
-
-        /** Follows the name of what was lost, in a warning that the run's summary is also made from. */
-        public static final String RUN_RETURNS = " lost. The run returns to ";
-
-        /** A warning, with a count of batches, and the count so far. A run's summary is made from this text. */
-        public static final String REPEATED =
-                "Batches of a lost worker were trained again, because the model may lack them: %s more, and %s so far.";
-
-        /** As {@link #REPEATED}. */
-        public static final String MISSED =
-                "The model may lack batches of a lost worker, whose epoch the others had left: %s more, and %s so far.";
-
-        /** Replaces {@link #RUN_RETURNS} after an orderly stop. */
-        public static final String STOPPED_RUN_RETURNS = " stopped. The run returns to ";
-
-        /** Replaces {@link #RUN_RETURNS} after an orderly stop that has cost no round. */
-        public static final String RUN_CONTINUES = " stopped. The run continues from ";
-
-        /** Whether the text says that a late worker takes part from now on, at which step a stopped run goes on, or a new learning rate. */
-        public boolean namesChange() {
-            return kind == Kind.UNDERSTOOD
-                    && (text.startsWith("Worker ")
-                            || text.startsWith("The run goes on ")
-                            || text.startsWith("scale_lr "));
-        }
-
-        /** Begins the {@link Kind#UNDERSTOOD} text that names the worker for which the others wait. */
-        public static final String PACE = "The pace is set by ";
-
-        public boolean namesPace() {
-            return kind == Kind.UNDERSTOOD && text.startsWith(PACE);
-        }
-
-        public boolean namesDevices() {
-            return kind == Kind.UNDERSTOOD && text.startsWith(DEVICES);
-        }
-
-        /** The sentence of the choice in a report's text or an experiment file; empty if there is none. */
-        public static String choiceIn(String text) {
-            return text.lines()
-                    .filter(line -> line.startsWith(CHOSEN))
-                    .findFirst()
-                    .orElse("")
-                    .replaceFirst("^# ", "");
-        }
-
-        /** An experiment file without the choice at its end. */
-        public static String withoutChoice(String text) {
-            return text.replaceFirst("(?ms)^" + CHOSEN + ".*", "");
-        }
-
-        public enum Kind {
-            /** Lines that the script printed. */
-            OUTPUT,
-            /** What Laconic has detected about the training loop. */
-            UNDERSTOOD,
-            /** A warning for the reader of the result. */
-            WARNING,
-            /** The script failed. It may be restarted. */
-            EXIT,
-            /** The settings that the run has chosen, as lines of an experiment file below a comment. Replaces any earlier choice. */
-            CHOICE,
-            /** The progress of the training loops, as {@link LoopProgress} writes it; or a {@link Validation}. */
-            PROGRESS
-        }
-    }
+    /** An event of a worker's script, or a warning of any node. {@code round} is the number of finished rounds. */
+    record Script(int worker, long round, RunEvent event) implements Report {}
 
     /**
      * The run ended.
@@ -242,8 +161,25 @@ public sealed interface Report {
      * @param knownDigest the digest of a script's model. If it is given, the model does not cross the network again: it has come as a
      *     {@link ModelFile}
      */
-    record Finished(Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest)
+    record Finished(
+            Outcome outcome, String reason, Ranges ranges, List<Absent> absent, OptionalLong knownDigest, Cause cause)
             implements Report {
+
+        public enum Cause {
+            /** The scripts have finished their training. */
+            TRAINED,
+            /** The scripts have ended before their last step. */
+            EARLY,
+            /** Some nodes have left, and the others cannot go on without them. */
+            DESERTED,
+            CANCELLED,
+            NO_CHECKPOINT,
+            OTHER;
+
+            public boolean isByLeaving() {
+                return this == TRAINED || this == EARLY || this == DESERTED;
+            }
+        }
 
         /** The reason of a cancelled run, whose outcome is {@link Outcome#FAILED}. */
         public static final String CANCELLED = "it was cancelled";
@@ -253,22 +189,8 @@ public sealed interface Report {
                 "it has had a checkpoint, but no machine has one in the folder workers of its LACONIC_STATE"
                         + " (nothing was deleted: bring back a machine or a folder that has one, or start over with --new)";
 
-        /** Separates who left from why, in the reason of a run that cannot continue without those nodes. */
-        public static final String LEFT = " left: ";
-
-        /** The reason of a worker that leaves because its script has finished training. */
-        public static final String LOOP_OVER = "its training loop is over";
-
-        /** Begins the reason of a run whose scripts have ended before their last step. */
-        private static final String EARLY = "ended early";
-
-        /** Whether this reason means that the scripts finished training normally. */
-        public static boolean isTrainedToEnd(String reason) {
-            return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER);
-        }
-
         public Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) {
-            this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty());
+            this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty(), StoredText.cause(reason));
         }
 
         /** An end with no node known to be absent. */
@@ -296,30 +218,26 @@ public sealed interface Report {
         }
 
         public Finished with(Outcome other, String why) {
-            return new Finished(other, why, ranges, absent, knownDigest);
+            return new Finished(other, why, ranges, absent, knownDigest, Cause.OTHER);
         }
 
         /** This end, for scripts that have left before their last step. */
         public Finished endedEarly(String why) {
-            return new Finished(outcome, EARLY + " (" + why + ")", ranges, absent, knownDigest);
-        }
-
-        public static boolean isEarly(String reason) {
-            return reason.startsWith(EARLY);
+            return new Finished(outcome, StoredText.EARLY + " (" + why + ")", ranges, absent, knownDigest, Cause.EARLY);
         }
 
         /** Whether the run ended because nodes that it needs have left. The others may be in the middle of a round. */
         public boolean isDeserted() {
-            return outcome == Outcome.STOPPED && (reason.contains(LEFT) || isEarly(reason));
+            return outcome == Outcome.STOPPED && cause.isByLeaving();
         }
 
         /** How the run has ended, for its user: "finished", "stopped by rounds". */
         public String ending() {
             return switch (outcome) {
                 case STOPPED ->
-                    isTrainedToEnd(reason)
+                    cause == Cause.TRAINED
                             ? "finished"
-                            : (isEarly(reason) ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
+                            : (cause == Cause.EARLY ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
                 case DIVERGED -> "diverged: " + reason;
                 case FAILED -> "failed: " + reason;
             };
@@ -331,12 +249,12 @@ public sealed interface Report {
         }
 
         public boolean lacksCheckpoint() {
-            return outcome == Outcome.FAILED && reason.equals(NO_CHECKPOINT);
+            return outcome == Outcome.FAILED && cause == Cause.NO_CHECKPOINT;
         }
 
         /** Whether the run was cancelled. */
         public boolean cancelled() {
-            return outcome == Outcome.FAILED && reason.equals(CANCELLED);
+            return outcome == Outcome.FAILED && cause == Cause.CANCELLED;
         }
     }
 

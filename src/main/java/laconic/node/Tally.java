@@ -3,7 +3,7 @@ package laconic.node;
 import java.util.Collection;
 
 /**
- * The steps of a script that has ended, or of all scripts. Like a {@link Validation}, it travels in a {@link Report.Script.Kind#PROGRESS} report.
+ * The steps of a script that has ended, or of all scripts.
  *
  * @param asked by the script; 0 if not known, as when it has left a loop over epochs early
  * @param reached the script's last step
@@ -11,9 +11,8 @@ import java.util.Collection;
  * @param numbersInStep how many of a dealer's numbers make a step
  * @param isRetired whether the worker gets no more steps, because its weights were not finite too often
  */
-public record Tally(long asked, long reached, double lost, double numbersInStep, boolean isRetired) {
-
-    private static final String PREFIX = "steps ";
+public record Tally(long asked, long reached, double lost, double numbersInStep, boolean isRetired)
+        implements RunEvent {
 
     /** The tally of a run; null without any. */
     public static Tally of(Collection<Tally> scripts) {
@@ -27,24 +26,5 @@ public record Tally(long asked, long reached, double lost, double numbersInStep,
                 lost + other.lost,
                 Math.max(numbersInStep, other.numbersInStep),
                 isRetired && other.isRetired);
-    }
-
-    /** The tally in a report; null for any other report. */
-    public static Tally in(Report.Script report) {
-        if (report.kind() != Report.Script.Kind.PROGRESS || !report.text().startsWith(PREFIX)) {
-            return null;
-        }
-        String[] words = report.text().split(" ");
-        return new Tally(
-                Long.parseLong(words[1]),
-                Long.parseLong(words[2]),
-                Double.parseDouble(words[3]),
-                Double.parseDouble(words[4]),
-                Boolean.parseBoolean(words[5]));
-    }
-
-    /** The text of the report. */
-    public String text() {
-        return PREFIX + asked + " " + reached + " " + lost + " " + numbersInStep + " " + isRetired;
     }
 }

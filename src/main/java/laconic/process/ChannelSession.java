@@ -6,16 +6,15 @@ import java.io.UncheckedIOException;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import laconic.process.channel.DealChannel;
 import laconic.process.channel.JsonChannel;
 import laconic.process.channel.ProcessGoneException;
 import laconic.process.channel.ProcessSource;
 import laconic.process.channel.SideChannel;
 import laconic.process.channel.Watchdog;
-import laconic.process.deal.DealChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.SharedMemory;
@@ -27,6 +26,7 @@ final class ChannelSession {
     static final String LEFT = "(left)";
 
     private static final int PROTOCOL = 1;
+    private static final int LOOP_PROTOCOL = 2;
     private static final String SIDE = "side";
     private static final String DEALS = "deals";
     private static final float[] NONE = {};
@@ -98,9 +98,9 @@ final class ChannelSession {
             throw new IOException("the model has " + dimension + " parameters and a state of " + state
                     + " numbers: at most " + ModelDescription.DIMENSION_MAX + " are possible");
         }
-        if (begun.path("loop").asBoolean() && !begun.path("spans").asBoolean()) {
+        if (begun.path("loop").asBoolean() && begun.path("loop_protocol").asInt() != LOOP_PROTOCOL) {
             throw new IOException(
-                    source + " has the Python package of an earlier release: take the one that came with Laconic");
+                    source + " has the Python package of another release: take the one that came with Laconic");
         }
         int range = begun.path("range").intValue();
         Precision precision = Precision.FLOAT32;
@@ -155,12 +155,6 @@ final class ChannelSession {
     /** As {@link SideChannel#ask}. Any thread may call this. */
     byte[] askSide(byte[] request) {
         return side == null ? null : side.ask(request);
-    }
-
-    void saveState(Map<String, Object> fields) throws ProcessGoneException {
-        Map<String, Object> request = new HashMap<>(fields);
-        request.put("do", "keep");
-        ask(request, JsonChannel.NO_BYTES);
     }
 
     void limitThreads(int threads) throws ProcessGoneException {

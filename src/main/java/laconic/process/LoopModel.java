@@ -9,11 +9,12 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.loop.choice.LocalStepPlan;
+import laconic.loop.choice.RoundSettings;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.method.Oracle;
 import laconic.node.Message;
-import laconic.process.calibration.RoundSettings;
 
 /** A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. */
 final class LoopModel extends WorkerModel<LoopModel.Result> {
@@ -54,7 +55,6 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         fields.put("delay", plan.delay());
-        fields.put("effective", processes.loop(worker).workersForRate());
         if (checkpointed) {
             checkpointed = false;
             fields.put("keep", true);
@@ -116,12 +116,12 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     public boolean wantsCheckpoint(long round) {
-        return processes.loop(worker).checkpoints().isWanted(round);
+        return processes.loop(worker).script.published.checkpoints.isWanted(round);
     }
 
     @Override
     public double effectiveWorkers() {
-        return processes.loop(worker).effectiveWorkers();
+        return processes.loop(worker).effectiveWorkers;
     }
 
     @Override

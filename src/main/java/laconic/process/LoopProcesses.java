@@ -1,7 +1,6 @@
 package laconic.process;
 
 import java.io.IOException;
-import java.util.Collection;
 import java.util.Map;
 import java.util.SortedSet;
 import java.util.concurrent.CompletableFuture;
@@ -10,8 +9,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
-import laconic.process.calibration.RoundSettings;
 import laconic.process.vector.Parameters;
 
 /** Runs one training-loop process for each worker of this JVM. Workers cannot share one: it holds optimizer state and a data position. */
@@ -22,8 +19,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
 
     private static final long FORWARD_MILLIS = 200;
 
-    private final ProcessLauncher launcher;
-    private final Map<Integer, TrainingLoop> loops = new ConcurrentSkipListMap<>();
+    final Map<Integer, TrainingLoop> loops = new ConcurrentSkipListMap<>();
     private final ScheduledExecutorService forwarder =
             Executors.newSingleThreadScheduledExecutor(LoopProcesses::daemon);
 
@@ -32,17 +28,9 @@ final class LoopProcesses implements ModelProcesses.Backend {
      *
      * @param first reused if it belongs to one of these workers, else closed
      * @param workers the workers of this JVM
-     * @param prepareVectors by worker; see {@link TrainingLoop}
-     * @param automatic null if the experiment fixes the settings
      */
-    LoopProcesses(
-            ProcessLauncher launcher,
-            ModelProcess first,
-            SortedSet<Integer> workers,
-            IntFunction<CompletableFuture<?>> prepareVectors,
-            RoundSettings automatic)
+    LoopProcesses(ProcessLauncher launcher, ModelProcess first, SortedSet<Integer> workers, ModelProcesses machine)
             throws IOException {
-        this.launcher = launcher;
         if (!launcher.canStart() && workers.size() > 1) {
             throw new IOException("the process at " + launcher.script().file()
                     + " has a loop of its own, which is one worker's, and this machine has " + workers.size()
@@ -56,16 +44,7 @@ final class LoopProcesses implements ModelProcesses.Backend {
         for (int worker : workers) {
             ProcessRank rank = new ProcessRank(workers.headSet(worker).size(), workers.size());
             ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
-            loops.put(
-                    worker,
-                    new TrainingLoop(
-                            worker,
-                            launcher.setup(),
-                            process,
-                            model,
-                            loops::get,
-                            () -> prepareVectors.apply(worker),
-                            automatic));
+            loops.put(worker, new TrainingLoop(worker, process, machine, loops::get));
         }
         forwarder.scheduleWithFixedDelay(
                 () -> loops.values().forEach(TrainingLoop::forward),
@@ -80,29 +59,22 @@ final class LoopProcesses implements ModelProcesses.Backend {
         return thread;
     }
 
-    TrainingLoop loop(int worker) {
-        return loops.get(worker);
-    }
-
-    Collection<TrainingLoop> loops() {
-        return loops.values();
-    }
-
     @Override
     public CompletableFuture<Map<String, Double>> ask(
             int worker, ScriptRequest request, Parameters x, float[] state, float[] into) {
-        return loop(worker).ask(request, x, state, into);
+        return loops.get(worker).ask(request, x);
     }
 
-    /** Aborts scripts that the hub has not ended. A hub of release 467f363 ends none, so there each script gets the last model. */
+    /** Aborts scripts that the hub has not ended. The hub of a run that release 467f363 began ends none, so there each script gets the last model. */
     @Override
-    public void close(Parameters last) {
+    public void close() {
         forwarder.shutdown();
         CompletableFuture<?>[] closed = loops.values().stream()
-                .map(loop -> (loop.hasNode() ? CompletableFuture.<Void>completedFuture(null) : loop.release(last))
+                .map(loop -> loop.models
+                        .releaseWithoutHub()
                         .handleAsync((done, e) -> loop.abort("").join(), THREADS))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(closed).join();
-        loops.values().forEach(loop -> loop.process().closeOutput());
+        loops.values().forEach(loop -> loop.script.closeOutput());
     }
 }

@@ -5,21 +5,18 @@ import java.nio.file.Path;
 /**
  * The run's settings for one process of a training loop, such as whether it is rejoining and where it saves its state.
  *
- * @param process a number that no other process of this worker has
  * @param returning whether the run began without this process
  * @param sampled whether only some workers take part in a round
  * @param firstRound 0, or -1 for a method with a dense start
  * @param checkpointsAtEnd whether the finished run can be continued with more rounds
- * @param sliced whether the server is sliced, so that the hub may have no model
  * @param hasCheckpoints whether the workers store the model, because the hub does not
  * @param folder stores state for the loop's next process, and survives a member's restart; null for none
  */
 public record LoopSettings(
-        long process,
         boolean returning,
         boolean sampled,
         int firstRound,
         boolean checkpointsAtEnd,
-        boolean sliced,
+
         boolean hasCheckpoints,
         Path folder) {}

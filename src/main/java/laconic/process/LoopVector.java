@@ -16,6 +16,7 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Fragments;
 import laconic.compress.Payload;
+import laconic.loop.choice.LocalStepPlan;
 import laconic.math.Kernels;
 import laconic.math.Ranges;
 import laconic.math.Span;

@@ -3,6 +3,7 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.node.Devices.Device;
 import laconic.objective.Layer;
 import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;

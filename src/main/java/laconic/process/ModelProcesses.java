@@ -8,13 +8,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
-import laconic.node.Report;
-import laconic.process.calibration.RoundSettings;
-import laconic.process.channel.JsonChannel;
+import java.util.stream.Stream;
+import laconic.loop.choice.LocalStepPlan;
+import laconic.loop.choice.RoundSettings;
 import laconic.process.channel.ProcessException;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.StoredVector;
@@ -32,8 +31,7 @@ public final class ModelProcesses implements AutoCloseable {
         CompletableFuture<Map<String, Double>> ask(
                 int worker, ScriptRequest request, Parameters x, float[] state, float[] into) throws IOException;
 
-        /** @param last the run's latest model; null if this JVM has not seen it */
-        void close(Parameters last);
+        void close();
     }
 
     private final ProcessLauncher launcher;
@@ -43,9 +41,8 @@ public final class ModelProcesses implements AutoCloseable {
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
     private volatile RoundSettings automatic;
     private volatile Backend kind;
-    private volatile Parameters last;
     /** Tests whether a vector is the run's initial model; null if the first process has that model. */
-    private Predicate<StoredVector> isStart;
+    private volatile Predicate<StoredVector> isStart;
 
     private volatile StoredVector runStart;
 
@@ -112,13 +109,9 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** Makes a worker's loop save its state for the current checkpoint, and waits for that. */
     void saveState(int worker) {
-        CompletableFuture<Void> saved;
-        synchronized (this) {
-            saved = kind instanceof LoopProcesses all && launcher.canStart()
-                    ? all.loop(worker).process().saveState(Map.of())
-                    : CompletableFuture.completedFuture(null);
+        if (kind instanceof LoopProcesses && launcher.canStart()) {
+            loop(worker).process.saveState(null).exceptionally(e -> null).join();
         }
-        saved.handle((done, e) -> done).join();
         if (launcher.script().output() != null && Files.isDirectory(launcher.states())) {
             storeStart(launcher.states()).join();
         }
@@ -133,7 +126,7 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     private StoredStart startIn(Path folder) {
-        return new StoredStart(folder, first.begun().join(), range());
+        return new StoredStart(folder, begun().join(), range());
     }
 
     /** For a run in one JVM whose script builds another x⁰ than before: takes the stored one. Returns whether that is the run's. */
@@ -148,13 +141,10 @@ public final class ModelProcesses implements AutoCloseable {
             throw new IOException("the run is over");
         }
         if (kind == null) {
-            ModelDescription model = first.begun().join();
+            ModelDescription model = begun().join();
             kind = model.loop()
-                    ? new LoopProcesses(launcher, first, workers, this::prepareVectors, automatic)
+                    ? new LoopProcesses(launcher, first, workers, this)
                     : new ServingProcesses(launcher, first, launcher.maxProcesses(model, workers.size(), maxProcesses));
-            if (isStart == null) {
-                setStart(runStart());
-            }
         }
         return kind;
     }
@@ -162,27 +152,9 @@ public final class ModelProcesses implements AutoCloseable {
     /** A worker's training loop. All workers of this JVM must be registered by now. */
     public TrainingLoop loop(int worker) {
         try {
-            return ((LoopProcesses) kind()).loop(worker);
+            return ((LoopProcesses) kind()).loops.get(worker);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    /** As {@link TrainingLoop#completed}, for the result of {@link #buffers}. */
-    CompletableFuture<byte[]> completed(int worker, byte[] buffers, long round, String request) {
-        return kind instanceof LoopProcesses all
-                ? all.loop(worker).completed(buffers, round, request)
-                : CompletableFuture.completedFuture(buffers);
-    }
-
-    /** The workers' {@link BufferMean} after {@code round} rounds. A served model has none. */
-    CompletableFuture<byte[]> buffers(int worker, long round) {
-        try {
-            return kind() instanceof LoopProcesses all
-                    ? all.loop(worker).mean(round, false)
-                    : CompletableFuture.completedFuture(JsonChannel.NO_BYTES);
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
         }
     }
 
@@ -202,7 +174,12 @@ public final class ModelProcesses implements AutoCloseable {
         return start;
     }
 
-    private synchronized CompletableFuture<?> prepareVectors(int worker) {
+    boolean hasStart() {
+        return isStart == null || runStart != null;
+    }
+
+    /** Fetches the run's initial model if this JVM lacks it, and makes the shared vector. */
+    synchronized CompletableFuture<?> prepareVectors(int worker) {
         LoopVector vector = vectors.get(worker);
         return vector == null
                 ? start(worker)
@@ -212,14 +189,12 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** From this machine's disk, or else from another worker. */
     private CompletableFuture<StoredVector> findStart(TrainingLoop loop) {
+        Path folder = loop.folder();
         return CompletableFuture.supplyAsync(
-                        () -> loop.folder() == null
-                                ? null
-                                : startIn(loop.folder()).read(),
-                        LoopProcesses.THREADS)
+                        () -> folder == null ? null : startIn(folder).read(), LoopProcesses.THREADS)
                 .thenCompose(stored -> stored != null && isStart.test(stored)
                         ? CompletableFuture.completedFuture(stored)
-                        : loop.start());
+                        : loop.models.fetchStart());
     }
 
     private void takeStart(StoredVector copy) {
@@ -228,61 +203,21 @@ public final class ModelProcesses implements AutoCloseable {
                     "the script builds another model than the run began with, and no worker has that one: seed what draws it",
                     List.of());
         }
-        setStart(copy);
+        runStart = copy;
     }
 
     /** The run's x⁰, once {@link #start} has completed. */
     public StoredVector runStart() {
-        return runStart == null ? first.begun().join().start() : runStart;
+        return runStart == null ? begun().join().start() : runStart;
     }
 
     int range() {
         return launcher.setup().range();
     }
 
-    private void setStart(StoredVector known) {
-        runStart = known;
-        if (kind instanceof LoopProcesses all) {
-            all.loops().forEach(loop -> loop.setStart(known));
-        }
-    }
-
-    /** Exports the newest model of a local training loop; null unless its round is later than {@code after}. */
-    public synchronized CompletableFuture<Report.ModelFile> newestModel(long after) {
-        return kind instanceof LoopProcesses all
-                ? all.loop(workers.first()).newestModel(after)
-                : CompletableFuture.completedFuture(null);
-    }
-
-    /** As {@link TrainingLoop#checkpoint}, through the first local training loop. Null if this JVM has trained nothing. */
-    public String checkpoint(Duration limit) {
-        return kind instanceof LoopProcesses all ? all.loops().iterator().next().checkpoint(limit) : null;
-    }
-
-    /** As {@link TrainingLoop#onServerLost}, for all local training loops. */
-    public void onServerLost() {
-        if (kind instanceof LoopProcesses all) {
-            all.loops().forEach(TrainingLoop::onServerLost);
-        }
-    }
-
-    /** As {@link TrainingLoop#refusalOfReturn}, of any local training loop. */
-    public String refusalOfReturn() {
-        return kind instanceof LoopProcesses all
-                ? all.loops().stream()
-                        .map(TrainingLoop::refusalOfReturn)
-                        .filter(Objects::nonNull)
-                        .findFirst()
-                        .orElse(null)
-                : null;
-    }
-
-    /** As {@link TrainingLoop#depart}, for all local training loops. */
-    public CompletableFuture<Void> depart() {
-        return kind instanceof LoopProcesses all
-                ? CompletableFuture.allOf(
-                        all.loops().stream().map(TrainingLoop::depart).toArray(CompletableFuture[]::new))
-                : CompletableFuture.completedFuture(null);
+    /** This machine's training loops, once they have begun. */
+    public Stream<TrainingLoop> loops() {
+        return kind instanceof LoopProcesses all ? all.loops.values().stream() : Stream.empty();
     }
 
     /** The number of workers in the whole run. */
@@ -290,13 +225,9 @@ public final class ModelProcesses implements AutoCloseable {
         return launcher.setup().workers();
     }
 
-    void setLatestModel(Parameters x) {
-        last = x;
-    }
-
     /** The most processes that {@code localWorkers} workers use in this JVM. */
     public int count(int localWorkers) {
-        ModelDescription model = first.begun().join();
+        ModelDescription model = begun().join();
         return model.loop()
                 ? localWorkers * launcher.script().groupSize()
                 : launcher.maxProcesses(model, localWorkers, maxProcesses);
@@ -304,7 +235,7 @@ public final class ModelProcesses implements AutoCloseable {
 
     /** Describes for the user the processes, memory and processors in use if all workers are in this JVM. */
     public String describeResources() {
-        ModelDescription model = first.begun().join();
+        ModelDescription model = begun().join();
         int count = count(launcher.setup().workers());
         int group = launcher.script().groupSize();
         return count + (count == 1 ? " process" : " processes")
@@ -336,7 +267,7 @@ public final class ModelProcesses implements AutoCloseable {
             first.close();
             first.closeOutput();
         } else {
-            kind.close(last);
+            kind.close();
         }
         synchronized (this) {
             vectors.values().forEach(LoopVector::discard);

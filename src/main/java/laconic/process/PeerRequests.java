@@ -24,16 +24,12 @@ final class PeerRequests implements JsonChannel.Listener {
     private final PublishedState published;
     private final Watchdog timeout;
     private final Queue<Request> stateRequests = new ConcurrentLinkedQueue<>();
-    private volatile Function<JsonChannel.Line, CompletableFuture<byte[]>> peers =
+    volatile Function<JsonChannel.Line, CompletableFuture<byte[]>> peers =
             line -> CompletableFuture.completedFuture(null);
 
     PeerRequests(PublishedState published, Watchdog timeout) {
         this.published = published;
         this.timeout = timeout;
-    }
-
-    void setHandler(Function<JsonChannel.Line, CompletableFuture<byte[]>> handler) {
-        peers = handler;
     }
 
     /** Queues another worker's request for the loop's state. Any thread may call this. */

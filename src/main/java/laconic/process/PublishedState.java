@@ -1,9 +1,12 @@
 package laconic.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.charset.StandardCharsets;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.NullNode;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentNavigableMap;
@@ -11,18 +14,18 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
-import laconic.node.Report;
+import laconic.loop.message.Note;
+import laconic.loop.message.TimeSpent.Figure;
+import laconic.loop.worker.BufferMean;
+import laconic.loop.worker.KeyedValues;
+import laconic.loop.worker.LoopCheckpoints;
+import laconic.node.RunEvent;
 import laconic.node.Tally;
+import laconic.node.Validation;
 import laconic.process.channel.JsonChannel;
 
 /** Thread-safe store of the values, buffers, timings and user notices that a training loop has published. It outlives the process. */
 final class PublishedState {
-
-    /** A message for the user. */
-    record Notice(Report.Script.Kind kind, String text) {}
-
-    /** A round's steps, and the seconds that the loop trained, waited, and of these copied. For the status see {@link TimeSpent}. */
-    record Times(int steps, double trained, double waited, double copied, Map<String, Double> status) {}
 
     /** A loop that stays idle this long after a lookup began is not sampled in this round, and will publish nothing. */
     private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -30,6 +33,7 @@ final class PublishedState {
     /** Lower than every round. */
     private static final long NO_ROUND = -2;
 
+    private static final ObjectMapper JSON = new ObjectMapper();
     private static final long POLL_MILLIS = 10;
     private static final long BUSY = Long.MIN_VALUE;
 
@@ -37,46 +41,52 @@ final class PublishedState {
     /** Keyed by completed rounds. A worker is at most one round ahead of those that wait for it. */
     private final ConcurrentNavigableMap<Long, byte[]> buffers = new ConcurrentSkipListMap<>();
 
-    private final Queue<Notice> notices = new ConcurrentLinkedQueue<>();
+    final Queue<RunEvent> notices = new ConcurrentLinkedQueue<>();
     /** The loop's next round. A method with a dense start begins with round -1. */
-    private volatile long rounds = -1;
+    volatile long rounds = -1;
 
     private volatile long idleSince = BUSY;
     /** Whether the others train without this loop, and so must not wait for it. */
-    private volatile boolean away;
+    volatile boolean away;
 
-    private final AtomicReference<Times> times = new AtomicReference<>();
+    // The last lines with a round's times, with its level, and with the loop's position.
+    final AtomicReference<JsonNode> times = new AtomicReference<>();
 
-    private final AtomicReference<byte[]> post = new AtomicReference<>();
+    final AtomicReference<Note.Level> post = new AtomicReference<>();
 
-    private volatile TimeSpent position = TimeSpent.NONE;
+    volatile JsonNode position = NullNode.instance;
 
-    private volatile long step;
     private volatile String earlyEnd;
     private volatile Tally tally;
-    private final LoopCheckpoints checkpoints = new LoopCheckpoints();
+    volatile Runnable onDeparted = () -> {};
+    final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
-    LoopCheckpoints checkpoints() {
-        return checkpoints;
+    /** The position in a line, or else its counts. */
+    static Map<Figure, Double> figures(JsonNode line, boolean ofPosition) {
+        Map<Figure, Double> figures = new TreeMap<>();
+        for (Figure each : Figure.values()) {
+            JsonNode value = line.get(each.name().toLowerCase(Locale.ROOT));
+            if (value != null && each.isPosition() == ofPosition) {
+                figures.put(each, value.doubleValue());
+            }
+        }
+        if (!ofPosition && line.has("loss")) {
+            figures.put(Figure.LOSS_SUM, line.get("loss").doubleValue() * figures.get(Figure.STEPS));
+            figures.put(Figure.LOSS_STEPS, figures.get(Figure.STEPS));
+        }
+        return figures;
     }
 
-    /** The loop's last reported position, such as step and epoch. */
-    TimeSpent position() {
-        return position;
-    }
-
-    /** The loop's steps at its last report. */
-    long step() {
-        return step;
+    Note.Status status() {
+        return new Note.Status(checkpoints.newest().round(), earlyEnd, tally);
     }
 
     /** Records a progress line of the loop. */
     void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
-        position = fields.has("step") ? TimeSpent.at(fields) : position;
-        step = fields.path("step").asLong(step);
+        position = fields.has("step") ? fields : position;
         if (fields.has("level")) {
-            post.set(fields.get("level").toString().getBytes(StandardCharsets.UTF_8));
+            post.set(JSON.convertValue(fields.get("level"), Note.Level.class));
         }
         if (fields.has("publish") && fields.has("round")) {
             long round = fields.get("round").longValue();
@@ -86,72 +96,32 @@ final class PublishedState {
                 buffers.pollFirstEntry();
             }
         } else if (fields.has("publish")) {
-            values.put(fields.get("publish").textValue(), line.bytes());
+            values.put(
+                    fields.get("publish").textValue(),
+                    line.bytes(),
+                    fields.path("brief").asBoolean());
         } else if (fields.has("trained")) {
-            times.set(new Times(
-                    fields.get("steps").intValue(),
-                    fields.get("trained").doubleValue(),
-                    fields.get("waited").doubleValue(),
-                    fields.path("copied").doubleValue(),
-                    TimeSpent.statusOf(fields)));
+            times.set(fields);
         } else if (fields.has("kept")) {
             checkpoints.onKept(new LoopCheckpoints.Kept(
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
         } else if (fields.has("tally")) {
-            JsonNode of = fields.get("tally");
-            tally = new Tally(
-                    of.get("asked").longValue(),
-                    of.get("reached").longValue(),
-                    of.get("lost").doubleValue(),
-                    of.get("numbersInStep").doubleValue(),
-                    of.get("isRetired").booleanValue());
+            tally = JSON.convertValue(fields.get("tally"), Tally.class);
         } else if (fields.has("early")) {
             earlyEnd = fields.get("early").textValue();
         } else if (fields.has("understood")) {
-            addNotice(Report.Script.Kind.UNDERSTOOD, fields.get("understood").textValue());
-        } else if (fields.has("warning") || fields.has("note")) { // Release 467f363 sends "note".
-            addNotice(
-                    Report.Script.Kind.WARNING,
-                    fields.path(fields.has("note") ? "note" : "warning").textValue());
+            notices.add(new RunEvent.Understood(fields.get("understood").textValue()));
+        } else if (fields.has("remark")) {
+            notices.add(new RunEvent.Remark(fields.get("remark").textValue()));
+        } else if (fields.has("warning")) {
+            notices.add(new RunEvent.Warning(fields.get("warning").textValue()));
+        } else if (fields.has("validated")) {
+            double accuracy = fields.path("accuracy").asDouble(Double.NaN);
+            notices.add(new Validation(
+                    fields.get("validated").longValue(), fields.get("loss").doubleValue(), accuracy));
+        } else if (fields.has("departed")) {
+            onDeparted.run();
         }
-    }
-
-    /** Removes and returns the last round's times; null if already taken. */
-    Times takeTimes() {
-        return times.getAndSet(null);
-    }
-
-    String earlyEnd() {
-        return earlyEnd;
-    }
-
-    Tally tally() {
-        return tally;
-    }
-
-    byte[] takePost() {
-        return post.getAndSet(null);
-    }
-
-    void addNotice(Report.Script.Kind kind, String text) {
-        notices.add(new Notice(kind, text));
-    }
-
-    boolean hasNotice() {
-        return !notices.isEmpty();
-    }
-
-    /** Removes and returns the oldest notice; null for none. */
-    Notice nextNotice() {
-        return notices.poll();
-    }
-
-    void setAway(boolean now) {
-        away = now;
-    }
-
-    boolean isAway() {
-        return away;
     }
 
     void markBusy() {
@@ -160,15 +130,6 @@ final class PublishedState {
 
     void markIdle() {
         idleSince = System.nanoTime();
-    }
-
-    void finishRound(long round) {
-        rounds = round + 1;
-    }
-
-    /** The run's completed rounds when the loop finished its last round. */
-    long rounds() {
-        return Math.max(0, rounds);
     }
 
     /** A published value; null for none. Waits while the loop may still publish it in {@code round}; never for {@link #NO_ROUND}. */

@@ -72,25 +72,16 @@ public final class ScriptEvaluator {
     /** Starts an evaluation on a worker's process, with that worker's state. */
     AsyncEvaluator.Pending at(int worker, Message.EvaluationRequest request, Ranges held, float[] state) {
         long round = request.round() < 0 ? ~request.round() : request.round();
-        CompletableFuture<Requester> asker = processes
-                .start(worker)
-                .thenCompose(started -> processes.buffers(worker, round))
-                .thenApply(buffers -> {
-                    StoredVector start = processes.runStart();
-                    Parameters sent = request.wide().length > 0
-                            ? Parameters.of(Ranges.of(request.wide()))
-                            : Parameters.of(request.x());
-                    Parameters x = held == null ? start.plus(sent) : start.plus(held);
-                    processes.setLatestModel(x);
-                    return scriptRequest -> processes
-                            .completed(
-                                    worker,
-                                    buffers,
-                                    round,
-                                    scriptRequest instanceof ScriptRequest.Export ? "export" : "look")
-                            .thenCompose(all -> processes.ask(
-                                    worker, new ScriptRequest.WithBuffers(scriptRequest, all), x, state, NONE));
-                });
+        CompletableFuture<Requester> asker = processes.start(worker).thenApply(started -> {
+            StoredVector start = processes.runStart();
+            Parameters sent =
+                    request.wide().length > 0 ? Parameters.of(Ranges.of(request.wide())) : Parameters.of(request.x());
+            Parameters x = held == null ? start.plus(sent) : start.plus(held);
+            processes.loops().forEach(loop -> loop.models.last = x);
+            return it -> model.loop()
+                    ? processes.loop(worker).models.ask(it, round, x)
+                    : processes.ask(worker, it, x, state, NONE);
+        });
         return new Answer(request.round(), asker.thenCompose(each -> result(request.round(), each))) {
             private CompletableFuture<Chunks> file;
 

@@ -1,5 +1,7 @@
 package laconic.process;
 
+import laconic.loop.choice.LocalStepPlan;
+
 /**
  * Bundles a script's processes, evaluator and training settings on one machine, and creates each worker's source of gradients.
  *
@@ -20,7 +22,7 @@ public record ScriptModel(
 
     /** Gives the same processes another plan. Call it before any request. */
     public ScriptModel with(LocalStepPlan plan) {
-        processes.setAutomatic(plan.automatic(processes.workers(), description().dimension()));
+        processes.setAutomatic(plan.automatic(description().dimension()));
         return new ScriptModel(processes, evaluator, plan, weightDecay, isAlone);
     }
 

@@ -18,7 +18,7 @@ public sealed interface ScriptRequest {
         return JsonChannel.NO_BYTES;
     }
 
-    /** A request to a training loop about the common model, with the workers' {@link BufferMean}. */
+    /** A request to a training loop about the common model, with the workers' mean buffers. */
     record WithBuffers(ScriptRequest request, byte[] bytes) implements ScriptRequest {
 
         @Override

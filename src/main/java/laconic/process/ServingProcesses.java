@@ -83,7 +83,7 @@ final class ServingProcesses implements ModelProcesses.Backend {
     }
 
     @Override
-    public synchronized void close(Parameters last) {
+    public synchronized void close() {
         if (starting != null) {
             starting.close();
         }

@@ -30,8 +30,8 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         Path aside = folder.resolve("start-" + ProcessHandle.current().pid() + ".new");
         try {
             try (OutputStream out = Files.newOutputStream(aside)) {
-                for (long from = 0; from < model.dimension(); from += VectorTransfer.BLOCK) {
-                    out.write(model.precision().encode(start.values(), (int) from, count(from)));
+                for (byte[] piece : start.encoded().pieces()) {
+                    out.write(piece);
                 }
             }
             Files.move(aside, file(), StandardCopyOption.ATOMIC_MOVE);
@@ -53,16 +53,12 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         StoredVector start = new StoredVector(model.dimension(), range, model.precision());
         try (InputStream in = Files.newInputStream(file())) {
             for (long from = 0; from < model.dimension(); from += VectorTransfer.BLOCK) {
-                start.append(in.readNBytes(bytes * count(from)));
+                start.append(in.readNBytes(bytes * VectorTransfer.BLOCK));
             }
             return start;
         } catch (IOException e) {
             LOG.warn("{} cannot be read: {}", file(), e.toString());
             return null;
         }
-    }
-
-    private int count(long from) {
-        return (int) Math.min(VectorTransfer.BLOCK, model.dimension() - from);
     }
 }

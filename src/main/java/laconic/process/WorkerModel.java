@@ -13,6 +13,7 @@ import laconic.node.AsyncEvaluator;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
+import laconic.node.StoredText;
 import laconic.objective.Layer;
 import laconic.process.vector.Parameters;
 
@@ -180,7 +181,7 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
                 return answer;
             }
         }
-        throw new DeclinedException(Report.Outcome.STOPPED, Report.Finished.LOOP_OVER);
+        throw new DeclinedException(Report.Outcome.STOPPED, StoredText.LOOP_OVER);
     }
 
     private boolean hasStart() {

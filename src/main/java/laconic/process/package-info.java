@@ -8,7 +8,7 @@
  * <pre>
  * begin {protocol, seed, workers, split, steps, vectors, alpha}
  *                               → {dimension, layers: [{name, shape}], rows, test, state, digest, software, memory, loop,
- *                                  ends, range, spans, float64, device, device_id}
+ *                                  ends, range, loop_protocol, float64, device, device_id}
  * share {threads}               → {}; limits the process's compute threads
  * gradient {worker, round}      → {loss, rows}; the result is the gradient at x
  * steps {worker, round, count}  → {loss, rows, …}; the result is x − x′, where count steps lead from x to x′
@@ -17,7 +17,7 @@
  * </pre>
  *
  * The field {@code do} names the request. {@code alpha} is sent only for {@code split = dirichlet}. {@code memory} is in bytes, and
- * optional, as are the fields of a {@link laconic.process.Device}.
+ * optional, as are the fields of a {@link laconic.node.Devices.Device}.
  * {@code loss} is absent if no row of the batch has a target that counts. Lines {@code {progress: true}} may precede a reply. The
  * reply may be {@code {error: a sentence}}, after which the process exits. It also exits when the channel closes.
  *
@@ -46,23 +46,23 @@
  * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, tally: a {@link laconic.node.Tally}}; the script has ended
  * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
- * {progress, understood: a sentence}, {progress, warning: a sentence}
- * {progress, publish: key, bytes}, {progress, publish: "buffers", round, bytes}
- * {progress, ask: "gather", key, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
+ * {progress, understood: a sentence}, {progress, remark: a sentence}, {progress, warning: a sentence}
+ * {progress, publish: key, brief, bytes}, {progress, publish: "buffers", round, bytes}
+ * {progress, ask: "gather", key, brief, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * {progress, ask: "moments", worker, bytes}; the other worker's {@link laconic.process.channel.SideChannel} replies
  * {progress, departed}; after a {@code steps} that sets {@code depart}: the loop has reported all its steps, and takes no more
  * </pre>
  *
  * A loop that listens at the socket {@code side}, beside the file {@code vectors}, sets {@code side} in its reply to {@code begin}. The
- * same holds for {@code deals}, the socket of a {@link laconic.process.deal.DealChannel}.
+ * same holds for {@code deals}, the socket of a {@link laconic.process.channel.DealChannel}.
  *
  * <p>The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
- * {@link laconic.process.BufferMean}.
+ * {@link laconic.loop.worker.BufferMean}.
  *
  * <p>A loop maps two ranges of its {@code range} length instead of whole vectors; range k uses slot k mod 2. With {@code copy} it requests a
  * range of x, or delivers a range of its first parameters. Each reply is an empty object.
  *
- * <p>A loop reports through its {@link laconic.process.LoopVector}, which it confirms by {@code spans}. {@code steps} names that file as
+ * <p>A loop reports through its {@link laconic.process.LoopVector}. {@code steps} names that file as
  * {@code vector}. If {@code merge} is set, the loop first adds the spans {@code changed} to its model, and else it loads x. After the steps
  * it writes the spans {@code report}. Further fields are the {@code delay}, the number of {@code fragments}, the {@code effective}
  * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's

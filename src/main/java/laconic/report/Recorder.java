@@ -23,6 +23,7 @@ import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.InvalidRunException;
 import laconic.report.directory.MeanModel;
@@ -216,10 +217,8 @@ public final class Recorder implements Consumer<Report> {
                 log(incident);
             } else if (report instanceof Report.Script printed) {
                 script.take(printed);
-                if (printed.kind() == Report.Script.Kind.CHOICE) {
-                    log("round " + printed.round() + ": " + Report.Script.choiceIn(printed.text()));
-                } else if (printed.namesDevices() || printed.namesPace() || printed.namesChange()) {
-                    log("round " + printed.round() + ": " + printed.text());
+                if (printed.event() instanceof RunEvent.News news) {
+                    log("round " + printed.round() + ": " + news.text());
                 }
             } else if (report instanceof Report.Finished end) {
                 finished = end;
@@ -458,15 +457,15 @@ public final class Recorder implements Consumer<Report> {
                 && !isDealt
                 && (!absences.isEmpty() || experiment.workersMin() < trial.n());
         setbacks = Setbacks.of(
-                warnings,
+                script.troubles(),
                 skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),
                 skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
         if (script.tally() != null && finished != null && finished.isDeserted()) {
             steps = StepCount.of(
                     script.tally(),
-                    Setbacks.missed(warnings),
+                    Setbacks.batches(script.troubles(), true),
                     setbacks.rowsTrained(),
-                    Report.Finished.isEarly(finished.reason()));
+                    finished.cause() == Report.Finished.Cause.EARLY);
             setbacks = setbacks.and(steps.shortfall());
         }
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));

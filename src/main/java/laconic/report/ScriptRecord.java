@@ -4,14 +4,17 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
+import laconic.node.RunEvent;
+import laconic.node.StoredText;
 import laconic.node.Tally;
 import laconic.node.Validation;
 import laconic.report.directory.AtomicFile;
@@ -31,7 +34,7 @@ final class ScriptRecord {
 
     private final Path directory;
     private final Trial trial;
-    private final Set<String> warnings = new LinkedHashSet<>();
+    private final Set<RunEvent.Trouble> warnings = new LinkedHashSet<>();
     private final ValidationCsv validations;
     private String understood;
     private String pace;
@@ -44,7 +47,7 @@ final class ScriptRecord {
         this.trial = trial;
         validations = new ValidationCsv(directory);
         if (Files.exists(directory.resolve(WARNINGS))) {
-            warnings.addAll(Files.readAllLines(directory.resolve(WARNINGS)));
+            Files.readAllLines(directory.resolve(WARNINGS)).forEach(line -> warnings.add(StoredText.warning(line)));
         }
         Path summary = directory.resolve("summary.json"); // left by an interruption
         if (trial.experiment().hasLoop() && !trial.runsScripts() && Files.exists(summary)) {
@@ -53,50 +56,48 @@ final class ScriptRecord {
     }
 
     void take(Report.Script report) throws IOException {
-        Validation validation = Validation.in(report);
-        if (validation != null) {
+        RunEvent event = report.event();
+        if (event instanceof Validation validation) {
             validations.add(report.worker(), validation);
-            return;
+        } else if (event instanceof Tally ofAll) {
+            tally = ofAll;
+        } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
+            String name = RunDirectory.SCRIPT_OUTPUT;
+            append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
+        } else if (event instanceof RunEvent.PaceSetter) {
+            pace = event.text();
+        } else if (event instanceof RunEvent.Understood && understood == null) {
+            understood = event.text();
+        } else if (event instanceof RunEvent.Warning && warnings.size() < WARNINGS_MAX) {
+            add(new RunEvent.Warning(event.text().replaceAll("\\R", " ")));
+        } else if (event instanceof RunEvent.Trouble setback && !(event instanceof RunEvent.Warning)) {
+            add(setback);
+        } else if (event instanceof RunEvent.Chosen chosen) {
+            Path file = directory.resolve("experiment.conf");
+            AtomicFile.write(
+                    file,
+                    StoredText.withoutChoice(Files.readString(file)) + "# " + chosen.text() + "\n" + chosen.keys());
+        } else if (event instanceof LoopProgress) {
+            if (!progressBegun) { // An earlier release's file gets the columns that it lacks.
+                String earlier = RunDirectory.progress(directory).text();
+                AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + earlier);
+                progressBegun = true;
+            }
+            append(RunDirectory.PROGRESS, event.text());
+        } else if (event instanceof RunEvent.Exit exit && exitCode == 0) {
+            exitCode = exit.code();
         }
-        if (Tally.in(report) != null) {
-            tally = Tally.in(report);
-            return;
+    }
+
+    private void add(RunEvent.Trouble warning) throws IOException {
+        if (warnings.add(warning)) {
+            append(WARNINGS, warning.text() + "\n");
         }
-        switch (report.kind()) {
-            case OUTPUT -> {
-                if (!trial.runsScripts()) { // Else the scripts write these files themselves.
-                    String name = RunDirectory.SCRIPT_OUTPUT;
-                    append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), report.text());
-                }
-            }
-            case UNDERSTOOD -> {
-                if (report.namesPace()) {
-                    pace = report.text();
-                } else if (understood == null && !report.namesDevices() && !report.namesChange()) {
-                    understood = report.text();
-                }
-            }
-            case WARNING -> {
-                String line = report.text().replaceAll("\\R", " ");
-                if (warnings.size() < WARNINGS_MAX && warnings.add(line)) {
-                    append(WARNINGS, line + "\n");
-                }
-            }
-            case CHOICE -> {
-                Path file = directory.resolve("experiment.conf");
-                AtomicFile.write(file, Report.Script.withoutChoice(Files.readString(file)) + report.text());
-            }
-            case PROGRESS -> {
-                // An earlier release may have written the file or the report. Parsing adds the columns that it lacks.
-                if (!progressBegun) {
-                    String earlier = RunDirectory.progress(directory).text();
-                    AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + earlier);
-                    progressBegun = true;
-                }
-                append(RunDirectory.PROGRESS, LoopProgress.parse(report.text()).text());
-            }
-            case EXIT -> exitCode = exitCode == 0 ? report.code() : exitCode;
-        }
+    }
+
+    /** The run's own warnings, also those from before the run was resumed. */
+    Collection<RunEvent.Trouble> troubles() {
+        return warnings;
     }
 
     private void append(String name, String text) throws IOException {
@@ -118,9 +119,8 @@ final class ScriptRecord {
 
     /** Laconic's own warnings, and those that Python has printed. */
     List<Warning> warnings() throws IOException {
-        List<Warning> all = new ArrayList<>(warnings.stream().map(Warning::new).toList());
-        all.addAll(Warning.ofScript(directory));
-        return all;
+        Stream<Warning> own = warnings.stream().map(each -> new Warning(each.text()));
+        return Stream.concat(own, Warning.ofScript(directory).stream()).toList();
     }
 
     /** Adds the fields of {@code summary.json}. */

@@ -1,19 +1,17 @@
 package laconic.report;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalDouble;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
-import laconic.node.Report;
-import laconic.report.directory.Warning;
+import laconic.node.RunEvent;
 
 /**
  * The work that failures have cost a run, and the share of its rows that it has trained.
@@ -23,35 +21,26 @@ import laconic.report.directory.Warning;
  */
 public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
-    private static final Pattern LOST_SLICE =
-            Pattern.compile(Report.Script.SLICE_LOST.formatted("(\\d+)", ".*?", ".*?", "(\\d+)"));
-    private static final Pattern RETURN = Pattern.compile("(?:" + Report.Script.RUN_RETURNS + "|"
-            + Report.Script.STOPPED_RUN_RETURNS + ")(?:\\w+ checkpoint of round (\\d+)|its start)");
-    private static final Pattern REPEATED = Pattern.compile(Report.Script.REPEATED.formatted("(\\d+)", "(\\d+)"));
-    private static final Pattern MISSED = Pattern.compile(Report.Script.MISSED.formatted("(\\d+)", "(\\d+)"));
     private static final int NAMED_MAX = 10;
 
     /** A loop's first steps may be missing from its measurements. */
     private static final int UNRECORDED_MAX = 20;
 
-    /**
-     * @param warnings of the whole run
-     * @param missed for each training loop that was lost, the rounds without it
-     */
-    static Setbacks of(List<Warning> warnings, Map<Integer, Long> missed, OptionalDouble rowsTrained) {
+    /** @param missed for each training loop that was lost, the rounds without it */
+    static Setbacks of(Collection<RunEvent.Trouble> events, Map<Integer, Long> missed, OptionalDouble rowsTrained) {
         List<String> suffered = new ArrayList<>();
         add(
                 suffered,
                 "Slices were lost with their residuals",
-                found(LOST_SLICE, warnings).stream()
-                        .map(each -> "slice " + each.group(1) + " in round " + each.group(2))
+                only(events, RunEvent.SliceLost.class)
+                        .map(each -> "slice " + each.slice() + " in round " + each.round())
                         .toList());
         add(
                 suffered,
                 "The run went back, and lost its later rounds",
-                found(RETURN, warnings).stream()
-                        .map(each ->
-                                each.group(1) == null ? "to its start" : "to the checkpoint of round " + each.group(1))
+                only(events, RunEvent.WentBack.class)
+                        .filter(each -> each.after() != RunEvent.WentBack.After.ORDERLY_STOP)
+                        .map(each -> each.round() < 0 ? "to its start" : "to the checkpoint of round " + each.round())
                         .distinct()
                         .toList());
         add(
@@ -61,8 +50,8 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                         .map(each -> "worker " + each.getKey() + " for " + each.getValue()
                                 + (each.getValue() == 1 ? " round" : " rounds"))
                         .toList());
-        add(suffered, "Batches were trained twice, because workers were lost", batches(REPEATED, warnings));
-        add(suffered, "Batches may be missing, because workers were lost", batches(MISSED, warnings));
+        add(suffered, "Batches were trained twice, because workers were lost", unlessZero(batches(events, false)));
+        add(suffered, "Batches may be missing, because workers were lost", unlessZero(batches(events, true)));
         return new Setbacks(suffered, rowsTrained);
     }
 
@@ -71,26 +60,19 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         return new Setbacks(Stream.concat(suffered.stream(), more.stream()).toList(), rowsTrained);
     }
 
-    /** The batches that all dealers of a run could not deal again. */
-    static long missed(List<Warning> warnings) {
-        return sum(MISSED, warnings);
+    private static <T> Stream<T> only(Collection<RunEvent.Trouble> events, Class<T> kind) {
+        return events.stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    private static List<String> batches(Pattern pattern, List<Warning> warnings) {
-        long count = sum(pattern, warnings);
-        return count == 0 ? List.of() : List.of(Long.toString(count));
-    }
-
-    private static long sum(Pattern pattern, List<Warning> warnings) {
-        return found(pattern, warnings).stream()
-                .mapToLong(each -> Long.parseLong(each.group(1)))
+    /** The batches that all dealers of a run have missed, or have dealt twice. */
+    static long batches(Collection<RunEvent.Trouble> events, boolean areMissed) {
+        return only(events, RunEvent.Batches.class)
+                .mapToLong(each -> each.areMissed() == areMissed ? each.more() : 0)
                 .sum();
     }
 
-    private static List<MatchResult> found(Pattern pattern, List<Warning> warnings) {
-        return warnings.stream()
-                .flatMap(each -> pattern.matcher(each.text()).results())
-                .toList();
+    private static List<String> unlessZero(long count) {
+        return count == 0 ? List.of() : List.of(Long.toString(count));
     }
 
     private static void add(List<String> sentences, String what, List<String> cases) {

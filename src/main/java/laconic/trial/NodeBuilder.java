@@ -8,6 +8,9 @@ import laconic.experiment.ExperimentKeys;
 import laconic.experiment.LocalConfig;
 import laconic.experiment.ProcessProblem;
 import laconic.experiment.SampleKeys;
+import laconic.loop.choice.Calibration;
+import laconic.loop.hub.LoopHub;
+import laconic.loop.worker.LoopNode;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
@@ -43,8 +46,6 @@ import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.LoopSettings;
 import laconic.process.ScriptModel;
-import laconic.process.loop.LoopHub;
-import laconic.process.loop.LoopNode;
 import laconic.store.OpenFile;
 import laconic.topology.MixingMatrix;
 
@@ -118,22 +119,24 @@ final class NodeBuilder {
         boolean everyModel = trial.isAlone() || experiment.sendsModel();
         Node hub = hub(returning ? process : 0);
         if (experiment.hasLoop()) {
-            hub = new LoopHub(hub, plan(), experiment.workersMin(), process, everyModel);
+            Calibration calibration = LocalConfig.rounds(experiment).calibration(trial.dimension(), process);
+            hub = new LoopHub(
+                    hub, plan(), experiment.workersMin(), process, everyModel, calibration, OpenFile::temporary);
         }
         return everyModel ? hub : new CountingHub(hub);
     }
 
     private Node withLoop(Node node, int number, long process, boolean returning) {
         LoopSettings settings = new LoopSettings(
-                process,
                 returning,
                 experiment.participation().fraction() < 1,
                 method instanceof ServerMethod server ? server.firstRound() : 0,
                 trial.durability().keeps() && trial.keepsEnd(),
-                slices != null,
                 trial.hasLoopCheckpoints(),
                 trial.storage().folder().get());
-        return new LoopNode(node, script.processes(), number, plan(), settings);
+        return new LoopNode(node, plan(), number, process, returning, slices != null, calls -> script.processes()
+                .loop(number)
+                .joinRun(calls, settings));
     }
 
     private Node worker(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {

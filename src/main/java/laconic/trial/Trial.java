@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -31,7 +30,6 @@ import laconic.node.ModelRetention;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Plan;
-import laconic.node.Report;
 import laconic.node.RetryBounds;
 import laconic.node.server.Sampling;
 import laconic.node.slice.SliceSetup;
@@ -372,20 +370,6 @@ public record Trial(
         return script != null;
     }
 
-    /** The file of the newest model of this machine's training loops; null unless its round is later than {@code after}. */
-    public CompletableFuture<Report.ModelFile> newestModel(long after) {
-        return script == null
-                ? CompletableFuture.completedFuture(null)
-                : script.processes().newestModel(after);
-    }
-
-    /** For a machine that is told to leave: completes when its training loops have handed over what the run needs of them. */
-    public CompletableFuture<Void> depart() {
-        return script == null
-                ? CompletableFuture.completedFuture(null)
-                : script.processes().depart();
-    }
-
     /** The processes of this machine's scripts; empty if none runs here. */
     public Optional<ModelProcesses> processes() {
         return Optional.ofNullable(script).map(ScriptModel::processes);
@@ -393,16 +377,12 @@ public record Trial(
 
     @Override
     public void releaseResources() {
-        if (script != null) {
-            script.processes().suspend();
-        }
+        processes().ifPresent(ModelProcesses::suspend);
     }
 
     /** Ends the script's processes, if there are any. */
     @Override
     public void close() {
-        if (script != null) {
-            script.processes().close();
-        }
+        processes().ifPresent(ModelProcesses::close);
     }
 }

@@ -26,6 +26,7 @@ import laconic.experiment.Settings;
 import laconic.experiment.SliceRules;
 import laconic.experiment.StopConfig;
 import laconic.experiment.Topologies;
+import laconic.loop.choice.RoundSettings;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
 import laconic.method.GossipMethod;
@@ -41,7 +42,6 @@ import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
-import laconic.process.calibration.RoundSettings;
 import laconic.topology.Mixing;
 import laconic.topology.MixingMatrix;
 

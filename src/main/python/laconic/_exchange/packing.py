@@ -19,9 +19,6 @@ WIDE = "=~"
 COPY = "=:"
 """The name prefix of a copy: a line of JSON with worker, type and shape, then the tensor's bytes. The JVM takes the first worker's."""
 
-INTEGERS = "="
-"""The name prefix of the first worker's int64 values, as release 024cb729 sends them."""
-
 MARK = "?"
 """The name prefix of an entry without numbers. The entry says which request needs tensors that are not in the message."""
 
@@ -63,8 +60,6 @@ def unpacked(packed: bytes) -> dict[str, Entry]:
             found[name[len(COPY) :]] = _copy_of(numbers.astype("<u2").tobytes())
         elif name.startswith(WIDE):
             found[name[len(WIDE) :]] = Entry(torch.from_numpy(numbers.astype("<u2").view("<f8")))
-        elif name.startswith(INTEGERS):
-            found[name[len(INTEGERS) :]] = Entry(torch.from_numpy(numbers.astype("<u2").view("<i8")))
         elif not name.startswith(MARK):
             found[name] = Entry(torch.from_numpy(numbers.copy()))
     return found
@@ -87,8 +82,7 @@ def _bytes(values: torch.Tensor) -> bytes:
 
 
 def _pieces(name: str, data: bytes) -> bytes:
-    """Pads to a whole number of int64, because release 024cb729 reads every entry whose name begins with `=` as int64."""
-    return _entry(name, np.frombuffer(data + bytes(-len(data) % 8), "<u2"))
+    return _entry(name, np.frombuffer(data + bytes(-len(data) % 2), "<u2"))
 
 
 def _entry(name: str, numbers: np.ndarray) -> bytes:

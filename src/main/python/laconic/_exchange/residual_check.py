@@ -44,7 +44,7 @@ class ResidualCheck:
     def warning(self, worker: int) -> str | None:
         """The warning, or None. Call it after `see_final`."""
         moved, unsent = np.linalg.norm(self._own - self._first), np.linalg.norm(self._own - self._final)
-        if not moved or unsent <= SHARE_MAX * moved:
+        if not (moved and unsent > SHARE_MAX * moved):  # NaN has another cause, and another warning.
             return None
         return (
             f"Worker {worker} ends with about {min(1.0, float(unsent / moved)):.0%} of its training unsent, which the final model"

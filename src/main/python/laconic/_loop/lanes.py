@@ -6,7 +6,7 @@ import threading
 import time
 from collections import deque
 from dataclasses import asdict, dataclass
-from typing import Any
+from typing import Any, Callable
 
 from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, OVER, WAIT, DealChannel
@@ -35,9 +35,9 @@ class Lane:
 
 
 class Lanes:
-    def __init__(self, connection: Connection, rounds: Rounds, channel: DealChannel | None) -> None:
-        """channel: None in a group's followers."""
-        self._connection, self._rounds, self._channel = connection, rounds, channel
+    def __init__(self, connection: Connection, rounds: Rounds, channel: DealChannel | None, position: Callable[[], dict[str, float]]) -> None:
+        """channel: None in a group's followers. position: for the progress line, which goes on while the rounds wait."""
+        self._connection, self._rounds, self._channel, self._position = connection, rounds, channel, position
         self._lanes: dict[int, Lane] = {}
         self._thread = threading.current_thread()
         self.may_exchange = True  # false if the script may draw between a forward and a backward pass
@@ -106,7 +106,7 @@ class Lanes:
         self[lane].reached = max(self[lane].reached, index + 1)
         if lane in self._received and index % together == 0:
             self._received[lane] += 1
-            self._tell("receive", lane, number=self[lane].current * PASS + index // together)
+            self._tell("receive", lane, number=self[lane].current * PASS + index // together, **self._position())
 
     def close(self, lane: int, count: int | None) -> None:
         """The script has left the lane's pass. count: of its numbers, if the workers have drawn all."""

@@ -61,7 +61,7 @@ class Level:
         self._reported[connection.round] = self._step
         if connection.sampled or connection.sharing.workers == 1 or connection.sharing.dealt_to:
             return {}
-        post = {"worker": connection.sharing.worker, "host": socket.gethostname(), "round": connection.round, "held": self._held_seconds}
+        post = {"host": socket.gethostname(), "round": connection.round, "held": self._held_seconds}
         is_awaited = stepped and connection.joined and not (connection.missed or connection.left or connection.departing)
         return {"level": {**post, "step": self._step, "taken": taken, "trained": trained} if is_awaited else post}
 

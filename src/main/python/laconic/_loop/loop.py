@@ -155,14 +155,14 @@ class Loop:
             self._make_parts(self._find_tensors(caller))
         connection.started = True
         folder = os.path.dirname(connection.begin["vectors"])
-        side = self.channel.is_child  # The JVM of an attached process may be of an earlier release.
+        side = self.channel.is_child
         if side and not group.current.process:
             side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
-            self.pace = self.recovery.pace = OwnPace(Lanes(connection, self.rounds, deals), timeline, self.position)
-            self._accidents.lanes = self.pace.lanes
+            lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
+            self.pace = self.recovery.pace = OwnPace(lanes, timeline, self.position)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
         if request:
@@ -242,7 +242,7 @@ class Loop:
             "loop": True,
             "batches": self.interface == "laconic.steps",
             "range": self._ranges.length,
-            "spans": True,
+            "loop_protocol": 2,
             "float64": self.trained.has_float64,
             **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
         }

@@ -125,7 +125,7 @@ class Meetings:
 
     def _awaited(self, leaves: bool) -> list[Status]:
         """The workers that have reported the last round, without those that are known not to come to this place."""
-        present = [each for each in self._peers.gathered("waiting") if each and each["round"] >= self._connection.round]
+        present = [each for each in self._peers.gathered("waiting", brief=True) if each and each["round"] >= self._connection.round]
         if leaves:
             return present
         if self._position.step == self.restored_step:
@@ -150,7 +150,9 @@ class Meetings:
             return []
         round = self._connection.round
         self._gathers = round, self._gathers[1] + 1 if self._gathers[0] == round else 1
-        return self._peers.gather(f"meeting {round} {self._gathers[1]}", {"here": True, **fields})
+        key = f"meeting {round} {self._gathers[1]}"
+        self._peers.publish(key, {"here": True, **fields}, brief=True)
+        return self._peers.gathered(key, brief=True)
 
 
 def _has_arrived(status: Status, round: int, leaves: bool) -> bool:

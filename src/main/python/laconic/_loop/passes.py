@@ -131,6 +131,8 @@ class Passes:
                 if trains:
                     self.count_batch()
                 yield batch
+            if dealt and count and not loop.ended:  # Another worker may have had the last batch.
+                self._note_progress(index, count, count, 0)
             if not (dealt.deal.end if dealt else done) and not index and not loop.ended:
                 loop.fail(
                     UsageError(

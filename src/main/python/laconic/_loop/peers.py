@@ -36,21 +36,21 @@ class Peers:
         sharing = self._connection.sharing
         return [worker for worker in range(sharing.workers) if worker != sharing.worker]
 
-    def publish(self, key: str, value: Any) -> None:
-        """Stores a value in the JVM, where other workers can gather it."""
-        self._connection.tell({"publish": key}, json.dumps(value).encode())
+    def publish(self, key: str, value: Any, brief: bool = False) -> None:
+        """Stores a value in the JVM, where other workers can gather it. brief: whether only this round needs the key."""
+        self._connection.tell({"publish": key, "brief": brief}, json.dumps(value).encode())
 
     def gather(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """All workers' values for a key; None for a worker that has none in this round. All get the same list."""
         self.publish(key, value)
         return self.gathered(key, wait)
 
-    def gathered(self, key: str, wait: bool = True) -> list[Any]:
-        """As `gather`, for a value that is already published."""
+    def gathered(self, key: str, wait: bool = True, brief: bool = False) -> list[Any]:
+        """As `gather`, for a value that is already published. brief: whether the list holds only for this round."""
         connection = self._connection
         if not connection.next_round():
             return []
-        values: list[Any] = json.loads(connection.call({"ask": "gather", "key": key, "round": connection.round if wait else NO_ROUND}))
+        values: list[Any] = json.loads(connection.call({"ask": "gather", "key": key, "brief": brief, "round": connection.round if wait else NO_ROUND}))
         return values
 
     def of_others(self, key: str, value: Any, wait: bool = True) -> list[Any]:

@@ -51,4 +51,4 @@ class RateScale:
         if self._connection.sharing.worker == 0 and (not self._printed or self._unlike_steps >= NEWS_STEPS):
             self._printed, workers = factor, self._connection.effective_workers
             reason = f"the run has {workers:.2g} effective worker{'s' * (workers >= 1.05)}"
-            self._connection.tell({"understood": f"scale_lr multiplies the learning rate by {factor:.3g} at step {step}: {reason}."})
+            self._connection.tell({"remark": f"scale_lr multiplies the learning rate by {factor:.3g} at step {step}: {reason}."})

@@ -27,7 +27,7 @@ from laconic._loop.meetings import Meetings
 from laconic._loop.multiples import Multiples
 from laconic._loop.own_pace import OwnPace
 from laconic._loop.peers import Peers
-from laconic._loop.rounds import Rounds
+from laconic._loop.rounds import AUTO, Rounds
 from laconic._loop.saved_objects import SavedObjects
 from laconic._loop.script_checks import short_list
 from laconic.errors import UsageError
@@ -253,7 +253,7 @@ class Recovery:
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
         if worker == 0 and self.target and not self._read:
-            connection.tell({"understood": f"The run goes on from step {self._position.step}, in round {round}."})
+            connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
         connection.joined, self._read, self._prepared = True, None, None
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
@@ -312,7 +312,8 @@ class Recovery:
             # The peer has replied at the end of its round. Until that round this worker sends no change.
             while connection.round < saved["round"] <= connection.round + connection.sharing.workers and not connection.ended:
                 rounds.exchange_now()
-            rounds.taken = saved.get("taken", 0) if rounds.delay else rounds.taken
+            keeps_step = rounds.delay and not (self.pace and rounds.delay == AUTO)  # Else the peer's steps would count twice.
+            rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken
             return True
         if finished:
             connection.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
@@ -324,7 +325,7 @@ class Recovery:
         worker = self._connection.sharing.worker
         place = f"in round {round} at step {self._position.step}, as worker {peer} does, with {whose} moments of the optimizer."
         if self._read and not self._read[1]:
-            self._connection.tell({"understood": f"Worker {worker} takes part from now on. It begins {place}"})
+            self._connection.tell({"remark": f"Worker {worker} takes part from now on. It begins {place}"})
         elif not self.skipped:  # A slow worker may miss every deadline.
             self._connection.warn(f"Worker {worker} has missed steps. It continues {place}")
 
@@ -389,7 +390,7 @@ class Recovery:
             self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
         edited = short_list(checkpoint.edited(objects.all, self._restored["states"]))
-        self._remarks = [{"understood": f"The run goes on with the script's new length of {edited}."}] * bool(edited)
+        self._remarks = [{"remark": f"The run goes on with the script's new length of {edited}."}] * bool(edited)
         self._remarks += [{"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}] * bool(failed)
 
     def finish_restore(self) -> tuple[Any, ...] | None:

@@ -209,8 +209,8 @@ class HuggingFaceLoop(TrainerLoop):
         state = self.trainer.state
         self.trainer.store_flos()
         counts = self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos, self._targets.mean()])
-        tokens, operations, *targets = zip(*counts)  # A worker of an earlier release sends no targets.
-        if targets and (warning := self._targets.warning(targets[0])):
+        tokens, operations, targets = zip(*counts)
+        if warning := self._targets.warning(targets):
             self.loop.warn(warning)
         self._tokens, state.total_flos = self._totals(tokens, operations)
         state.num_input_tokens_seen = self._tokens

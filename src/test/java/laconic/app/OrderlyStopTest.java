@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import laconic.node.Report;
+import laconic.node.StoredText;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +15,7 @@ class OrderlyStopTest {
 
     private static Report warning(String how) {
         return new Report.Script(
-                Report.Script.Kind.WARNING, 2, 16, 0, "All workers were " + how + " their checkpoint of round 16.");
+                2, 16, StoredText.warning("All workers were " + how + " their checkpoint of round 16."));
     }
 
     @ParameterizedTest

@@ -8,6 +8,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.Experiment;
+import laconic.node.ScriptQuestion;
+import laconic.node.StoredText;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;
 import org.junit.jupiter.api.Tag;
@@ -46,8 +48,7 @@ class ScriptQuestionTest {
         Scripts scripts = Scripts.only(String.join(" ", PythonScripts.PYTHON), directory);
 
         Experiment answered = parsed(new ClusterProgram(true, false, scripts)
-                .resolve(ScriptQuestion.of(options.readForCluster(), options.ifServed())
-                        .text()));
+                .resolve(options.question(options.readForCluster(), null).text()));
 
         assertThat(answered.needsScript()).isFalse();
         assertThat(List.of(answered.methodName(), answered.localSteps(), answered.slices(), answered.evaluateEvery()))
@@ -58,9 +59,9 @@ class ScriptQuestionTest {
     @Test
     void anyScriptIsAskedWithTheAutomaticSettingsWhichAnEarlierReleaseReadsToo() throws IOException {
         ExperimentOptions options = options("from training import main\nmain()\n");
-        ScriptQuestion question = ScriptQuestion.of(options.readForCluster(), options.ifServed());
+        ScriptQuestion question = options.question(options.readForCluster(), null);
 
-        assertThat(ScriptQuestion.parse(question.text())).isEqualTo(question);
+        assertThat(StoredText.question(question.text())).isEqualTo(question);
         assertThat(parsed(question.text()).isAutomatic()).isTrue();
     }
 

@@ -83,7 +83,7 @@ class SlicePartsTest {
 
         assertThat(only(Report.Script.class, reports))
                 .singleElement()
-                .extracting(Report.Script::text)
+                .extracting(each -> each.event().text())
                 .asString()
                 .startsWith("Slice 1 of the server was lost with worker 1.");
     }

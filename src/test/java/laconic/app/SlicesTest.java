@@ -60,7 +60,7 @@ class SlicesTest {
         if (report instanceof Report.Evaluated evaluated) {
             rows.add(evaluated.row());
         } else if (report instanceof Report.Script scriptReport) {
-            warnings.add(scriptReport.text());
+            warnings.add(scriptReport.event().text());
         } else if (report instanceof Report.Finished finished) {
             end = finished;
         }

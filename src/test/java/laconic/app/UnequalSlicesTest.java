@@ -56,7 +56,7 @@ class UnequalSlicesTest {
 
     private final Consumer<Report> reports = report -> {
         if (report instanceof Report.Script script) {
-            warnings.add(script.text());
+            warnings.add(script.event().text());
         } else if (report instanceof Report.Finished finished) {
             end = finished;
         }
@@ -246,7 +246,7 @@ class UnequalSlicesTest {
 
         assertThat(experiment.isAutomatic()).isTrue();
         assertThat(experiment.slices()).isEqualTo(slices);
-        assertThat(LocalConfig.rounds(experiment).automatic(3, 40 * 1024).fragments(0))
+        assertThat(LocalConfig.rounds(experiment).automatic(40 * 1024).fragments(0))
                 .isEqualTo(fragments);
         assertThat(Experiment.parse(experiment.text(), "stored", directory, List.of())
                         .text())

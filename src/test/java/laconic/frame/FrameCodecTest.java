@@ -31,6 +31,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.SliceMessage;
 import laconic.node.server.Participation;
 import laconic.objective.Problem;
@@ -102,7 +103,7 @@ class FrameCodecTest {
                 new Message.Fetch(-51, 3),
                 new Message.FileChunk(50, 3, 120, Chunks.Chunk.of(new byte[] {1, 2, 3})),
                 new Message.EvaluationFailure(50, "no such row"),
-                new Message.Call(-7, 3, "gather 0 data 0", new byte[] {1, 2}, 1 << 20),
+                new Message.Call(-7, 3, new byte[] {1, 2}, 1 << 20),
                 new Message.Reply(-7, 3, 5, 2, new byte[] {1, 2, 3}),
                 new Message.Reply(9, 0, Message.Reply.PENDING, 0, new byte[0]),
                 new SliceMessage.Addressed(
@@ -160,14 +161,15 @@ class FrameCodecTest {
         return List.of(
                 new Report.RoundClosed(-1, 20, new int[] {0, 3}, 1L << 50, 2, 3),
                 new Report.Evaluated(row),
-                new Report.Script(Report.Script.Kind.EXIT, 2, 50, 7, "train.py ended with exit code 7"),
+                new Report.Script(2, 50, new RunEvent.Exit(7, "train.py ended with exit code 7")),
                 new Report.ModelFile(50, new byte[] {1, 2, 3}),
                 new Report.Finished(
                         Report.Outcome.FAILED,
                         "why",
                         Ranges.NONE,
                         List.of(new Report.Absent(1, 2)),
-                        OptionalLong.of(-7)),
+                        OptionalLong.of(-7),
+                        Report.Finished.Cause.OTHER),
                 new Report.Incident(Report.Incident.Kind.GAP, 4, 12, "stream H is at version 9"),
                 new Report.Incident(Report.Incident.Kind.JOINED, 4, 12, "", 1L << 40),
                 new Report.Finished(
@@ -314,7 +316,11 @@ class FrameCodecTest {
                 CompositeBuffer again = envelope.message() != null
                         ? codec.encode(envelope.from(), envelope.message())
                         : codec.encode(envelope.from(), envelope.report());
-                assertThat(again.toBytes()).isEqualTo(changed);
+                if (envelope.report() instanceof Report.Script) { // An event also has the form of earlier releases.
+                    assertThat(codec.decode(again)).isEqualTo(envelope);
+                } else {
+                    assertThat(again.toBytes()).isEqualTo(changed);
+                }
                 accepted++;
             } catch (DecodeException e) {
                 assertThat(e).hasMessageMatching("(?s).+");

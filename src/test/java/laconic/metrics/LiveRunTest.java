@@ -9,7 +9,9 @@ import java.util.Map;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.Stop;
+import laconic.node.StoredText;
 import org.junit.jupiter.api.Test;
 
 /** Tests the summary of a running run that the live page shows. */
@@ -45,7 +47,7 @@ class LiveRunTest {
         incident(Report.Incident.Kind.WORKER_LOST, 1);
         for (int node : new int[] {0, 2}) {
             live.accept(new Report.Incident(
-                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + Report.Finished.LOOP_OVER));
+                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + StoredText.LOOP_OVER));
         }
 
         assertThat(events())
@@ -57,8 +59,7 @@ class LiveRunTest {
     void theNewestChoiceIsShown() {
         live.begins(RunOutline.unknown(2, false));
         for (String words : List.of("this", "that")) {
-            live.accept(new Report.Script(
-                    Report.Script.Kind.CHOICE, 0, 0, 0, "# Laconic has chosen " + words + "\nlocal.steps = 2\n"));
+            live.accept(new Report.Script(0, 0, new RunEvent.Chosen(words, "local.steps = 2\n")));
         }
 
         assertThat(live.view()).containsEntry("choice", "Laconic has chosen that");

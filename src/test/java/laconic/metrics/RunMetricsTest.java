@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import laconic.node.Column;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
@@ -161,7 +162,7 @@ class RunMetricsTest {
         String lines = Arrays.stream(workers)
                 .mapToObj(worker -> "5," + worker + ",20,0.5,0.1,,2.5,10,640,0.25,0.5,0.375,0.125,0.75,4\n")
                 .collect(Collectors.joining());
-        return new Report.Script(Report.Script.Kind.PROGRESS, 4, 0, 0, lines);
+        return new Report.Script(4, 0, LoopProgress.parse(lines));
     }
 
     @Test

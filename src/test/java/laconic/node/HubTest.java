@@ -68,7 +68,7 @@ class HubTest {
     @Test
     void endsWhereNobodyIsLeftToEvaluate() {
         Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
-        hub.end("all have left");
+        hub.end(Report.Finished.Cause.TRAINED, "all have left");
 
         assertThat(hub.continues(3, new Row(), nodes(1), out)).isFalse();
         assertThat(out.sent.remove().to()).isEqualTo(1);

@@ -24,11 +24,11 @@ class LoopProgressTest {
 
     @Test
     void theSlowWorkerAndTheSlowLinkAreNamed() {
-        assertThat(progress.merged().findings())
+        assertThat(progress.merged().findings().values())
                 .containsExactly(
                         "The link of worker 1 is slow: it is busy for 80 % of the time, and the others for 10 %.",
                         "Worker 2 is slow: its steps take 3.5 times as long as the others'.");
-        assertThat(new LoopProgress(progress.lines().subList(0, 3)).findings())
+        assertThat(new LoopProgress(progress.lines().subList(0, 3)).findings().values())
                 .as("after 10 s")
                 .isEmpty();
     }

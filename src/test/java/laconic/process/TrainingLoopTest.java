@@ -9,8 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import laconic.process.channel.JsonChannel;
-import laconic.process.channel.ScriptExit;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.ScriptExit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -83,7 +83,7 @@ class TrainingLoopTest {
             try (OutputStream pipe = Files.newOutputStream(directory.resolve("pipe"))) {
                 late.prepareReturn(1).join();
                 assertThat(second).isNotDone();
-                assertThat(late.answer("value 1 waiting", JsonChannel.NO_BYTES)).isCompletedWithValue(null);
+                assertThat(late.answer(new LoopRequest.Value("waiting", 1))).isCompletedWithValue(null);
                 pipe.flush();
             }
             second.join();

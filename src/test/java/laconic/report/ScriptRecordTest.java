@@ -10,8 +10,8 @@ import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
 import laconic.node.Report;
-import laconic.node.Report.Script.Kind;
 import laconic.node.Row;
+import laconic.node.StoredText;
 import laconic.node.Validation;
 import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
@@ -22,6 +22,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests what the run directory keeps of the choices and the progress of training loops. */
 class ScriptRecordTest {
+
+    private static final int CHOICE = 4;
+    private static final int PROGRESS = 5;
 
     private static final String EARLIER_HEADER =
             "time_s,worker,step,epoch,done,validation_loss,train_loss,samples_per_s,tokens_per_s,"
@@ -36,11 +39,12 @@ class ScriptRecordTest {
     @TempDir
     private Path directory;
 
-    private void record(Kind kind, String... texts) throws IOException {
+    /** Records events in the form in which the log of release f44fc60b has them. */
+    private void record(int kind, String... texts) throws IOException {
         Recorder recorder = new Recorder(directory, trial);
         recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
         for (String text : texts) {
-            recorder.accept(new Report.Script(kind, 0, 7, 0, text));
+            recorder.accept(new Report.Script(0, 7, StoredText.event(kind, 0, text)));
         }
         recorder.close("interrupted");
     }
@@ -52,7 +56,7 @@ class ScriptRecordTest {
     @Test
     void theNewestChoiceReplacesTheEarlierAndTheLogHasBoth() throws IOException {
         String newest = "# Laconic has chosen <1/10> for $1\nlocal { steps = 1 }\n";
-        record(Kind.CHOICE, "# Laconic has chosen all\nlocal { steps = 4 }\nmethod { type = gd }\n", newest);
+        record(CHOICE, "# Laconic has chosen all\nlocal { steps = 4 }\nmethod { type = gd }\n", newest);
 
         assertThat(file("experiment.conf")).isEqualTo(trial.experiment().text() + newest);
         assertThat(file("log.txt"))
@@ -63,7 +67,7 @@ class ScriptRecordTest {
     }
 
     private static Report validated(int worker, long step, double loss) {
-        return new Report.Script(Kind.PROGRESS, worker, 0, 0, new Validation(step, loss).text());
+        return new Report.Script(worker, 0, new Validation(step, loss));
     }
 
     @Test
@@ -92,7 +96,7 @@ class ScriptRecordTest {
 
     @Test
     void thePageBeginsWithTheValidationLossAndHasTheAccuracy() throws IOException {
-        record(Kind.PROGRESS, new Validation(10, 0.5).text(), new Validation(20, 0.25, 0.875).text());
+        record(PROGRESS, "validation 10 0.5", "validation 20 0.25 0.875");
 
         assertThat(file("validation.csv").lines())
                 .containsExactly("step,worker,loss,accuracy", "10,0,0.5,NaN", "20,0,0.25,0.875");
@@ -105,7 +109,7 @@ class ScriptRecordTest {
     @Test
     void theFileAndTheLinesOfAnEarlierReleaseGetAllColumns() throws IOException {
         Files.writeString(directory.resolve("progress.csv"), EARLIER_HEADER + "\n5,0,20,,,,,,,0.25,1,0,0,0,5\n10,0,4");
-        record(Kind.PROGRESS, "10,0,40,,,,,,,0.25,1,0,0,0,5\n", "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421\n");
+        record(PROGRESS, "10,0,40,,,,,,,0.25,1,0,0,0,5\n", "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421\n");
 
         assertThat(file("progress.csv").lines())
                 .containsExactly(
@@ -122,7 +126,7 @@ class ScriptRecordTest {
     @Test
     void workersAtTheirOwnPaceShowTheirSharesAndNoneIsCalledSlow() throws IOException {
         record(
-                Kind.PROGRESS,
+                PROGRESS,
                 "5,0,20,,,,,,,0.25,1,0,0,0,5,,,1\n",
                 "30,0,50,,,,,,,1.25,1,0,0,0,25,,,0.667\n30,1,48,,,,,,,2.5,1,0,0,0,25,,,0.333\n");
 

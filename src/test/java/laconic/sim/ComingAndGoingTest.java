@@ -97,7 +97,7 @@ class ComingAndGoingTest {
         if (report instanceof Report.Incident incident) {
             incidents.add(incident);
         } else if (report instanceof Report.Script script) {
-            warnings.add(script.text());
+            warnings.add(script.event().text());
         } else if (report instanceof Report.Evaluated evaluated) {
             last = evaluated.row();
         } else if (report instanceof Report.Finished finished) {

@@ -12,9 +12,9 @@ import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
-import laconic.process.deal.Dealer;
-import laconic.process.deal.Hand;
-import laconic.process.deal.Numbers;
+import laconic.loop.deal.Dealer;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
 
 /**
  * Runs a dealer and its workers' hands through some epochs in virtual time. A seed draws the speeds, the loaders, and one kind of trouble.

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.util.List;
 import java.util.stream.LongStream;
+import laconic.loop.deal.Dealer;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
 import laconic.method.split.SplitRule;
-import laconic.process.deal.Dealer;
-import laconic.process.deal.Hand;
-import laconic.process.deal.Numbers;
 import org.junit.jupiter.api.Test;
 
 /** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dlaconic.seeds=1000} tries more seeds. */

@@ -4,15 +4,34 @@ import java.util.List;
 
 /** Lists deliberate protocol bugs for mutation testing, each as source lines and their replacement. */
 enum Mutant {
-    DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("process/deal/Dealer.java", "pool.addAll(numbers);", ""),
-    DEALER_IGNORES_A_NEW_PROCESS("process/deal/Dealer.java", "        onLost(worker);\n", ""),
-    DEALER_WAITS_FOR_A_SILENT_WORKER("process/deal/Dealer.java", "revoke(other, end);", ""),
-    DEALER_RECALLS_NOTHING("process/deal/Dealer.java", "other.recalled = Math.max(other.recalled, end);", ""),
+    MEETING_KEEPS_ITS_FIRST_LIST(
+            "loop/worker/Peers.java", "request.isBrief() ? request.of() : request.of().key()", "request.of().key()"),
+    MEETING_LEAVES_OUT_A_WORKER(
+            "loop/worker/Peers.java", "IntStream.range(0, workers)", "IntStream.range(0, workers - 1)"),
+    MEETING_DROPS_ITS_NEWEST_LIST("loop/worker/KeyedValues.java", "ofRounds.remove()", "ofRounds.removeLast()"),
+    CALL_WAITS_FOR_A_LOST_WORKER("loop/message/RemoteCalls.java", " && reachable.get(call.peer())", ""),
+    CALL_IS_NOT_RETRIED("loop/message/RemoteCalls.java", "send(each.getKey(), call, out);", ""),
+    DEPARTURE_BEFORE_THE_LAST_NOTE("loop/worker/LoopNode.java", "hands.isReported()", "true"),
+    DEPARTURE_WITHOUT_A_HANDOVER("loop/worker/LoopNode.java", " && node.leave(this)", ""),
+    DEPARTURE_NEVER_COMPLETES("loop/worker/LoopNode.java", "loop.onLeft();", ""),
+    RETURN_AT_THE_END_HIDES_MISSED_STEPS("loop/hub/LoopHub.java", "board.onEnd();", ""),
+    STOP_WITHOUT_A_CHECKPOINT("loop/worker/LoopCheckpoints.java", "return wanted;", "return false;"),
+    HUB_IGNORES_CHECKPOINTS("loop/hub/LoopHub.java", "node.onCheckpoint(round, this);", ""),
+    END_DOES_NOT_WAIT_FOR_THE_REPLICA("loop/worker/LoopNode.java", "isSliced && knownToSlices", "false"),
+    END_WITHOUT_A_LAST_CHECKPOINT("loop/worker/LoopNode.java", "loop.saveLastState(ending.rounds());", ""),
+    END_WITH_THE_FIRST_EXIT("loop/hub/LoopHub.java", "CompletableFuture.allOf", "CompletableFuture.anyOf"),
+    END_WITH_AN_EARLIER_MODEL("loop/hub/LoopHub.java", "modelRound = file.round();", "modelRound = file.round() - 1;"),
+    END_WITHOUT_THE_LAST_NOTES("loop/hub/LoopHub.java", "board.answer(worker, answer.last(), nanos());", ""),
+    END_WITHOUT_THE_MISSED_STEPS("loop/hub/LoopHub.java", "board.report(ended);", ""),
+    DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("loop/deal/Dealer.java", "pool.addAll(numbers);", ""),
+    DEALER_IGNORES_A_NEW_PROCESS("loop/deal/Dealer.java", "        onLost(worker);\n", ""),
+    DEALER_WAITS_FOR_A_SILENT_WORKER("loop/deal/Dealer.java", "revoke(other, end);", ""),
+    DEALER_RECALLS_NOTHING("loop/deal/Dealer.java", "other.recalled = Math.max(other.recalled, end);", ""),
     DEALER_SETTLES_WHAT_IS_ONLY_DRAWN(
-            "process/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
-    HAND_HOLDS_WHAT_IT_HAS_DRAWN("process/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
-    HAND_TAKES_AN_OLD_BOARD("process/deal/Hand.java", " || board.count != sent.count", ""),
-    HAND_LEAVES_A_PASS_AT_ONCE("process/deal/Hand.java", "if (undrawn >= end &&", "if (sent != null &&"),
+            "loop/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
+    HAND_HOLDS_WHAT_IT_HAS_DRAWN("loop/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
+    HAND_TAKES_AN_OLD_BOARD("loop/deal/Hand.java", " || board.count != sent.count", ""),
+    HAND_LEAVES_A_PASS_AT_ONCE("loop/deal/Hand.java", "if (undrawn >= end &&", "if (sent != null &&"),
     NO_ACK(
             "node/server/WorkerLink.java",
             "incarnation, round, coins, applied, offers",
@@ -386,8 +405,8 @@ enum Mutant {
         if (file.startsWith("node/slice/")) {
             return Target.SLICES;
         }
-        if (file.startsWith("process/deal/")) {
-            return Target.DEALER;
+        if (file.startsWith("loop/")) {
+            return file.startsWith("loop/deal/") ? Target.DEALER : Target.MAIN_JOB;
         }
         return switch (file) {
             case "node/Epoch.java" -> Target.PEERS;
@@ -415,6 +434,8 @@ enum Mutant {
         SLICES,
         /** The dealing of steps to workers at their own pace. */
         DEALER,
+        /** Training loops and their hub. */
+        MAIN_JOB,
         /** The placement of slots on members. */
         PLACEMENT
     }

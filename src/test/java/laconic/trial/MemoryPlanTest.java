@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.loop.choice.AutomaticChoice;
+import laconic.loop.choice.ServerRule;
 import laconic.node.slice.SliceLayout;
-import laconic.process.calibration.AutomaticChoice;
-import laconic.process.calibration.ServerRule;
 import org.junit.jupiter.api.Test;
 
 /** Tests the estimate of the memory that a script's model needs, computed from its layers alone. */

@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import laconic.compress.BlockSigns;
-import laconic.process.calibration.AutomaticChoice;
-import laconic.process.calibration.RoundCosts;
-import laconic.process.calibration.ServerRule;
+import laconic.loop.choice.AutomaticChoice;
+import laconic.loop.choice.RoundCosts;
+import laconic.loop.choice.ServerRule;
 import laconic.trial.Trial;
 
 /**

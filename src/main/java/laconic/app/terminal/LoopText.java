@@ -16,19 +16,9 @@ public final class LoopText {
 
     private LoopText() {}
 
-    /**
-     * The known values, such as {@code step 120}, {@code epoch 1.20} and {@code 350 tokens/s}.
-     *
-     * @param loops one line for each worker
-     * @param loss of the last evaluation; NaN for none
-     */
-    public static List<String> parts(LoopProgress loops, double loss) {
-        return parts(loops, loss, loops.shares());
-    }
-
-    /** @param shares of the steps by worker, which may include absent workers */
-    public static List<String> parts(LoopProgress loops, double loss, Map<Integer, Double> shares) {
-        List<String> parts = position(loops, loss);
+    /** The known speeds, such as {@code 350 tokens/s}, and the workers' shares of the steps. {@code loops} has one line for each worker. */
+    public static List<String> speeds(LoopProgress loops, Map<Integer, Double> shares) {
+        List<String> parts = new ArrayList<>();
         double tokens = loops.sum(Field.TOKENS_PER_S);
         double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
         add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
@@ -44,11 +34,11 @@ public final class LoopText {
         return parts;
     }
 
-    /** Those of the {@link #parts} that stay true while the loops stand still. */
-    static List<String> position(LoopProgress loops, double loss) {
+    /** Step, epoch and losses, which stay true while the loops stand still. {@code loss} is that of the last evaluation; NaN for none. */
+    public static List<String> position(LoopProgress newest, LoopProgress loops, double loss) {
         List<String> parts = new ArrayList<>();
-        add(parts, "step %.0f", loops.position(Field.STEP));
-        add(parts, "epoch %.2f", loops.position(Field.EPOCH));
+        add(parts, "step %.0f", newest.position(Field.STEP));
+        add(parts, "epoch %.2f", newest.position(Field.EPOCH));
         add(parts, "loss %.4g", loops.mean(Field.TRAIN_LOSS));
         add(parts, "eval %.4g", Double.isNaN(loss) ? loops.mean(Field.VALIDATION_LOSS) : loss);
         return parts;

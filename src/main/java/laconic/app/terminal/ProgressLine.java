@@ -2,10 +2,14 @@ package laconic.app.terminal;
 
 import java.io.Console;
 import java.io.PrintWriter;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import laconic.metrics.StopProgress;
 import laconic.node.Column;
@@ -31,11 +35,6 @@ public final class ProgressLine implements Consumer<Report> {
     /** Below this fraction of the run no remaining time is estimated. */
     private static final double LEAST_SHARE = 1e-3;
 
-    /** Loops stand still if they have made no step for so long, and for the time of so many steps. */
-    private static final double STILL_SECONDS = 10;
-
-    private static final double STILL_STEPS = 3;
-
     private static final String CLEAR = "\r\u001b[K";
 
     private final PrintWriter out;
@@ -58,13 +57,13 @@ public final class ProgressLine implements Consumer<Report> {
     private long stalledSince;
     private Row row;
     private LoopProgress loops = LoopProgress.NONE;
-    /** The newest report of the loops, and the first one that had its steps. */
     private LoopProgress reported = LoopProgress.NONE;
 
-    private LoopProgress stepped = LoopProgress.NONE;
-    /** The beginnings of the {@link LoopProgress#findings} that have been printed. */
-    private final Set<String> findings = new HashSet<>();
+    /** By worker, the first line that had its present step. */
+    private final Map<Integer, LoopProgress.Line> stepped = new HashMap<>();
 
+    private final Set<LoopProgress.Finding> printed = new HashSet<>();
+    private String nodeName = "worker";
     private boolean onlyLoops;
     private boolean line;
     private Report.Incident declined;
@@ -87,9 +86,10 @@ public final class ProgressLine implements Consumer<Report> {
         approach = new StopProgress(stop);
     }
 
-    /** Prints no rounds before the loops' first report. */
-    public synchronized void awaitLoops() {
-        onlyLoops = true;
+    /** A run with training loops prints no rounds before their first report. */
+    public synchronized void expect(boolean loops, boolean peers) {
+        onlyLoops = loops && !virtual;
+        nodeName = peers ? "peer" : "worker";
     }
 
     /** Whether standard input and output are a terminal. */
@@ -108,13 +108,17 @@ public final class ProgressLine implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
-        if (finished || report instanceof Report.Script && !LoopProgress.isProgressReport(report)) {
+        if (finished || report instanceof Report.Script && LoopProgress.in(report) == null) {
             return;
         }
         loops = loops.after(report);
-        if (report instanceof Report.Script script) {
-            reported = LoopProgress.parse(script.text());
-            stepped = reported.sum(Field.STEP) == stepped.sum(Field.STEP) ? stepped : reported;
+        if (report instanceof Report.Script) {
+            reported = LoopProgress.in(report);
+            reported.lines()
+                    .forEach(each -> stepped.merge(
+                            each.worker(),
+                            each,
+                            (first, next) -> first.get(Field.STEP) == next.get(Field.STEP) ? first : next));
         }
         long now = System.nanoTime();
         boolean first = started == 0;
@@ -172,8 +176,8 @@ public final class ProgressLine implements Consumer<Report> {
     private void show(double seconds) {
         if (declined != null && !declinePrinted) {
             declinePrinted = true;
-            out.println((line ? CLEAR : "") + "node " + declined.node() + " had no answer in round " + declined.round()
-                    + ": " + declined.detail() + "; log.txt has all such cases");
+            out.println((line ? CLEAR : "") + nodeName + " " + declined.node() + " had no answer in round "
+                    + declined.round() + ": " + declined.detail() + "; log.txt has all such cases");
         }
         String text = loops.lines().isEmpty() ? ofRounds(seconds) : ofLoops(seconds);
         if (terminal) {
@@ -186,23 +190,37 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     String ofLoops(double seconds) {
-        LoopProgress now = loops.merged();
-        now.findings().stream()
-                .filter(each -> findings.add(each.substring(0, each.indexOf(':'))))
-                .forEach(each -> out.println((line ? CLEAR : "") + each));
-        double still = reported.max(Field.TIME_S) - stepped.max(Field.TIME_S);
-        if (still >= STILL_SECONDS && !(still < STILL_STEPS * now.max(Field.STEP_S))) {
-            return String.join("  ", LoopText.position(now, LoopProgress.evaluatedLoss(row)))
-                    + (now.isDealt() ? "  no exchange for " : "  no step for ")
-                    + Units.seconds(still);
+        LoopProgress now = loops.current();
+        now.findings().forEach((finding, text) -> {
+            if (printed.add(finding)) {
+                out.println((line ? CLEAR : "") + text);
+            }
+        });
+        double ofAll =
+                reported.lines().stream().mapToDouble(this::stillSeconds).min().orElse(0);
+        String still = reported.lines().stream()
+                .filter(each -> each.isStillAfter(stillSeconds(each) - ofAll))
+                .map(each ->
+                        "  worker " + each.worker() + " has taken no step for " + Units.seconds(stillSeconds(each)))
+                .collect(Collectors.joining());
+        List<String> parts = LoopText.position(reported, now, LoopProgress.evaluatedLoss(row));
+        if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
+            return String.join("  ", parts) + "  no step for " + Units.seconds(ofAll) + still;
         }
+        if (reported.sum(Field.WINDOW_S) == 0 && !still.isEmpty()) {
+            return String.join("  ", parts) + still + ", and the exchange waits";
+        }
+        parts.addAll(LoopText.speeds(now, now.shares()));
         double left = DoubleStream.of(
                         loops.secondsLeft(), approach.nearest(seconds).left(seconds))
                 .filter(Double::isFinite)
                 .min()
                 .orElse(Double.NaN);
-        return String.join("  ", LoopText.parts(now, LoopProgress.evaluatedLoss(row)))
-                + (Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left));
+        return String.join("  ", parts) + (Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left)) + still;
+    }
+
+    private double stillSeconds(LoopProgress.Line worker) {
+        return worker.get(Field.TIME_S) - stepped.get(worker.worker()).get(Field.TIME_S);
     }
 
     private String ofRounds(double seconds) {

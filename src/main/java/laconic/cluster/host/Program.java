@@ -3,6 +3,7 @@ package laconic.cluster.host;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -113,8 +114,21 @@ public record Program(
     /** A key of the contract. Releases up to 467f363 lack it, and so do their stored runs. */
     public static final String EXTENSIONS = "the extensions' code";
 
+    /** A key of a training loop's contract. It binds the members, but not the run's next server. */
+    public static final String RELEASE = "the release";
+
+    public static final String OTHER_RELEASE =
+            "all machines of a training loop's run need the same release: stop, upgrade, and type the same command";
+
+    public boolean hasOtherRelease(Map<String, String> servers) {
+        return !Objects.equals(servers.get(RELEASE), contract.get(RELEASE));
+    }
+
     /** Describes the first difference between this contract and the server's; null if they agree. */
     public String difference(Map<String, String> servers) {
+        if (hasOtherRelease(servers)) {
+            return OTHER_RELEASE;
+        }
         TreeSet<String> names = new TreeSet<>(servers.keySet());
         contract.keySet().stream().filter(name -> !name.equals(EXTENSIONS)).forEach(names::add);
         for (String name : names) {

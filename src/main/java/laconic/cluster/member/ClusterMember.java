@@ -297,11 +297,6 @@ public final class ClusterMember {
         return true;
     }
 
-    /** As {@link Membership#hasEarlierRelease}. */
-    public boolean hasEarlierRelease() {
-        return membership.hasEarlierRelease();
-    }
-
     /** Whether this member is in a cluster that has a server. */
     public boolean isReady() {
         return membership.isReady();

@@ -93,6 +93,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
     private final Map<String, Members> members = new HashMap<>();
     private final Set<Address> leavers = new HashSet<>();
+    private final Set<ActorRef<Commands.Member>> ofOtherRelease = new HashSet<>();
     private final boolean sharesPage;
     private final boolean givesUp;
     private final MemberWait resumeWait;
@@ -222,9 +223,28 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         return ended ? Behaviors.stopped() : this;
     }
 
-    /** Passes members to the placement. Members claimed by another run count as unreachable. */
+    /** Passes members to the placement. Members claimed by another run, or of the wrong release, count as unreachable. */
     private void offer(Members of) {
-        placement.members(of.kind, of.all, plan.host().claims().free(plan.run().session(), of.up));
+        Set<ActorRef<Commands.Member>> usable =
+                new HashSet<>(plan.host().claims().free(plan.run().session(), of.up));
+        usable.removeIf(member -> program.contract().containsKey(Program.RELEASE) && refusesRelease(member));
+        placement.members(of.kind, of.all, usable);
+    }
+
+    /** A permanent cluster keeps a member of another release, and the run waits for its upgrade. */
+    private boolean refusesRelease(ActorRef<Commands.Member> member) {
+        Cluster cluster = Cluster.get(getContext().getSystem());
+        boolean isOther = cluster.state()
+                .members()
+                .exists(each -> each.address().equals(member.path().address())
+                        && !each.appVersion().equals(cluster.selfMember().appVersion()));
+        if (isOther && ofOtherRelease.add(member)) {
+            notice(Addresses.name(member) + " is left out, because " + Program.OTHER_RELEASE);
+        }
+        if (isOther && givesUp) {
+            refuse(member, Program.OTHER_RELEASE);
+        }
+        return isOther;
     }
 
     private Behavior<Commands.Deployment> onEvent(Event event) {

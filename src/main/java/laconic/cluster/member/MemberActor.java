@@ -28,6 +28,7 @@ import laconic.cluster.host.NodeActor;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Router;
 import laconic.cluster.host.StepTimer;
+import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Hosting;
@@ -269,6 +270,10 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
         }
         String difference = program.difference(host.contract());
+        boolean isOfJoin = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
+        if (isOfJoin && program.hasOtherRelease(host.contract())) { // An earlier server would let this member idle.
+            getContext().getSelf().tell(new Control.Dismiss(ClusterException.BAD_INPUT, difference));
+        }
         if (difference != null) {
             program.factory().close();
             return Prepared.declined(host, difference);

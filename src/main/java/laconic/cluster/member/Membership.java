@@ -306,12 +306,6 @@ final class Membership {
                 .join();
     }
 
-    /** Whether a member is of release 1ae2d15 or older. */
-    boolean hasEarlierRelease() {
-        return others().anyMatch(member ->
-                member.appVersion().compareTo(cluster.selfMember().appVersion()) < 0);
-    }
-
     /**
      * Dismisses the other members. Each acknowledges by leaving the cluster itself. A member that is removed first could end before it has
      * read the exit code. So only members that have not begun to leave after {@value #DISMISS_SECONDS} seconds are forced to leave.

@@ -5,6 +5,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -20,6 +21,7 @@ import laconic.node.Durable;
 import laconic.node.Node;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.store.CheckpointException;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
@@ -153,7 +155,9 @@ final class PersistentRun implements NodeActor.StateStore {
             throw new IOException(program.n() + " nodes; a cluster runs at most " + FrameCodec.NODES_MAX);
         }
         if (recovered != null) {
-            String difference = program.difference(head.contract());
+            Map<String, String> begun = new TreeMap<>(head.contract());
+            begun.compute(Program.RELEASE, (key, former) -> program.contract().get(key));
+            String difference = program.difference(begun);
             if (difference != null) {
                 throw new IOException("it cannot go on with the run, because " + difference + " that began it");
             }
@@ -281,7 +285,7 @@ final class PersistentRun implements NodeActor.StateStore {
                         ? null
                         : ServerModels.completed(
                                 codec.decode(CompositeBuffer.of(one.frame())).report(), log.models());
-                boolean output = report instanceof Report.Script script && script.kind() == Report.Script.Kind.OUTPUT;
+                boolean output = report instanceof Report.Script script && script.event() instanceof RunEvent.Output;
                 if (report != null && !(output && isEarlier && hasOutput)) {
                     forwarded.accept(report);
                 }
@@ -349,12 +353,12 @@ final class PersistentRun implements NodeActor.StateStore {
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
-        if (report instanceof Report.Script script && script.kind() == Report.Script.Kind.EXIT) {
+        if (report instanceof Report.Script script && script.event() instanceof RunEvent.Exit) {
             return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
         }
         if (report instanceof Report.Script script) {
             // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
-            return script.round() + (script.kind() == Report.Script.Kind.OUTPUT ? 0 : 1);
+            return script.round() + (script.event() instanceof RunEvent.Output ? 0 : 1);
         }
         return report instanceof Report.RoundClosed closed
                 ? closed.round() + 1

@@ -36,6 +36,8 @@ import laconic.metrics.NodeMetrics;
 import laconic.metrics.RunMetrics;
 import laconic.node.Durable;
 import laconic.node.Report;
+import laconic.node.RunEvent;
+import laconic.node.RunEvent.WentBack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -296,9 +298,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         }
         run.takeReports().forEach(watching);
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
-            String text = "The server was" + Report.Script.RUN_RETURNS + "its checkpoint of round " + run.settledRound()
-                    + ".";
-            reports(self).accept(new Report.Script(Report.Script.Kind.WARNING, hub, run.settledRound(), 0, text));
+            RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
+            reports(self).accept(new Report.Script(hub, run.settledRound(), back));
         }
         NodeKeys keys = new NodeKeys(run.secret());
         FrameCodec codec = new FrameCodec(run.session(), hub, keys);

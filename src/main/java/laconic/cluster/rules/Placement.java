@@ -496,7 +496,9 @@ public final class Placement<M, N> {
     public String missingMembers() {
         int here = roster.reachableMembers().size();
         return (phase == Phase.RECALLING || phase == Phase.WAITING) && here < terms.least()
-                ? (terms.least() == 1 ? "a member" : (terms.least() - here) + " of its " + terms.least() + " members")
+                ? (terms.least() == 1
+                        ? "a member"
+                        : (terms.least() - here) + " more of its " + terms.least() + " members")
                 : null;
     }
 

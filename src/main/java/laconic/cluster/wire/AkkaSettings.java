@@ -153,4 +153,9 @@ public final class AkkaSettings {
         String bound = settings.getString("akka.remote.artery.bind.hostname");
         return bound.isEmpty() ? settings.getString("akka.remote.artery.canonical.hostname") : bound;
     }
+
+    /** The number of this release, as the other members see it. */
+    public static String release() {
+        return ConfigFactory.parseResources("laconic-cluster.conf").getString("akka.cluster.app-version");
+    }
 }

@@ -63,7 +63,7 @@ final class AcceleratedBidirectional {
     private static double coordinates(RunHistory history, boolean down) {
         Row row = history.last();
         long bits = row.upBits() + (down ? row.downBits() : 0);
-        boolean reached = history.finished().reason().contains("gap") && !history.diverged();
+        boolean reached = row.gap() <= history.experiment().stop().gap() && !history.diverged();
         return reached ? bits / 64.0 / history.experiment().workers() : Double.POSITIVE_INFINITY;
     }
 

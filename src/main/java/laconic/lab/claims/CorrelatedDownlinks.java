@@ -61,7 +61,7 @@ final class CorrelatedDownlinks {
         double[] means = new double[ns.length];
         for (int i = 0; i < histories.size(); i++) {
             Row row = histories.get(i).last();
-            boolean reached = histories.get(i).finished().reason().contains("gap");
+            boolean reached = row.gap() <= histories.get(i).experiment().stop().gap();
             double bits = up ? row.theoryBits() : row.downBits();
             means[i / seeds] += (reached ? bits : Double.NaN) / 64 / ns[i / seeds] / seeds;
         }

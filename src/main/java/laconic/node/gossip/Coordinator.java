@@ -17,8 +17,10 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.topology.Mixing;
 
@@ -241,7 +243,7 @@ abstract class Coordinator implements Node {
             return;
         }
         left.set(peer);
-        finished.set(peer, why.endsWith(Report.Finished.LOOP_OVER));
+        finished.set(peer, StoredText.isLoopOver(why));
         reachable.clear(peer);
         if (method.survives()) {
             lose(peer, "it has left: " + why, out);
@@ -252,7 +254,7 @@ abstract class Coordinator implements Node {
         } else if (method.survives()) {
             onMembershipChange(out);
         } else if (stopReason == null) {
-            stopReason = "peer " + peer + " has" + Report.Finished.LEFT + why
+            stopReason = "peer " + peer + " has" + StoredText.LEFT + why
                     + " (this method needs all peers; choco-sgd and d-psgd do not)";
             out.wakeAfter(plan.timeoutNanos(), new Timer(Timer.Cause.DEADLINE, 0));
         }
@@ -265,7 +267,7 @@ abstract class Coordinator implements Node {
         finishers.or(epoch.returning());
         finishers.and(left);
         last = finishers.isEmpty() ? (BitSet) left.clone() : finishers;
-        hub.end("all peers have" + Report.Finished.LEFT + whyLeft);
+        hub.end(Cause.TRAINED, "all peers have" + StoredText.LEFT + whyLeft);
         end(out);
     }
 
@@ -278,7 +280,7 @@ abstract class Coordinator implements Node {
             case EVALUATION -> hub.onTimer(timer, evaluators(), out);
             case DEADLINE -> {
                 if (!hub.isEnding()) {
-                    hub.finish(Report.Outcome.STOPPED, stopReason, out);
+                    hub.finish(Report.Outcome.STOPPED, Cause.DESERTED, stopReason, out);
                 }
             }
             default -> retry(timer, out);

@@ -11,6 +11,7 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.RunEvent.WentBack;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
 import laconic.replica.CatchUp;
@@ -130,13 +131,8 @@ public abstract class Peer<E extends Edge> implements Node {
         if (stored != null) {
             recall.restoreWithoutCopies(stored);
         }
-        String whereTo = stored == null ? "its start" : "its checkpoint of round " + stored.version();
-        out.report(new Report.Script(
-                Report.Script.Kind.WARNING,
-                peer,
-                tick,
-                0,
-                "Peer " + peer + " and its neighbours were" + Report.Script.RUN_RETURNS + whereTo + " there."));
+        long round = stored == null ? -1 : stored.version();
+        out.report(new Report.Script(peer, tick, new WentBack(peer, round, WentBack.After.LOSS)));
     }
 
     /** Replies to a recovering neighbour's request, or accepts a reply for this peer's own recovery. */

@@ -8,6 +8,7 @@ import laconic.node.CheckpointSchedule;
 import laconic.node.Gradients;
 import laconic.node.Outbox;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
 import laconic.replica.CatchUp;
 
@@ -77,7 +78,7 @@ final class PeerCheckpoints {
         if (!warned) {
             warned = true;
             out.report(new Report.Script(
-                    Report.Script.Kind.WARNING, peer, Math.max(0, tick), 0, "Peer " + peer + " cannot " + what + "."));
+                    peer, Math.max(0, tick), new RunEvent.Warning("Peer " + peer + " cannot " + what + ".")));
         }
     }
 }

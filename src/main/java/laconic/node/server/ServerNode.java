@@ -19,9 +19,11 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.Schedule;
 import laconic.node.SliceMessage;
+import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.replica.Replica;
 
@@ -422,7 +424,9 @@ public final class ServerNode implements Node {
         BitSet left = round.left();
         if (!hub.isEnding() && !hub.finished() && uplinks.attendance().hasOnlyStragglers(round.remaining(), left)) {
             String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
-            hub.end(who + " workers have" + Report.Finished.LEFT + round.leaveReason());
+            hub.end(
+                    round.isDeserted() ? Cause.TRAINED : Cause.DESERTED,
+                    who + " workers have" + StoredText.LEFT + round.leaveReason());
             if (!hub.isEvaluating()) {
                 continueRun(out);
             }

@@ -10,6 +10,7 @@ import laconic.coding.StateWriter;
 import laconic.node.CheckpointSchedule;
 import laconic.node.Outbox;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
 import laconic.node.server.WorkerStreams;
 import laconic.replica.Replica;
@@ -83,11 +84,7 @@ final class ModelCheckpoints {
         if (!warned) {
             warned = true;
             out.report(new Report.Script(
-                    Report.Script.Kind.WARNING,
-                    worker,
-                    Math.max(0, round),
-                    0,
-                    "Worker " + worker + " cannot " + what + "."));
+                    worker, Math.max(0, round), new RunEvent.Warning("Worker " + worker + " cannot " + what + ".")));
         }
     }
 }

@@ -16,7 +16,10 @@ import laconic.coding.StateWriter;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Report;
+import laconic.node.RunEvent;
+import laconic.node.RunEvent.WentBack;
 import laconic.node.SliceMessage;
+import laconic.node.StoredText;
 
 /**
  * Decides for the hub which worker serves which slice of the model. When workers join or are lost, it sends all a new
@@ -398,23 +401,14 @@ final class SliceAssigner {
             int next = successor(s, hosts);
             move(s, next, hosts);
             if (survivors && !followsPrevious(s, hosts)) {
-                warn(
-                        round,
-                        Report.Script.SLICE_LOST.formatted(shareOf(s), before, next, round)
-                                + ", from its model of round "
-                                + Math.max(0, holding(next, s).replicaRound()) + ".",
-                        out);
+                long modelRound = Math.max(0, holding(next, s).replicaRound());
+                out.report(new Report.Script(
+                        n, round, new RunEvent.SliceLost(shareOf(s), before, next, round, modelRound)));
             }
         }
         if (!survivors) {
-            warn(
-                    round,
-                    "All workers were" + Report.Script.RUN_RETURNS
-                            + (round > 0
-                                    ? "their checkpoint of round " + round
-                                    : "its start, for they have no checkpoint")
-                            + ", without their residuals.",
-                    out);
+            out.report(new Report.Script(
+                    n, round, new WentBack(WentBack.WORKERS, round > 0 ? round : -1, WentBack.After.LOSS)));
         }
     }
 
@@ -451,11 +445,9 @@ final class SliceAssigner {
                 move(s, next, hosts);
                 String moves = next == setup.slices().host(s) ? "returns" : "moves";
                 if (!followsPrevious(s, hosts)) {
-                    warn(
-                            known,
-                            "Slice " + shareOf(s) + " of the server " + moves + " to worker " + next + " in round "
-                                    + known + ".",
-                            out);
+                    String text = "Slice " + shareOf(s) + " of the server " + moves + " to worker " + next
+                            + " in round " + known + "." + StoredText.ANEW;
+                    out.report(new Report.Script(n, known, new RunEvent.Warning(text)));
                 }
             }
         }
@@ -464,15 +456,6 @@ final class SliceAssigner {
     private void move(int slice, int worker, List<SliceMessage.Host> hosts) {
         hosts.set(slice, new SliceMessage.Host(worker, hosts.get(slice).term() + 1));
         listener.onSliceMoved(slice);
-    }
-
-    private void warn(long round, String what, Outbox out) {
-        out.report(new Report.Script(
-                Report.Script.Kind.WARNING,
-                n,
-                round,
-                0,
-                what + " The server's residual, momentum and memories begin anew there."));
     }
 
     private void reportWorkers(long round, Outbox out) {

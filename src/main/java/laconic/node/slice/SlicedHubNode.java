@@ -21,9 +21,11 @@ import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.Schedule;
 import laconic.node.SliceMessage;
+import laconic.node.StoredText;
 import laconic.node.Timer;
 
 /**
@@ -210,7 +212,7 @@ public final class SlicedHubNode implements Node {
     private void onWorkerLeft(int worker, Message.NodeFailure why, Outbox out) {
         if (ending == null) {
             ending = why;
-            hub.end("worker " + worker + " has" + Report.Finished.LEFT + why.reason());
+            hub.end(Cause.TRAINED, "worker " + worker + " has" + StoredText.LEFT + why.reason());
             halt(out);
         }
     }
@@ -385,7 +387,7 @@ public final class SlicedHubNode implements Node {
 
         @Override
         public void onCheckpointsMissing(Outbox out) {
-            hub.finish(Report.Outcome.FAILED, Report.Finished.NO_CHECKPOINT, out);
+            hub.finish(Report.Outcome.FAILED, Cause.NO_CHECKPOINT, Report.Finished.NO_CHECKPOINT, out);
         }
 
         @Override

@@ -14,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import laconic.loop.message.ScriptExit;
 
 /**
  * Sends requests to a script process and reads its replies, each as one line of JSON on a Unix socket. A line's field {@code bytes}

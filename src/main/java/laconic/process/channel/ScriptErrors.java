@@ -2,6 +2,7 @@ package laconic.process.channel;
 
 import java.util.List;
 import java.util.Set;
+import laconic.loop.message.ScriptExit;
 
 /** Records a script's errors across restarts, and decides whether to restart it. External signals count only after the run's end. */
 public final class ScriptErrors {

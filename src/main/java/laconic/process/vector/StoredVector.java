@@ -2,6 +2,8 @@ package laconic.process.vector;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.RemoteCalls;
 import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Ranges;
@@ -54,6 +56,11 @@ public final class StoredVector {
     /** As {@link Vectors#digest(double[])}. */
     public long digest() {
         return digest;
+    }
+
+    /** This vector in the pieces that {@link #append} takes. */
+    public LoopRequest.Bulk encoded() {
+        return RemoteCalls.vector(length, precision.bytes(), it -> precision.encode(values(), it.from(), it.length()));
     }
 
     /** A view of this vector. */

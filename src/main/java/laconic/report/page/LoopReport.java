@@ -77,7 +77,9 @@ final class LoopReport {
             return html.toString();
         }
         html.append("<section id=\"workers\"><h2>Workers</h2>\n");
-        workers.findings().forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
+        workers.findings()
+                .values()
+                .forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
         html.append("""
                 <div class="scroll"><table>
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
-import laconic.node.Report;
+import laconic.node.StoredText;
 import laconic.node.Validation;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.NumberText;
@@ -96,7 +96,7 @@ public final class RunReport {
         String accuracy = run.hasValues(Column.ACCURACY)
                 ? Tables.tile("Accuracy", NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
-        String choice = Report.Script.choiceIn(run.experiment());
+        String choice = StoredText.choiceIn(run.experiment());
         Optional<String> stopReason =
                 Optional.ofNullable(run.summary().get("stop_reason")).map(String::valueOf);
         return """
@@ -110,9 +110,11 @@ public final class RunReport {
                         escape(run.method()),
                         run.seed(),
                         stopReason
-                                .map(reason -> Report.Finished.isTrainedToEnd(reason)
-                                        ? " · finished"
-                                        : (Report.Finished.isEarly(reason) ? " · " : " · stopped by ") + escape(reason))
+                                .map(reason -> switch (StoredText.cause(reason)) {
+                                    case TRAINED -> " · finished";
+                                    case EARLY -> " · " + escape(reason);
+                                    default -> " · stopped by " + escape(reason);
+                                })
                                 .orElse(""),
                         escape(run.text("version")),
                         choice.isEmpty() ? "" : "<p class=\"meta\" id=\"settings\">" + escape(choice) + "</p>\n")

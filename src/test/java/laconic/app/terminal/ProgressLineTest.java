@@ -29,7 +29,7 @@ class ProgressLineTest {
                 .set(Field.TURN_STEPS, 8.6)
                 .set(Field.SENT_MBIT_PER_S, 13.2)
                 .set(Field.WINDOW_S, window);
-        progress.accept(new Report.Script(Report.Script.Kind.PROGRESS, 1, 0, 0, line.text()));
+        progress.accept(new Report.Script(1, 0, LoopProgress.parse(line.text())));
         return progress.ofLoops(0);
     }
 
@@ -46,5 +46,19 @@ class ProgressLineTest {
     void aLongStepIsNoStandstill() {
         after(20, 1, 20, 20);
         assertThat(after(35, 1, 0, 20)).contains("640 samples/s");
+    }
+
+    /** Worker 0 takes 20 steps in each window of 5 s. Worker 1 has only its first window, with a higher loss. */
+    @Test
+    void aWorkerThatStandsStillIsNamedAndLeavesTheFigures() {
+        for (int seconds = 5; seconds <= 20; seconds += 5) {
+            String lines = "%d,0,%d,,,,0.5,,,0.25,1,0,0,0,5,,,0.5\n%1$d,1,19,,,,2.5,,,0.25,1,0,0,0,%d,,,0.5\n";
+            progress.accept(new Report.Script(
+                    2, 0, LoopProgress.parse(lines.formatted(seconds, 4 * seconds, seconds == 5 ? 5 : 0))));
+        }
+
+        assertThat(progress.ofLoops(0))
+                .startsWith("step 80  loss 0.5000 ")
+                .endsWith("0: 100% 1: 0%  worker 1 has taken no step for 15 s");
     }
 }

@@ -12,6 +12,7 @@ import laconic.frame.FrameCodec;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 import laconic.node.SliceMessage;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,7 @@ class SenderRulesTest {
     }
 
     private static Report output(int worker) {
-        return new Report.Script(Report.Script.Kind.OUTPUT, worker, 0, 0, "text");
+        return new Report.Script(worker, 0, new RunEvent.Output("text"));
     }
 
     @Test
@@ -51,7 +52,7 @@ class SenderRulesTest {
         for (Message message : List.of(
                 new SliceMessage.Assignment(1, 0, new BitSet(), List.of(), List.of()),
                 new Message.EvaluationResult(0, new Evaluator.Evaluation(0, 0, 0), new byte[0]),
-                new Message.Call(1, 2, "state", new byte[0], 0),
+                new Message.Call(1, 2, new byte[0], 0),
                 new Message.Reply(1, 2, 0, 0, new byte[0]),
                 new Message.Fetch(0, 0))) {
             assertThat(SenderRules.toWorker(message)).isFalse();

@@ -14,6 +14,7 @@ import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -21,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class LocalClientTest {
 
     private static final List<Report> REPORTS =
-            List.of(model(1), new Report.Script(Report.Script.Kind.OUTPUT, 0, 1, 0, "between the models"), model(2));
+            List.of(model(1), new Report.Script(0, 1, new RunEvent.Output("between the models")), model(2));
 
     private final LocalClient local = new LocalClient();
     private final Members members = new Members(new Program.Assembler() {

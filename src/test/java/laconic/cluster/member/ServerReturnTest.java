@@ -233,7 +233,7 @@ class ServerReturnTest {
         assertThat(newest).isGreaterThan(DEATH);
         assertThat(reports)
                 .filteredOn(Report.Script.class::isInstance)
-                .extracting(report -> ((Report.Script) report).text())
+                .extracting(report -> ((Report.Script) report).event().text())
                 .singleElement()
                 .asString()
                 .startsWith("The server was lost. The run returns to its checkpoint of round ");

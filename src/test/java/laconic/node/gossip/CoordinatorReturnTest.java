@@ -16,6 +16,7 @@ import laconic.node.Recorder;
 import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Stop;
+import laconic.node.StoredText;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class CoordinatorReturnTest {
     @Test
     void aPeerThatHasFinishedFirstIsNotMissing() {
         CoordinatorNode coordinator = begun();
-        coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, Report.Finished.LOOP_OVER), out);
+        coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), out);
         coordinator.onMessage(1, new Message.NodeFailure(Report.Outcome.STOPPED, "it was told to leave"), out);
         for (long tick = 10; tick <= 100; tick += 10) {
             reportPaused(coordinator, tick, 2);

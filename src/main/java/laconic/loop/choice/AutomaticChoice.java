@@ -1,0 +1,104 @@
+package laconic.loop.choice;
+
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import laconic.compress.BlockSigns;
+import laconic.compress.Compressor;
+import laconic.compress.Identity;
+
+/**
+ * The settings that a run chooses from its {@link RoundCosts}, so that an update reaches the other workers soonest.
+ *
+ * @param steps the fewest local steps in a round. A loop takes more while its answer is late
+ * @param fragments the rounds of a turn
+ * @param bits for each entry of a fragment; {@link #DENSE} for no compression
+ */
+public record AutomaticChoice(int steps, int fragments, int bits) {
+
+    public static final int DENSE = Float.SIZE;
+
+    /** More bits than signs gain little, so their exchange may take only this share of a round. */
+    static final double SHARE_WITH_MORE_BITS = 0.4;
+
+    /** A step spent waiting for the answer harms training this many times as much as a step spent waiting to be sent. */
+    private static final double DELAY_WEIGHT = 3;
+
+    /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
+    private static final int SMALLEST_ENTRIES = 1024;
+
+    /** The choice with the smallest messages, for slices of this length. */
+    static AutomaticChoice smallest(int steps, int sliceLength) {
+        return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
+    }
+
+    /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
+    public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
+        int most = smallest(1, sliceLength).fragments;
+        int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
+        AutomaticChoice signs = IntStream.iterate(fewest, count -> count <= most, count -> count + 1 + count / 32)
+                .mapToObj(fragments -> new AutomaticChoice(costs.fewestSteps(fragments), fragments, 1))
+                .min(Comparator.comparingDouble(each -> each.lateness(costs)))
+                .orElseThrow();
+        return IntStream.of(DENSE, 4, 2)
+                .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
+                .filter(each -> each.load() <= loadMax
+                        && costs.exchange(each.load()) <= SHARE_WITH_MORE_BITS * signs.steps * costs.step())
+                .findFirst()
+                .orElse(signs);
+    }
+
+    /** The bits of a round's message for each parameter of the model. */
+    public double load() {
+        return (bits == DENSE ? bits : bits * BlockSigns.OVERHEAD) / fragments;
+    }
+
+    /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
+    double lateness(RoundCosts costs) {
+        return costs.expectedSteps(steps, load()) / steps * lateness();
+    }
+
+    /** The same if no answer is late. */
+    double lateness() {
+        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+    }
+
+    /** The steps of a turn if no answer is late. */
+    double turn() {
+        return (double) steps * fragments;
+    }
+
+    Compressor compressor() {
+        return bits == DENSE ? new Identity() : new BlockSigns(bits);
+    }
+
+    /** The section {@code method} of an experiment with this compression. */
+    public String method(ServerRule rule) {
+        String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
+        return "method { type = double-squeeze, residual-in-model = true, " + rule.keys() + "\n         up "
+                + compressor + "\n         down " + compressor + " }\n";
+    }
+
+    /** The keys of an experiment with these settings. */
+    public String keys(ServerRule rule) {
+        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule);
+    }
+
+    /** The settings in words, with the seconds of the slowest step and of an exchange. */
+    public String explained(ServerRule rule, boolean ownPace, double step, double exchange) {
+        return String.format(
+                Locale.ROOT,
+                "%s, with %s; a step takes %.3g s, and an exchange %.3g s",
+                this,
+                rule.explained(ownPace),
+                step,
+                exchange);
+    }
+
+    @Override
+    public String toString() {
+        return (fragments == 1 ? "the whole model" : "1/" + fragments + " of the model") + " after every "
+                + (steps == 1 ? "step" : steps + " steps") + ", "
+                + (bits == DENSE ? "without compression" : bits == 1 ? "as signs" : "with " + bits + " bits an entry");
+    }
+}

@@ -1,0 +1,29 @@
+package laconic.loop.choice;
+
+/**
+ * How the server of a run with automatic settings combines the updates.
+ *
+ * @param step the value of {@code method.step}
+ */
+public record ServerRule(boolean splits, double step) {
+
+    public static final ServerRule SPLIT = new ServerRule(true, 1);
+
+    /**
+     * The mean, times an outer rate. Adam divides by the size of a worker's own gradient, which is larger than the mean gradient, so averaging
+     * shortens its steps. Stored runs do not have the number, so its formula cannot change.
+     */
+    public static ServerRule mean(int workers) {
+        return new ServerRule(false, Math.min(1.5, 1 + workers / 8.0));
+    }
+
+    String keys() {
+        return splits ? "aggregation = split" : "step = " + step;
+    }
+
+    String explained(boolean ownPace) {
+        return splits
+                ? "the split rule"
+                : "an outer rate " + (ownPace ? "that follows the workers' speeds" : "of " + step);
+    }
+}

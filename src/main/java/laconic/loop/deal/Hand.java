@@ -1,0 +1,253 @@
+package laconic.loop.deal;
+
+import java.util.ArrayDeque;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.TreeSet;
+
+/**
+ * A script's numbers from one {@link Dealer}. A number is <b>held</b>, then <b>drawn</b> by the script's loader, then <b>received</b> by
+ * the script, and at last <b>done</b>: its step is in the common model.
+ *
+ * <p>Notes and boards hold whole states, so a lost one does no harm.
+ */
+public final class Hand {
+
+    /** A result of {@link #draw}: no number yet. */
+    public static final long WAIT = -1;
+
+    /** A result of {@link #draw}: all numbers of the pass are drawn, by this worker or by others. */
+    public static final long OVER = -2;
+
+    /** The limit of a pass whose length is not known. */
+    public static final long NO_LIMIT = -1;
+
+    private static final long NOTE_NANOS = 150_000_000;
+    private static final long URGENT_NOTE_NANOS = 20_000_000;
+
+    /** The speed is measured over this many steps. */
+    private static final int TIMED = 8;
+
+    /**
+     * Worker to dealer. The lists are {@link Numbers#packed}.
+     *
+     * @param process a number that no other script of this worker has
+     * @param count of this process's notes; a board answers one note
+     * @param floor the lowest number that the script can still train
+     * @param limit the number after the last one of the script's newest pass, or {@link #NO_LIMIT}
+     * @param settled all lower numbers are in the common model, as far as this worker knows
+     * @param ended the number after the last pass, or loop over {@code run.steps}, that the script has read to its end
+     * @param speed numbers per second; 0 if not known yet
+     * @param waits whether the script waits for a number
+     * @param hasLeft whether the script takes no more numbers
+     * @param returned the numbers that the worker gives back
+     */
+    public record Note(
+            long process,
+            long count,
+            long floor,
+            long limit,
+            long settled,
+            long ended,
+            double speed,
+            boolean waits,
+            boolean hasLeft,
+            List<Long> drawn,
+            List<Long> received,
+            List<Long> done,
+            List<Long> returned) {}
+
+    /**
+     * Dealer to worker.
+     *
+     * @param count of the note that this board answers
+     * @param held the worker's whole hand, {@link Numbers#packed}
+     * @param recalled the worker is to give back its held numbers below this one, because another worker waits for them
+     * @param undrawn the lowest number from the note's floor on that no worker has drawn
+     * @param settled all lower numbers are in the common model
+     * @param limits those that the dealer knows, from the note's pass on
+     */
+    public record Board(long count, List<Long> held, long recalled, long undrawn, long settled, List<Long> limits) {}
+
+    private final long process;
+    private final Numbers.Lane lane;
+    private final TreeSet<Long> held = new TreeSet<>();
+    private final TreeSet<Long> drawn = new TreeSet<>();
+    private final Deque<Long> received = new ArrayDeque<>();
+    private final TreeSet<Long> done = new TreeSet<>();
+    private final TreeSet<Long> returned = new TreeSet<>();
+    private final Deque<Long> stepNanos = new ArrayDeque<>();
+
+    private long floor;
+    private long limit = NO_LIMIT;
+    private long settled;
+    private long ended;
+    private long undrawn;
+    private List<Long> othersLimits = List.of();
+    private long merged;
+    private boolean waits;
+    private boolean hasLeft;
+    private Long receivedNanos;
+
+    /** The last note; null before the first. */
+    private Note sent;
+
+    private long sentNanos;
+    private boolean isUrgent = true;
+    private int dealt;
+
+    /** @param settled as in the script's saved state; 0 without one */
+    public Hand(long process, Numbers.Lane lane, long settled) {
+        this.lane = lane;
+        this.process = process;
+        this.settled = settled;
+    }
+
+    /** The script's next number of the pass that {@code from} is in; else {@link #WAIT} or {@link #OVER}. */
+    public long draw(long from, long knownLimit) {
+        floor = Math.max(floor, from);
+        limit = knownLimit;
+        long end = limit == NO_LIMIT ? Numbers.nextPass(from) : limit;
+        giveBack(held.headSet(floor));
+        giveBack(drawn.tailSet(end)); // A stream has turned out to be shorter.
+        waits = false;
+        if (!held.headSet(end).isEmpty()) {
+            long number = held.pollFirst();
+            drawn.add(number);
+            isUrgent |= 2 * held.size() <= dealt || held.headSet(end).isEmpty();
+            return number;
+        }
+        if (undrawn >= end && returned.subSet(Math.min(floor, end), end).isEmpty()) {
+            floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
+            return OVER;
+        }
+        waits = true;
+        isUrgent = true;
+        return WAIT;
+    }
+
+    /** The lowest limit that any worker has for this number's pass, as after reading a stream to its end; else {@link #NO_LIMIT}. */
+    public long othersLimit(long number) {
+        return othersLimits.stream()
+                .filter(each -> Numbers.pass(each) == Numbers.pass(number))
+                .findAny()
+                .orElse(NO_LIMIT);
+    }
+
+    /** The script gets the batch of a number that it has drawn. */
+    public void receive(long number, long nanos) {
+        drawn.remove(number);
+        received.add(number);
+        if (receivedNanos != null) {
+            stepNanos.add(nanos - receivedNanos);
+        }
+        if (stepNanos.size() > TIMED) {
+            stepNanos.remove();
+        }
+        receivedNanos = nanos;
+    }
+
+    /** The steps of the first {@code count} numbers that the script has received are in the common model. */
+    public void onMerged(long count) {
+        for (; merged < count; merged++) {
+            done.add(received.remove());
+        }
+    }
+
+    /** The steps of the last {@code count} numbers that the script has received are lost, or were never taken. */
+    public void undo(int count) {
+        for (int k = 0; k < count; k++) {
+            returned.add(received.removeLast());
+        }
+        isUrgent = true;
+    }
+
+    /** As {@link Note#ended}. */
+    public void onEnded(long number) {
+        ended = Math.max(ended, number);
+    }
+
+    /** The script has left its pass. It can train no number below {@code newFloor} any more. */
+    public void closePass(long newFloor) {
+        floor = Math.max(floor, newFloor);
+        waits = false;
+        giveBack(drawn);
+        giveBack(held.headSet(floor));
+    }
+
+    public void leave() {
+        hasLeft = true;
+        closePass(floor);
+        giveBack(held);
+    }
+
+    private void giveBack(Collection<Long> numbers) {
+        isUrgent |= returned.addAll(numbers);
+        numbers.clear();
+    }
+
+    /** For the script's saved state: a run that continues from that state deals from this number on. */
+    public long settled() {
+        return settled;
+    }
+
+    /** Whether the dealer knows of all numbers that this worker has done or given back. */
+    public boolean isReported() {
+        return done.isEmpty() && returned.isEmpty();
+    }
+
+    public boolean isDue(long nanos) {
+        return sent == null
+                || hasLeft != sent.hasLeft
+                || nanos - sentNanos >= (isUrgent ? URGENT_NOTE_NANOS : NOTE_NANOS);
+    }
+
+    public Note note(long nanos) {
+        sentNanos = nanos;
+        isUrgent = false;
+        sent = new Note(
+                process,
+                sent == null ? 0 : sent.count + 1,
+                floor,
+                limit,
+                settled,
+                ended,
+                speed(),
+                waits,
+                hasLeft,
+                Numbers.packed(drawn),
+                Numbers.packed(received),
+                Numbers.packed(done),
+                Numbers.packed(returned));
+        return sent;
+    }
+
+    /** Leaves out the longest time between two steps, which may include an evaluation. */
+    private double speed() {
+        LongSummaryStatistics times =
+                stepNanos.stream().mapToLong(Long::longValue).summaryStatistics();
+        boolean trims = times.getCount() > 1;
+        return 1e9 * (times.getCount() - (trims ? 1 : 0)) / Math.max(1, times.getSum() - (trims ? times.getMax() : 0));
+    }
+
+    /** Takes the answer to the last note, and ignores any other board. */
+    public void onBoard(Board board) {
+        if (sent == null || board.count != sent.count) {
+            return;
+        }
+        done.removeAll(Numbers.unpacked(sent.done));
+        returned.removeAll(Numbers.unpacked(sent.returned));
+        held.clear();
+        held.addAll(Numbers.unpacked(board.held));
+        for (Collection<Long> sinceNote : List.of(drawn, received, done, returned)) {
+            sinceNote.forEach(held::remove);
+        }
+        dealt = held.size();
+        undrawn = board.undrawn;
+        othersLimits = board.limits;
+        settled = board.settled;
+        giveBack(hasLeft ? held : held.headSet(waits ? floor : Math.max(floor, board.recalled)));
+    }
+}

@@ -1,0 +1,309 @@
+package laconic.loop.hub;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.DoubleConsumer;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import laconic.coding.Chunks;
+import laconic.loop.choice.Calibration;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.Note;
+import laconic.loop.message.RemoteCalls;
+import laconic.loop.message.ScriptExit;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.NodeWrapper;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.node.Timer;
+import laconic.node.slice.SlicedHubNode;
+
+/**
+ * Wraps the server or coordinator of a run with training loops, to relay the workers' {@link RemoteCalls} and end their scripts. The run
+ * finishes when every script has received the final model and has exited.
+ */
+public final class LoopHub extends NodeWrapper {
+
+    private static final Timer REPORT = new Timer(Timer.Cause.CALL, 2);
+    private static final long REPORT_NANOS = 5_000_000_000L;
+    private static final long REPORT_NANOS_MAX = 60_000_000_000L;
+
+    /** The time between two reports of progress is the run's age divided by this. They get rarer, because the server stores them. */
+    private static final int REPORTS = 200;
+
+    private final Plan plan;
+    private final int workersMin;
+    private final RemoteCalls calls;
+    private final Supplier<Chunks.Spool> spools;
+    private final Map<Integer, Long> kept = new HashMap<>();
+    private final TimeMeter meter;
+    private final Noticeboard board;
+    private final boolean everyModel;
+    private long rounds;
+    private long modelRound;
+    private long lowTurnoutRounds;
+    private Report.RoundClosed firstLowTurnout;
+    private Report.Finished end;
+    /** Whether the newest evaluation was of a worker's replica. */
+    private boolean evaluatedReplica;
+
+    /**
+     * @param workersMin the workers that suffice to train
+     * @param process a number that no other hub of this run has
+     * @param everyModel whether each evaluation produces a model file
+     * @param calibration null unless the run chooses its settings
+     */
+    public LoopHub(
+            Node hub,
+            Plan plan,
+            int workersMin,
+            long process,
+            boolean everyModel,
+            Calibration calibration,
+            Supplier<Chunks.Spool> spools) {
+        super(hub);
+        this.workersMin = workersMin;
+        this.everyModel = everyModel;
+        this.plan = plan;
+        this.spools = spools;
+        calls = new RemoteCalls(
+                plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
+        meter = new TimeMeter(plan.n());
+        board = new Noticeboard(plan.n(), meter, calibration, this::tell);
+    }
+
+    private Object answer(int worker, LoopRequest<?> request) {
+        if (request instanceof Note note) {
+            Long round = note.status().kept();
+            if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
+                node.onCheckpoint(round, this);
+            }
+            return board.answer(worker, note, nanos());
+        }
+        if (request instanceof LoopRequest.Refuse refusal) {
+            finish(new Report.Finished(Report.Outcome.FAILED, refusal.reason(), new double[0]));
+        }
+        boolean hasModel = end != null && end.ranges().length() > 0;
+        return request instanceof LoopRequest.FinalModel it && hasModel ? finalModel(it.isFloat64()) : null;
+    }
+
+    private LoopRequest.Bulk finalModel(boolean isFloat64) {
+        int size = isFloat64 ? Double.BYTES : Float.BYTES;
+        return RemoteCalls.vector(end.ranges().length(), size, span -> {
+            ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
+            DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
+            end.ranges()
+                    .each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)
+                            .forEach(put));
+            return bytes.array();
+        });
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        out.alarm(REPORT).run();
+        super.onStart(out);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (!calls.onMessage(from, message, out) && end == null) {
+                meter.link().note(from, message, false, out.nanos());
+                node.onMessage(from, message, this);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (timer.equals(REPORT) && end == null) {
+                board.report(nanos());
+                wakeAfter(Math.max(REPORT_NANOS, Math.min(REPORT_NANOS_MAX, nanos() / REPORTS)), REPORT);
+            } else if (!calls.onTimer(timer, out) && end == null) {
+                node.onTimer(timer, this);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            calls.onPeers(reachable);
+            board.onPeers(reachable);
+            if (end == null) {
+                node.onPeers(reachable, this);
+            }
+        });
+    }
+
+    @Override
+    protected void on(Outbox out, Runnable event) {
+        super.on(out, event);
+        calls.flush(out);
+    }
+
+    @Override
+    public void report(Report report) {
+        if (report instanceof Report.Finished finished) {
+            finish(finished);
+            return;
+        }
+        if (report instanceof Report.ModelFile file) {
+            modelRound = file.round();
+        } else if (report instanceof Report.Evaluated evaluated) {
+            meter.fill(evaluated.row());
+        } else if (report instanceof Report.RoundClosed closed) {
+            rounds = closed.round() + 1;
+            if (closed.missed()
+                    && 2 * Arrays.stream(closed.responders()).distinct().count()
+                            <= Math.min(workersMin, closed.participants())) {
+                lowTurnoutRounds++;
+                firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
+            }
+        }
+        host().report(report);
+    }
+
+    private void finish(Report.Finished finished) {
+        if (end != null) {
+            return;
+        }
+        boolean areAllRetired =
+                finished.isDeserted() && board.tally() != null && board.tally().isRetired();
+        end = areAllRetired
+                ? finished.with(Report.Outcome.DIVERGED, "the weights of every worker were not finite three times")
+                : finished;
+        if (lowTurnoutRounds > 0 && !board.deals()) {
+            warn(
+                    "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
+                            + " rounds, first in round "
+                            + firstLowTurnout.round() + " (only " + Arrays.toString(firstLowTurnout.responders())
+                            + "), so the model follows their data."
+                            + " The others were lost or late, or had ended: by break, or because only they call run.average().");
+        }
+        if (end.outcome() == Report.Outcome.STOPPED) {
+            endScripts(new LoopRequest.End(modelRound, evaluatedReplica));
+        } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
+            saveNewestModel(0);
+        } else {
+            endScripts(new LoopRequest.Abort());
+        }
+    }
+
+    /** Requests a model file from each worker in turn. A worker may have a round that this hub does not know, as with slices. */
+    private void saveNewestModel(int worker) {
+        if (worker == plan.n()) {
+            endScripts(new LoopRequest.Abort());
+            return;
+        }
+        Chunks.Spool file = spools.get();
+        calls.call(worker, new LoopRequest.Export(modelRound, rounds), file::append)
+                .thenAccept(model -> {
+                    if (model == null) {
+                        saveNewestModel(worker + 1);
+                    } else {
+                        host().report(new Report.ModelFile(model.round(), file.chunks()));
+                        endScripts(new LoopRequest.Abort());
+                    }
+                });
+    }
+
+    private void endScripts(LoopRequest<LoopRequest.Ended> how) {
+        long ended = nanos();
+        List<CompletableFuture<LoopRequest.Ended>> exits = IntStream.range(0, plan.n())
+                .mapToObj(worker -> calls.call(worker, how))
+                .toList();
+        CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            List<String> errors = new ArrayList<>();
+            for (int worker = 0; worker < plan.n(); worker++) {
+                conclude(worker, exits.get(worker).getNow(null), errors);
+            }
+            if (end.isDeserted()) {
+                board.onEnd();
+            }
+            board.report(ended);
+            Optional.ofNullable(board.tally()).ifPresent(this::tell);
+            boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
+            long present =
+                    exits.stream().filter(exit -> exit.getNow(null) != null).count();
+            host().report(failed ? end.failed(errors.get(0)) : withEarlyEnds(present));
+        });
+    }
+
+    /** The run has ended early if all its scripts have. If only some have, the others have trained to the end, unless slices end with the first. */
+    private Report.Finished withEarlyEnds(long scripts) {
+        SortedMap<Integer, String> early = board.early();
+        if (early.isEmpty() || !end.isDeserted()) {
+            return end;
+        }
+        if (early.size() >= scripts || node instanceof SlicedHubNode && !board.deals()) {
+            return end.endedEarly(early.get(early.firstKey()));
+        }
+        early.forEach((worker, why) -> warn("Worker " + worker + " has ended before the others: " + why + "."));
+        return end;
+    }
+
+    private void conclude(int worker, LoopRequest.Ended answer, List<String> errors) {
+        if (answer == null) {
+            if (end.outcome() == Report.Outcome.STOPPED
+                    && end.absent().stream().noneMatch(each -> each.node() == worker)) {
+                warn("Worker " + worker + " was missing at the end, and its script did not get the final model.");
+            }
+            return;
+        }
+        board.answer(worker, answer.last(), nanos());
+        ScriptExit exit = answer.exit();
+        if (exit.code() != 0) {
+            host().report(new Report.Script(worker, rounds, new RunEvent.Exit(exit.code(), exit.error())));
+        }
+        if (!exit.error().isEmpty()) {
+            errors.add("worker " + worker + ": " + exit.error());
+        }
+    }
+
+    private void warn(String text) {
+        tell(new RunEvent.Warning(text));
+    }
+
+    private void tell(RunEvent event) {
+        host().report(new Report.Script(plan.hub(), rounds, event));
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        modelRound = everyModel ? rounds : 0;
+        node.recall(rows);
+    }
+
+    @Override
+    public boolean lacksNodes() {
+        return end == null && node.lacksNodes();
+    }
+
+    /** Records the time of each message. */
+    @Override
+    public void send(int to, Message message) {
+        if (message instanceof Message.EvaluationRequest request) {
+            evaluatedReplica = !request.hasModel();
+        }
+        meter.link().note(to, message, true, nanos());
+        host().send(to, message);
+    }
+}

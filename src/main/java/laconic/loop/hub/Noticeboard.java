@@ -1,0 +1,111 @@
+package laconic.loop.hub;
+
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import laconic.loop.choice.Calibration;
+import laconic.loop.deal.Dealer;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
+import laconic.loop.message.Board;
+import laconic.loop.message.Note;
+import laconic.node.LoopProgress;
+import laconic.node.RunEvent;
+import laconic.node.Tally;
+
+/** The hub's end of the workers' {@link Note}s. */
+final class Noticeboard {
+
+    private final int workers;
+    private final Pace pace;
+    private final TimeMeter meter;
+    private final Calibration calibration;
+    private final Consumer<RunEvent> events;
+    private final SortedMap<Integer, Dealer> dealers = new TreeMap<>();
+    private final SortedMap<Integer, String> early = new TreeMap<>();
+    private final Map<Integer, Tally> tallies = new TreeMap<>();
+    private long toldRepeated;
+    private long toldMissed;
+
+    /** @param calibration null unless the run chooses its settings */
+    Noticeboard(int workers, TimeMeter meter, Calibration calibration, Consumer<RunEvent> events) {
+        this.workers = workers;
+        this.meter = meter;
+        this.calibration = calibration;
+        this.events = events;
+        pace = new Pace(workers, events);
+    }
+
+    Board answer(int worker, Note note, long nanos) {
+        early.compute(worker, (same, before) -> note.status().early());
+        tallies.compute(worker, (same, before) -> note.status().tally());
+        Map<Integer, Hand.Board> hands = new TreeMap<>();
+        note.hands().forEach((lane, hand) -> {
+            Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
+            hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
+        });
+        Note.Level slowest = note.level() == null ? null : pace.answer(worker, note.level(), nanos);
+        if (note.meter() != null) {
+            meter.add(worker, note.meter(), pace.takeHeld(worker));
+        }
+        if (note.timings() != null && calibration != null) {
+            Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
+                    .ifPresent(events);
+        }
+        double effective = dealers.values().stream() // A script may have left a lane long ago.
+                .max(Comparator.comparingLong(Dealer::steppedNanos))
+                .map(Dealer::effectiveWorkers)
+                .orElse(0.0);
+        return new Board(
+                hands, slowest, effective, calibration == null ? null : calibration.decision(), meter.arrivedRound());
+    }
+
+    void onPeers(BitSet reachable) {
+        for (int worker = reachable.nextClearBit(0); worker < workers; worker = reachable.nextClearBit(worker + 1)) {
+            int lost = worker;
+            dealers.values().forEach(dealer -> dealer.onLost(lost));
+            meter.onLost(lost);
+        }
+    }
+
+    void onEnd() {
+        dealers.values().forEach(Dealer::onEnd);
+    }
+
+    /** Whether the workers train at their own pace. */
+    boolean deals() {
+        return !dealers.isEmpty();
+    }
+
+    /** By worker, where and why its script has ended before its last step. */
+    SortedMap<Integer, String> early() {
+        return early;
+    }
+
+    /** Of the scripts that have ended; null for none. */
+    Tally tally() {
+        return Tally.of(tallies.values());
+    }
+
+    /** Reports the progress, and the batches that failures have repeated or lost since the last call. */
+    void report(long nanos) {
+        LoopProgress progress = meter.take(nanos, deals());
+        if (!progress.lines().isEmpty()) {
+            events.accept(progress);
+        }
+        long repeated = dealers.values().stream().mapToLong(Dealer::repeated).sum();
+        long missed = dealers.values().stream().mapToLong(Dealer::missed).sum();
+        if (repeated > toldRepeated) {
+            events.accept(new RunEvent.Batches(false, repeated - toldRepeated, repeated));
+        }
+        if (missed > toldMissed) {
+            events.accept(new RunEvent.Batches(true, missed - toldMissed, missed));
+        }
+        toldRepeated = repeated;
+        toldMissed = Math.max(toldMissed, missed);
+    }
+}

@@ -1,0 +1,79 @@
+package laconic.loop.message;
+
+import java.util.List;
+import laconic.node.Devices;
+
+/** All calls between training loops and their hub. R is the type of the result, which is null if the callee has none or is lost. */
+public sealed interface LoopRequest<R> {
+
+    /** A result that need not fit the memory. The callee makes each piece on demand, and the caller gets the pieces one by one. */
+    record Bulk(long round, List<byte[]> pieces) {}
+
+    /** From a worker to the hub. */
+    sealed interface ToHub<R> extends LoopRequest<R> permits Note, Refuse, FinalModel {}
+
+    /** Fails the run, because the script cannot be trained. */
+    record Refuse(String reason) implements ToHub<Void> {}
+
+    /** The hub's final model, as little-endian numbers. */
+    record FinalModel(boolean isFloat64) implements ToHub<Bulk> {}
+
+    /** From the hub to a worker. */
+    sealed interface OfHub<R> extends LoopRequest<R> {}
+
+    /** Gives the script the model after so many rounds, and waits for its exit. That model is the worker's replica, or else the hub's. */
+    record End(long rounds, boolean isReplica) implements OfHub<Ended> {}
+
+    /** Ends the script of a run without a result. */
+    record Abort() implements OfHub<Ended> {}
+
+    record Ended(ScriptExit exit, Note last) {}
+
+    /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */
+    record Export(long after, long rounds) implements OfHub<Bulk> {}
+
+    /** To the first reachable worker, which asks all scripts, and gives every caller the same result. */
+    sealed interface ToFirst<R> extends LoopRequest<R> {}
+
+    /** All workers' values, as a JSON list. A brief list holds only for its round, as at a meeting. */
+    record Gather(Value of, boolean isBrief) implements ToFirst<byte[]> {}
+
+    record Mean(Buffers of) implements ToFirst<byte[]> {}
+
+    /** From a worker to a worker's script. */
+    sealed interface ToScript<R> extends LoopRequest<R> {}
+
+    /** A value that the script has published, or publishes in this round. */
+    record Value(String key, long round) implements ToScript<byte[]> {}
+
+    /** The model's buffers after so many rounds. */
+    record Buffers(long round, Which which) implements ToScript<byte[]> {
+        public enum Which {
+            PUBLISHED,
+            /** Also those of a loop that is still loading its state. */
+            AWAITED,
+            /** Also the large ones, which the script gives at the end of its round. */
+            WHOLE
+        }
+    }
+
+    /** A part of the script's state, which only the scripts understand. */
+    record State(byte[] which) implements ToScript<byte[]> {}
+
+    /** A piece of the optimizer's moments, even during a step. */
+    record Moments(byte[] which) implements ToScript<byte[]> {}
+
+    /** The run's initial model, as little-endian numbers. */
+    record Start() implements ToScript<Bulk> {}
+
+    /** Writes a checkpoint in this round, or in the next one that the worker takes part in. The result is the checkpoint's round. */
+    record Checkpoint(long round) implements ToScript<Long> {}
+
+    /** A worker's trainer has stopped early, so all do. */
+    record StopEarly() implements ToScript<Void> {}
+
+    record NameDevice() implements ToScript<Devices.Device> {}
+
+    /** The file of an {@link laconic.loop.choice.EarlierChoice}. */
+    record StoredChoice() implements ToScript<byte[]> {}
+}

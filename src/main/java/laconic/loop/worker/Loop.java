@@ -1,0 +1,78 @@
+package laconic.loop.worker;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import laconic.loop.choice.Calibration;
+import laconic.loop.deal.Hand;
+import laconic.loop.message.Board;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.Note;
+import laconic.loop.message.ScriptExit;
+import laconic.loop.message.TimeSpent;
+import laconic.math.Ranges;
+import laconic.node.Report;
+
+/**
+ * A worker's training script, as its {@link LoopNode} sees it. All processes, sockets, shared memory and threads are behind this interface.
+ * No call blocks. A loop wakes its node when it has news.
+ */
+public interface Loop {
+
+    /** The {@link Hand}s of one process, by lane. */
+    interface Hands {
+        /** Empty if no note is due. */
+        Map<Integer, Hand.Note> takeNotes();
+
+        void onBoards(Map<Integer, Hand.Board> boards);
+
+        /** As {@link Hand#isReported}. */
+        boolean isReported();
+    }
+
+    Peers peers();
+
+    CompletableFuture<?> answer(LoopRequest.ToScript<?> request);
+
+    /** Null unless a script with {@code pace="own"} is running. */
+    Hands hands();
+
+    Note.Status status();
+
+    /** Why Laconic cannot train this script; null if it can. */
+    String refusal();
+
+    /** Null without news, as with the next two. */
+    Report.Script takeReport();
+
+    Note.Level takeLevel();
+
+    Calibration.Timings takeTimings();
+
+    TimeSpent takeTimeSpent();
+
+    void onBoard(Note answered, Board board);
+
+    void onReachable(int workers);
+
+    boolean hasTrained();
+
+    /** Whether the script has reported its last steps after a notice to leave, and {@link #onLeft} has not come. */
+    boolean isLeaving();
+
+    void onLeft();
+
+    /** Makes the loop save its state beside the checkpoint of the final model. */
+    void saveLastState(long rounds);
+
+    /** Takes the final model from a replica, or for null from the hub. The result is whether the model has arrived. */
+    CompletableFuture<Boolean> takeFinalModel(Ranges replica);
+
+    /** Gives the script that model, and completes when it has exited. */
+    CompletableFuture<ScriptExit> end(long rounds);
+
+    /** Raises an exception in the script. */
+    CompletableFuture<ScriptExit> abort(String error);
+
+    /** Exports a replica as the model after the request's rounds, or for null the model of the loop's last round. The result may be null. */
+    CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica);
+}

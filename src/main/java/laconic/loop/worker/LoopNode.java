@@ -1,0 +1,265 @@
+package laconic.loop.worker;
+
+import java.util.BitSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import laconic.loop.message.LinkClock;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.Note;
+import laconic.loop.message.RemoteCalls;
+import laconic.loop.message.ScriptExit;
+import laconic.math.Ranges;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.NodeFuture;
+import laconic.node.NodeWrapper;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Timer;
+
+/** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
+public final class LoopNode extends NodeWrapper {
+
+    private static final Timer TICK = new Timer(Timer.Cause.CALL, 2);
+    private static final Timer NO_FINAL_MODEL = new Timer(Timer.Cause.CALL, 3);
+    private static final long TICK_NANOS = 500_000_000;
+    private static final long FINAL_MODEL_NANOS = 600_000_000_000L;
+
+    private final Function<RemoteCalls, Loop> connect;
+    private final Plan plan;
+    private final boolean isSliced;
+    private final RemoteCalls calls;
+    private final LinkClock link = new LinkClock();
+
+    /** What the script's side has left for this node's next event. */
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+
+    private final CompletableFuture<Ranges> finalReplica = new CompletableFuture<>();
+    private Loop loop;
+    private boolean refused;
+    private boolean isNoteOpen;
+    private boolean isHubSilent;
+    private Note.Status told = Note.Status.NONE;
+
+    /** False where an alarm has no effect, as in {@code laconic simulate}. */
+    private boolean measures;
+
+    private boolean isMeterDue;
+    private double roundTrip = Double.NaN;
+    private long arrivedRound = -1;
+
+    /** No slice learns of a process that returns after the last round. */
+    private boolean knownToSlices;
+
+    /** Null until the hub ends the run. */
+    private LoopRequest.End ending;
+
+    /**
+     * @param process a number that no other process of this worker has
+     * @param connect gives the worker's loop at the first event
+     */
+    public LoopNode(
+            Node node,
+            Plan plan,
+            int worker,
+            long process,
+            boolean returning,
+            boolean isSliced,
+            Function<RemoteCalls, Loop> connect) {
+        super(node);
+        this.plan = plan;
+        this.isSliced = isSliced;
+        this.connect = connect;
+        knownToSlices = !returning;
+        calls = new RemoteCalls(plan, worker, process, this::answer);
+    }
+
+    private CompletableFuture<?> answer(int from, LoopRequest<?> request) {
+        if (from != plan.hub()) {
+            return loop.peers().answer(request);
+        }
+        if (request instanceof LoopRequest.Export it) {
+            Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;
+            return awaited(loop.export(it, replica == null || replica.length() == 0 ? null : replica)
+                    .thenApply(file -> file == null
+                            ? null
+                            : new LoopRequest.Bulk(file.round(), file.content().arrays())));
+        }
+        CompletableFuture<ScriptExit> exit = request instanceof LoopRequest.End it ? end(it) : awaited(loop.abort(""));
+        return exit.thenApply(it -> it == null ? null : new LoopRequest.Ended(it, takeNote(null, true)));
+    }
+
+    /** A worker that came too late to train or to get the model counts as missing, and does not fail the run. */
+    private CompletableFuture<ScriptExit> end(LoopRequest.End request) {
+        ending = request;
+        wakeAfter(FINAL_MODEL_NANOS, NO_FINAL_MODEL);
+        CompletableFuture<Boolean> model =
+                finalReplica.thenCompose(loop::takeFinalModel).exceptionally(e -> false);
+        return model.thenCompose(hasArrived -> awaited(
+                hasArrived
+                        ? loop.end(request.rounds())
+                        : loop.abort("the final model did not arrive")
+                                .thenApply(exit -> loop.hasTrained() ? exit : null)));
+    }
+
+    private void lookForFinalModel() {
+        Ranges replica = ending.isReplica() ? node.heldModel(ending.rounds()) : null;
+        if (replica != null && loop.hasTrained() && node.keepModel(ending.rounds(), this)) {
+            loop.saveLastState(ending.rounds());
+        }
+        if (replica != null || !(ending.isReplica() && isSliced && knownToSlices)) {
+            finalReplica.complete(replica);
+        }
+    }
+
+    /** The result completes in an event of this node. Else a host that blocks might wake before the reply is ready. */
+    private <T> CompletableFuture<T> awaited(CompletableFuture<T> task) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        CompletableFuture<?> done = task.handle((value, e) -> tasks.add(() -> result.complete(value)));
+        tasks.add(() -> wakeWhenDone(callback(done), RemoteCalls.FLUSH));
+        calls.wake();
+        return result;
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        out.alarm(TICK).run();
+        super.onStart(out);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (!calls.onMessage(from, message, out)) {
+                knownToSlices |= from != plan.hub();
+                isMeterDue |= message instanceof Message.EvaluationRequest; // in time for its row
+                link.note(from, message, false, out.nanos());
+                node.onMessage(from, message, this);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (timer.equals(TICK)) {
+                measures = true;
+                isMeterDue = true;
+                wakeAfter(TICK_NANOS, TICK);
+            } else if (timer.equals(NO_FINAL_MODEL)) {
+                finalReplica.cancel(false);
+            } else if (!calls.onTimer(timer, out)) {
+                node.onTimer(timer, this);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            loop.onReachable(Math.max(1, reachable.get(0, plan.n()).cardinality()));
+            node.onPeers(reachable, this);
+        });
+    }
+
+    /** Sends reports before handling the event, which may send a message that ends the run. */
+    @Override
+    protected void on(Outbox out, Runnable event) {
+        loop = loop == null ? connect.apply(calls) : loop;
+        sendReports(out);
+        String refusal = loop.refusal();
+        if (refusal != null && !refused) {
+            refused = true;
+            calls.call(plan.hub(), new LoopRequest.Refuse(refusal));
+            calls.flush(out);
+        }
+        super.on(out, event);
+        if (mayLeave() && node.leave(this)) {
+            loop.onLeft();
+        }
+        if (ending != null && !finalReplica.isDone()) {
+            lookForFinalModel();
+        }
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+        if (!isNoteOpen) { // So a slow link carries only the newest state.
+            sendNote();
+        }
+        sendReports(out);
+        calls.flush(out);
+    }
+
+    /** Null if the note would have no news, unless it is the last one. */
+    private Note takeNote(Loop.Hands hands, boolean isLast) {
+        Note.Status before = told;
+        told = loop.status();
+        isMeterDue |= isLast || !told.equals(before);
+        Note.Meter meter = measures && isMeterDue
+                ? new Note.Meter(loop.takeTimeSpent(), link.take(arrivedRound), roundTrip)
+                : null;
+        isMeterDue = false;
+        Note note = new Note(
+                told, hands == null ? Map.of() : hands.takeNotes(), loop.takeLevel(), loop.takeTimings(), meter);
+        return isLast || !note.equals(new Note(before, Map.of(), null, null, null)) ? note : null;
+    }
+
+    private void sendNote() {
+        Loop.Hands hands = loop.hands();
+        Note note = takeNote(hands, false);
+        if (note == null) {
+            return;
+        }
+        isNoteOpen = true;
+        long sent = nanos();
+        calls.call(plan.hub(), note).thenAccept(board -> {
+            isNoteOpen = false;
+            isHubSilent = board == null;
+            if (board != null) {
+                roundTrip = (nanos() - sent) / 1e9;
+                arrivedRound = board.arrivedRound();
+                loop.onBoard(note, board);
+                Optional.ofNullable(hands).ifPresent(each -> each.onBoards(board.hands()));
+            }
+        });
+    }
+
+    /** A worker that went before the hub knows of its last steps would look like a lost one, and they would be trained again. */
+    private boolean mayLeave() {
+        Loop.Hands hands = loop.hands();
+        return loop.isLeaving() && (hands == null || hands.isReported() || isHubSilent);
+    }
+
+    private void sendReports(Outbox out) {
+        for (Report.Script report = loop.takeReport(); report != null; report = loop.takeReport()) {
+            out.report(report);
+        }
+    }
+
+    private static NodeFuture callback(CompletableFuture<?> work) {
+        return new NodeFuture() {
+            @Override
+            public void whenDone(Runnable callback) {
+                work.thenRun(callback);
+            }
+
+            @Override
+            public void await() {
+                work.join();
+            }
+        };
+    }
+
+    /** Records the time of each message. */
+    @Override
+    public void send(int to, Message message) {
+        link.note(to, message, true, nanos());
+        super.send(to, message);
+    }
+}

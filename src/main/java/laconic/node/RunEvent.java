@@ -1,0 +1,117 @@
+package laconic.node;
+
+import java.util.Locale;
+
+/** What a {@link Report.Script} tells of a run. A server's log stores these records by their names, so a changed record needs a new name. */
+public sealed interface RunEvent
+        permits RunEvent.Output,
+                RunEvent.Understood,
+                RunEvent.Exit,
+                RunEvent.News,
+                RunEvent.Trouble,
+                LoopProgress,
+                Validation,
+                Tally {
+
+    /** The words for the user. Only code that prints or stores them calls this. */
+    default String text() {
+        return "";
+    }
+
+    /** Lines that a script has printed. */
+    record Output(String text) implements RunEvent {}
+
+    /** What Laconic has detected about the training loop. */
+    record Understood(String text) implements RunEvent {}
+
+    /** A script has failed. It may have been restarted. */
+    record Exit(int code, String text) implements RunEvent {}
+
+    /** A line for the terminal and the log. */
+    sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}
+
+    /** A sentence on a worker's script, such as the step at which it goes on. */
+    record Remark(String text) implements News {}
+
+    /** The automatic settings, which replace any earlier ones. {@code keys} are lines of an experiment file. */
+    record Chosen(String explained, String keys) implements News {
+        @Override
+        public String text() {
+            return StoredText.CHOSEN + explained;
+        }
+    }
+
+    /** The others wait for a worker for a share of their time. The host may be empty. */
+    record PaceSetter(int worker, String host, double share) implements News {
+        @Override
+        public String text() {
+            return "The pace is set by worker " + worker + (host.isEmpty() ? "" : " on " + host)
+                    + ": the others wait for it for " + Math.round(100 * share)
+                    + " % of their time. With pace=\"own\" in laconic.sync or laconic.prepare, nobody waits.";
+        }
+    }
+
+    record SlowUplink(int worker, MeasuredLinks links) implements News {
+        @Override
+        public String text() {
+            String words = "Worker %d has a slow uplink: %.3g Mbit/s, where the slowest downlink has %.3g."
+                    + " It gets every answer, and sends only as much as its link allows.";
+            return String.format(Locale.ROOT, words, worker, links.uplink() / 1e6, links.downlink() / 1e6);
+        }
+    }
+
+    /** A warning for the reader of the result. */
+    sealed interface Trouble extends RunEvent {}
+
+    record Warning(String text) implements Trouble {}
+
+    /** A slice's server was lost with the worker {@code before}. */
+    record SliceLost(int slice, int before, int next, long round, long modelRound) implements Trouble {
+        @Override
+        public String text() {
+            return StoredText.SLICE_LOST.formatted(slice, before, next, round, modelRound);
+        }
+    }
+
+    /**
+     * Nodes begin again from their disks.
+     *
+     * @param who a peer, {@link #SERVER} or {@link #WORKERS}
+     * @param round of the checkpoint; −1 for none
+     */
+    record WentBack(int who, long round, After after) implements Trouble {
+
+        public static final int SERVER = -1;
+        public static final int WORKERS = -2;
+
+        public enum After {
+            LOSS,
+            /** A stop that has cost rounds. */
+            HASTY_STOP,
+            ORDERLY_STOP
+        }
+
+        @Override
+        public String text() {
+            String how = StoredText.RETURNS.get(after.ordinal());
+            String where =
+                    round < 0 ? "its start" : (who == WORKERS ? "their" : "its") + " checkpoint of round " + round;
+            return switch (who) {
+                case SERVER -> "The server was" + how + where + ".";
+                case WORKERS ->
+                    "All workers were" + how + where + (round < 0 ? ", for they have no checkpoint" : "")
+                            + ", without their residuals." + StoredText.ANEW;
+                default -> "Peer " + who + " and its neighbours were" + how + where + " there.";
+            };
+        }
+    }
+
+    /** Further batches of lost workers were trained twice, or are missed. {@code soFar} counts those of one hub. */
+    record Batches(boolean areMissed, long more, long soFar) implements Trouble {
+        @Override
+        public String text() {
+            return (areMissed ? StoredText.MISSED : StoredText.REPEATED)
+                    + (more < soFar ? more + " more, and " + soFar + " so far." : more + ".");
+        }
+    }
+}

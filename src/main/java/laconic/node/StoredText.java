@@ -1,0 +1,146 @@
+package laconic.node;
+
+import java.util.List;
+import java.util.function.IntUnaryOperator;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import laconic.node.Report.Finished.Cause;
+import laconic.node.RunEvent.WentBack;
+
+/**
+ * The only reader of Laconic's own sentences. Released formats have them in place of records: a run directory, a server's log, and the frames
+ * that mixed releases share. So the wordings here cannot change.
+ */
+public final class StoredText {
+
+    /** Separates who has left from why. */
+    public static final String LEFT = " left: ";
+
+    public static final String LOOP_OVER = "its training loop is over";
+    public static final String FIRST_STOPPED = "the first machine was stopped";
+    public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
+
+    static final String EARLY = "ended early";
+    static final String CHOSEN = "Laconic has chosen ";
+    public static final String ANEW = " The server's residual, momentum and memories begin anew there.";
+    static final String SLICE_LOST =
+            "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s, from its model of round %s."
+                    + ANEW;
+    static final String REPEATED = "Batches of a lost worker were trained again, because the model may lack them: ";
+    static final String MISSED = "The model may lack batches of a lost worker, whose epoch the others had left: ";
+
+    /** In the order of {@link WentBack.After}. */
+    static final List<String> RETURNS =
+            List.of(" lost. The run returns to ", " stopped. The run returns to ", " stopped. The run continues from ");
+
+    private static final String NUMBER = "(\\d{1,9})";
+    private static final Pattern OF_SLICE = Pattern.compile(SLICE_LOST.replace("%s", NUMBER));
+    private static final Pattern OF_BATCHES =
+            Pattern.compile("(" + REPEATED + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + " so far)?.");
+    private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
+            + String.join("|", RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
+
+    private static final Pattern OF_QUESTION = Pattern.compile(
+            "(?ms)\\? training\n(.*)|(?:for worker (\\d{1,7})\n)?(.*?)(?:^" + ScriptQuestion.SERVED + "(.*))?\\z");
+
+    private StoredText() {}
+
+    /** The event of a frame that has a numbered kind and a text. */
+    public static RunEvent event(int kind, int code, String text) {
+        String[] words = text.split(" ");
+        return switch (kind) {
+            case 0 -> new RunEvent.Output(text);
+            case 1 ->
+                text.matches("(?s)(devices = |The |Worker |scale_lr ).*")
+                        ? new RunEvent.Remark(text)
+                        : new RunEvent.Understood(text);
+            case 2 -> warning(text);
+            case 3 -> new RunEvent.Exit(code, text);
+            case 4 -> new RunEvent.Chosen(choiceIn(text).replace(CHOSEN, ""), text.substring(text.indexOf('\n') + 1));
+            default ->
+                text.matches("validation \\d{1,18}( (NaN|-?Infinity|-?\\d+\\.\\d+(E-?\\d+)?))+")
+                        ? new Validation(
+                                Long.parseLong(words[1]),
+                                Double.parseDouble(words[2]),
+                                words.length > 3 ? Double.parseDouble(words[3]) : Double.NaN)
+                        : LoopProgress.parse(text);
+        };
+    }
+
+    public static RunEvent.Trouble warning(String text) {
+        Matcher it = OF_SLICE.matcher(text);
+        IntUnaryOperator number = group -> it.group(group) == null ? -1 : Integer.parseInt(it.group(group));
+        if (it.matches()) {
+            int[] all = IntStream.rangeClosed(1, it.groupCount()).map(number).toArray();
+            return new RunEvent.SliceLost(all[0], all[1], all[2], all[3], all[4]);
+        }
+        if (it.usePattern(OF_BATCHES).matches()) {
+            int more = number.applyAsInt(2);
+            return new RunEvent.Batches(it.group(1).equals(MISSED), more, Math.max(more, number.applyAsInt(3)));
+        }
+        if (it.usePattern(OF_RETURN).matches() && RETURNS.contains(it.group(3))) {
+            int who = it.group(2) == null ? number.applyAsInt(1) : WentBack.WORKERS;
+            return new WentBack(who, number.applyAsInt(4), WentBack.After.values()[RETURNS.indexOf(it.group(3))]);
+        }
+        return new RunEvent.Warning(text);
+    }
+
+    public static ScriptQuestion question(String text) {
+        MatchResult it = OF_QUESTION.matcher(text).results().findFirst().orElseThrow();
+        Integer worker = it.group(2) == null ? null : Integer.valueOf(it.group(2));
+        String served = it.group(4) == null ? null : it.group(4).replaceAll("(?md)^# ", "");
+        return new ScriptQuestion(it.group(1), worker, it.group(1) == null ? it.group(3) : text, served);
+    }
+
+    /** The cause in a run's {@code stop_reason}. */
+    public static Cause cause(String reason) {
+        if (reason.contains(LEFT) && !reason.startsWith(EARLY)) {
+            return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER)
+                    ? Cause.TRAINED
+                    : Cause.DESERTED;
+        }
+        return switch (reason) {
+            case Report.Finished.CANCELLED -> Cause.CANCELLED;
+            case Report.Finished.NO_CHECKPOINT -> Cause.NO_CHECKPOINT;
+            default -> reason.startsWith(EARLY) ? Cause.EARLY : Cause.OTHER;
+        };
+    }
+
+    /** Whether a node has left because its script has finished training. */
+    public static boolean isLoopOver(String reason) {
+        return reason.endsWith(LOOP_OVER);
+    }
+
+    /** Whether a member is dismissed because a signal has stopped the first machine. */
+    public static boolean isStopOfFirst(String reason) {
+        return reason.startsWith(FIRST_STOPPED) || reason.startsWith("the server's member was stopped");
+    }
+
+    /** What the first machine's words say of its stop. */
+    public static WentBack.After stop(String said) {
+        return said.matches("(?s).*the checkpoint of step \\d+ is written.*")
+                ? WentBack.After.ORDERLY_STOP
+                : WentBack.After.HASTY_STOP;
+    }
+
+    /** Whether a member has refused the automatic settings for a served model. */
+    public static boolean isOnlyForLoops(String refusal) {
+        return refusal.contains(ONLY_FOR_LOOPS);
+    }
+
+    /** The sentence of the choice in an experiment file; empty if there is none. */
+    public static String choiceIn(String text) {
+        return text.lines()
+                .filter(line -> line.startsWith("# " + CHOSEN))
+                .findFirst()
+                .orElse("# ")
+                .substring(2);
+    }
+
+    /** An experiment file without the choice at its end. */
+    public static String withoutChoice(String text) {
+        return text.replaceFirst("(?ms)^# " + CHOSEN + ".*", "");
+    }
+}

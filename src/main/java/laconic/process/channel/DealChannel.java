@@ -1,0 +1,140 @@
+package laconic.process.channel;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.BufferedReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
+import laconic.loop.worker.Loop;
+
+/**
+ * The socket on which a script draws its numbers, also while it waits for no round; {@code deal_channel.py} is the other end. A thread
+ * serves the script from its {@link Hand}s. So a hand can give numbers back while the script is in a long step.
+ *
+ * <p>A script has one hand for each <b>lane</b>: lane 0 is {@code run.steps}, and each loader that it reads at the same time has a further
+ * one. Each request is a line of JSON, and only {@code draw} has a reply.
+ *
+ * <pre>
+ * draw {lane, floor, limit, settled, ended} → [the result of {@link Hand#draw}, settled, {@link Hand#othersLimit}]
+ * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count}, close {lane, floor, ended}, leave {lane}
+ * </pre>
+ */
+public final class DealChannel implements Loop.Hands, Closeable {
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** A draw waits no longer, because the script must also take part in the rounds. */
+    private static final long WAIT_MILLIS = 25;
+
+    private final SocketChannel channel;
+    private final long process = System.nanoTime();
+    private final Map<Integer, Hand> hands = new TreeMap<>();
+    private volatile Runnable wake = () -> {};
+    private volatile JsonNode position = JSON.nullNode();
+    private volatile boolean isOpen = true;
+
+    public DealChannel(Path socket) throws IOException {
+        try (SocketPath path = SocketPath.of(socket)) {
+            channel = SocketChannel.open(path.address());
+        }
+        Thread thread = new Thread(this::serve, "laconic-deal");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void serve() {
+        try (BufferedReader lines = new BufferedReader(Channels.newReader(channel, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                String reply = handle(JSON.readTree(line));
+                if (reply != null) {
+                    channel.write(ByteBuffer.wrap(reply.getBytes(StandardCharsets.UTF_8)));
+                }
+                if (isDue()) {
+                    wake.run();
+                }
+            }
+        } catch (IOException | InterruptedException e) {
+            // The script is gone, which its main channel reports.
+        } finally {
+            isOpen = false;
+        }
+    }
+
+    private synchronized String handle(JsonNode request) throws InterruptedException {
+        Hand hand = hands.computeIfAbsent(
+                request.get("lane").intValue(),
+                lane -> new Hand(
+                        process, Numbers.Lane.of(lane), request.path("settled").longValue()));
+        hand.onEnded(request.path("ended").longValue());
+        position = request.has("step") ? request : position;
+        long floor = request.path("floor").longValue();
+        switch (request.get("do").textValue()) {
+            case "receive" -> hand.receive(request.get("number").longValue(), System.nanoTime());
+            case "merged" -> hand.onMerged(request.get("count").longValue());
+            case "undo" -> hand.undo(request.get("count").intValue());
+            case "close" -> hand.closePass(floor);
+            case "leave" -> hand.leave();
+            default -> {
+                long limit = request.get("limit").longValue();
+                long number = hand.draw(floor, limit);
+                if (number == Hand.WAIT) {
+                    wake.run();
+                    wait(WAIT_MILLIS);
+                    number = hand.draw(floor, limit);
+                }
+                return "[" + number + "," + hand.settled() + "," + hand.othersLimit(floor) + "]\n";
+            }
+        }
+        return null;
+    }
+
+    public synchronized boolean isDue() {
+        long now = System.nanoTime();
+        return isOpen && hands.values().stream().anyMatch(hand -> hand.isDue(now));
+    }
+
+    /** The script's last line with its position. */
+    public JsonNode position() {
+        return position;
+    }
+
+    /** The task runs whenever the script makes a note due. */
+    public DealChannel waking(Runnable task) {
+        wake = task;
+        return this;
+    }
+
+    @Override
+    public synchronized Map<Integer, Hand.Note> takeNotes() {
+        Map<Integer, Hand.Note> notes = new TreeMap<>();
+        if (isDue()) {
+            hands.forEach((lane, hand) -> notes.put(lane, hand.note(System.nanoTime())));
+        }
+        return notes;
+    }
+
+    @Override
+    public synchronized void onBoards(Map<Integer, Hand.Board> boards) {
+        boards.forEach((lane, board) -> hands.get(lane).onBoard(board));
+        notifyAll();
+    }
+
+    @Override
+    public synchronized boolean isReported() {
+        return !isOpen || hands.values().stream().allMatch(Hand::isReported);
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+}

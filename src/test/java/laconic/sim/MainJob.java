@@ -1,0 +1,428 @@
+package laconic.sim;
+
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.function.DoublePredicate;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.coding.Chunks;
+import laconic.compress.Compressor;
+import laconic.compress.Fragments;
+import laconic.compress.Identity;
+import laconic.compress.Wire;
+import laconic.experiment.Experiment;
+import laconic.loop.choice.Calibration;
+import laconic.loop.choice.RoundSettings;
+import laconic.loop.choice.ServerRule;
+import laconic.loop.choice.SettingsSchedule;
+import laconic.loop.hub.LoopHub;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.RemoteCalls;
+import laconic.loop.worker.Loop;
+import laconic.loop.worker.LoopNode;
+import laconic.math.SeededRandomness;
+import laconic.math.Span;
+import laconic.method.Aggregation;
+import laconic.method.DoubleSqueeze;
+import laconic.method.Optimiser;
+import laconic.method.ServerMethod;
+import laconic.node.AsyncEvaluator;
+import laconic.node.Durable;
+import laconic.node.EvaluatingNode;
+import laconic.node.Evaluator;
+import laconic.node.Message;
+import laconic.node.ModelRetention;
+import laconic.node.Node;
+import laconic.node.NodeFactory;
+import laconic.node.NodeFuture;
+import laconic.node.NodeWrapper;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.RemoteEvaluation;
+import laconic.node.Report;
+import laconic.node.RetryBounds;
+import laconic.node.RunEvent;
+import laconic.node.Schedule;
+import laconic.node.Stop;
+import laconic.node.Tally;
+import laconic.node.Timer;
+import laconic.node.slice.SliceLayout;
+import laconic.node.slice.SliceSetup;
+import laconic.node.slice.SlicedHubNode;
+import laconic.node.slice.SlicedNode;
+import laconic.node.slice.Slices;
+import laconic.store.OpenFile;
+import laconic.trial.WorkerStorage;
+
+/**
+ * One seeded run of the main job in the simulator: the real nodes, slices, dealer and chooser, with a {@link StandInLoop} for each script. The
+ * server adds the updates without compression, so that the final model shows every step.
+ */
+final class MainJob {
+
+    private static final long SECOND = 1_000_000_000L;
+    private static final long RETRY_NANOS = SECOND / 2;
+    private static final long LIMIT_NANOS = 500 * SECOND;
+    private static final int NOTICE_SECONDS = 15;
+    private static final Timer SCRIPT = new Timer(Timer.Cause.CALL, -1);
+
+    /** What happens to the machines. Messages may be lost, repeated and reordered in each case. */
+    private enum Fate {
+        NOTHING,
+        /** A machine is told to leave, and may come back. */
+        DEPARTURE,
+        /** The first machine asks for a checkpoint. Then all stop, and are started again. */
+        STOP,
+        KILLS,
+        /** The first machine is killed, or another one is cut off for a while. */
+        OUTAGE
+    }
+
+    final int n;
+    final int steps;
+    final long[] stepNanos;
+    final SliceLayout layout;
+    final Map<Integer, StandInLoop.Saved> saved = new HashMap<>();
+
+    /** By round, the numbers of fragments that the machines have used. */
+    final TreeMap<Long, Set<Integer>> fragments = new TreeMap<>();
+
+    private final SplittableRandom random;
+    private final Fate fate;
+    private final int victim;
+    private final double at;
+    private final String text;
+    private final Experiment experiment;
+    private final Plan plan;
+    private final WorkerStorage disks = WorkerStorage.inMemory();
+    private final List<StandInLoop> loops = new ArrayList<>();
+    private final List<Object> told = new ArrayList<>();
+    private final Map<StandInLoop, Long> begunAt = new HashMap<>();
+    private long wantedCheckpoint = -1;
+    private long now;
+
+    MainJob(long seed) {
+        random = new SplittableRandom(seed);
+        fate = Fate.values()[(int) (seed % Fate.values().length)];
+        n = random.nextInt(2, 5);
+        steps = 2 * random.nextInt(60, 200);
+        stepNanos = random.longs(n, SECOND / 10, SECOND / 2).toArray();
+        victim = random.nextInt(1, n);
+        double seconds =
+                steps / Arrays.stream(stepNanos).mapToDouble(each -> 1e9 / each).sum();
+        at = 1 + random.nextDouble(seconds + 3);
+        int[] shares = IntStream.range(0, n)
+                .map(worker -> worker == 0 || random.nextInt(3) == 0 ? 1 : 0)
+                .toArray();
+        text = String.format(
+                Locale.ROOT,
+                """
+                seed = %d, workers = %d, slice-shares = %s, participation { lost = leave, quorum = 0.25 }
+                problem { type = least-squares, data { type = synthetic, rows = 8, features = 8 } }, method.type = double-squeeze, stop.rounds = 1
+                network { compute = 0s, latency = %dms, up = %d kbit, down = 10000 kbit }
+                faults { %s%s }""",
+                seed,
+                n,
+                Arrays.toString(shares),
+                random.nextInt(1, 60),
+                random.nextInt(1000, 10_000),
+                random.nextBoolean() ? "" : "loss = 0.02, duplicate = 0.05, reorder = 0.05, ",
+                faults());
+        experiment = Experiment.parse(text, "the main job", Path.of(""), List.of());
+        layout = experiment.sliceLayout();
+        plan = new Plan(
+                n, new SeededRandomness(seed, n), Wire.FLOAT32, RetryBounds.fixed(RETRY_NANOS), Plan.Lost.LEAVE);
+    }
+
+    private String faults() {
+        Stream<String> first = Stream.of("server", "worker-0");
+        Stream<String> others = IntStream.range(1, n).mapToObj(worker -> "worker-" + worker);
+        if (fate == Fate.OUTAGE && random.nextBoolean()) {
+            return "partition = [{ nodes = [worker-" + victim + "], " + times(at, true) + " }]";
+        }
+        Stream<String> crashes =
+                switch (fate) {
+                    case NOTHING -> Stream.empty();
+                    case DEPARTURE ->
+                        Stream.of("worker-" + victim + ", " + times(at + NOTICE_SECONDS, random.nextBoolean()));
+                    case STOP -> Stream.concat(first, others).map(node -> node + ", " + times(at + 6, true));
+                    case KILLS ->
+                        others.limit(victim)
+                                .map(node -> node + ", " + times(at + random.nextDouble(2), random.nextInt(4) > 0));
+                    case OUTAGE -> first.map(node -> node + ", " + times(at, true));
+                };
+        return "crash = " + crashes.map(each -> "{ node = " + each + " }").toList();
+    }
+
+    private String times(double seconds, boolean returns) {
+        long millis = (long) (1000 * seconds);
+        return "at = " + millis + "ms" + (returns ? ", back = " + (millis + random.nextInt(200, 8000)) + "ms" : "");
+    }
+
+    private SliceSetup setup(RoundSettings settings) {
+        int[] bounds = layout.bounds(StandInLoop.DIMENSION);
+        Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
+                .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
+        List<ServerMethod> methods = new ArrayList<>();
+        for (int s = 0; s < layout.count(); s++) {
+            Span span = new Span(bounds[s], bounds[s + 1]);
+            Compressor up = new Fragments(bounds, settings::fragments).compressor(span, round -> new Identity());
+            Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
+            DoubleSqueeze method =
+                    new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down);
+            methods.add(method.with(DoubleSqueeze.Residual.IN_LOOP).with(sum).inFloat32());
+        }
+        return new SliceSetup(
+                new Slices(methods, layout, bounds, n),
+                plan,
+                slice -> plan,
+                experiment.participation().of(n, plan.randomness()),
+                Stop.DEFAULT_ROUND_LIMIT,
+                Stop.DEFAULT_ROUND_LIMIT,
+                20,
+                false,
+                true,
+                1);
+    }
+
+    private Node hub(long process) {
+        Supplier<Chunks.Spool> spools = OpenFile::temporary;
+        Schedule schedule = new Schedule(
+                null,
+                Stop.DEFAULT_ROUND_LIMIT,
+                Double.NaN,
+                Stop.after(Stop.DEFAULT_ROUND_LIMIT),
+                new Durable.Policy(Durable.Mode.STRICT, 20),
+                ModelRetention.NOTHING,
+                new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, spools, () -> false, false));
+        Node slices =
+                new SlicedHubNode(setup(new SettingsSchedule(layout, StandInLoop.DIMENSION)), schedule, new double[0]);
+        Calibration calibration = new Calibration(ServerRule.SPLIT, layout, StandInLoop.DIMENSION, process);
+        return new Machine(new LoopHub(slices, plan, 1, process, false, calibration, spools), null, false);
+    }
+
+    private Node worker(int number, long process, boolean returning) {
+        StandInLoop loop = new StandInLoop(this, number, process);
+        loops.add(loop);
+        begunAt.put(loop, fragments.isEmpty() ? 0 : fragments.lastKey());
+        Node sliced = new SlicedNode(
+                setup(loop.settings),
+                number,
+                loop,
+                process,
+                returning,
+                disks.disks().apply(number));
+        Node node = new EvaluatingNode(
+                sliced,
+                (request, held) -> new Evaluation(request.round(), held.whole().clone()),
+                plan);
+        Function<RemoteCalls, Loop> connect = calls -> {
+            loop.peers().connect(calls);
+            return loop;
+        };
+        return new Machine(new LoopNode(node, plan, number, process, returning, true, connect), loop, !returning);
+    }
+
+    private record Evaluation(long round, double[] model) implements AsyncEvaluator.Pending {
+        @Override
+        public Message answer() {
+            return new Message.EvaluationResult(round, new Evaluator.Evaluation(0, 0, Double.NaN), new byte[0]);
+        }
+
+        @Override
+        public AsyncEvaluator.Pending chunk(int index) {
+            ByteBuffer file = ByteBuffer.allocate(Double.BYTES * model.length);
+            file.asDoubleBuffer().put(model);
+            return () -> new Message.FileChunk(round, 0, 1, Chunks.Chunk.of(file.array()));
+        }
+    }
+
+    /** Runs a node's script beside the node, and gives alarms and futures their effect in virtual time. */
+    private final class Machine extends NodeWrapper {
+        private final StandInLoop loop;
+        private boolean getsSignal;
+
+        Machine(Node node, StandInLoop loop, boolean getsSignal) {
+            super(node);
+            this.loop = loop;
+            this.getsSignal = getsSignal;
+        }
+
+        @Override
+        protected void on(Outbox out, Runnable event) {
+            now = out.nanos();
+            require(now < LIMIT_NANOS, "the run does not end");
+            if (loop != null) {
+                loop.now = now;
+            }
+            if (loop == null || !loop.isGone) {
+                super.on(out, event);
+            }
+        }
+
+        @Override
+        public void onStart(Outbox out) {
+            super.onStart(out);
+            out.wakeAfter(0, SCRIPT);
+        }
+
+        @Override
+        public void onTimer(Timer timer, Outbox out) {
+            if (timer.equals(SCRIPT) && loop != null) {
+                on(out, this::runScript);
+            }
+            super.onTimer(timer, out);
+        }
+
+        private void runScript() {
+            if (getsSignal && now >= at * SECOND) {
+                getsSignal = false;
+                loop.isDeparting = fate == Fate.DEPARTURE && loop.worker == victim;
+                if (fate == Fate.STOP && loop.worker == 0) {
+                    wantedCheckpoint = loop.round + 2;
+                    loop.peers().all(new LoopRequest.Checkpoint(wantedCheckpoint));
+                }
+            }
+            loop.proceed();
+            wakeAfter(SECOND / 20, SCRIPT);
+        }
+
+        @Override
+        public Runnable alarm(Timer timer) {
+            return () -> wakeAfter(0, timer);
+        }
+
+        @Override
+        public void wakeWhenDone(NodeFuture future, Timer timer) {
+            future.whenDone(alarm(timer));
+        }
+    }
+
+    private <T> List<T> told(Class<T> kind) {
+        return told.stream().filter(kind::isInstance).map(kind::cast).toList();
+    }
+
+    /** Runs the job. Null if all is well. */
+    String violation() {
+        NodeFactory nodes =
+                (number, process, returning, watch) -> number == n ? hub(process) : worker(number, process, returning);
+        try {
+            new Simulator(
+                            n,
+                            experiment.network(),
+                            experiment.faults(),
+                            experiment.seed(),
+                            nodes,
+                            report -> told.add(report instanceof Report.Script it ? it.event() : report))
+                    .run();
+            Report.Finished end = told(Report.Finished.class).get(0);
+            require(end.cause() == Report.Finished.Cause.TRAINED, "the run has " + end.ending());
+            Report.ModelFile file =
+                    told(Report.ModelFile.class).stream().reduce((a, b) -> b).orElseThrow();
+            checkEnd(file);
+            checkSteps(file.numbers());
+            checkFate(file.round());
+            return null;
+        } catch (RuntimeException | AssertionError e) {
+            return fate + ": " + e;
+        }
+    }
+
+    private void checkEnd(Report.ModelFile file) {
+        boolean isMissed = !told(RunEvent.Warning.class).isEmpty()
+                || !told(Report.Finished.class).get(0).absent().isEmpty();
+        for (StandInLoop loop : loops) {
+            boolean isThere = now - loop.now < SECOND / 10 && !loop.isGone && loop.hasTrained();
+            if (loop.finalModel != null || isThere && !(isMissed && fate == Fate.OUTAGE)) {
+                require(
+                        Arrays.equals(loop.finalModel, file.numbers()),
+                        "worker " + loop.worker + " lacks the final model");
+            }
+            if (isThere && loop.finalModel != null) {
+                require(loop.hasExited, "the script of worker " + loop.worker + " still runs");
+                require(
+                        !loop.owesLastState || loop.lastState == file.round(),
+                        "worker " + loop.worker + " has no last checkpoint");
+            }
+        }
+        require(!told(Tally.class).isEmpty(), "the steps are not counted");
+    }
+
+    private long stepsWith(double[] model, int count, DoublePredicate times) {
+        return IntStream.range(0, count)
+                .filter(step -> times.test(model[StandInLoop.coordinate(step)]))
+                .count();
+    }
+
+    /** A lost slice takes its last round along, and says so. */
+    private void checkSteps(double[] model) {
+        long missing = stepsWith(model, steps, times -> times < 1);
+        long reported = told(RunEvent.Batches.class).stream()
+                .filter(RunEvent.Batches::areMissed)
+                .mapToLong(RunEvent.Batches::more)
+                .sum();
+        require(
+                missing <= reported || !told(RunEvent.SliceLost.class).isEmpty(),
+                missing + " steps are missing, and " + reported + " are reported");
+        // The steps of a worker whose notes are lost may be dealt again.
+        if ((fate == Fate.NOTHING || fate == Fate.DEPARTURE)
+                && experiment.faults().odds().none()) {
+            require(
+                    stepsWith(model, steps, times -> times == 1) == steps,
+                    "without a failure, not each step is trained once");
+            require(
+                    told(RunEvent.Trouble.class).stream()
+                            .allMatch(each -> fate == Fate.DEPARTURE && each instanceof RunEvent.Warning),
+                    "without a failure: " + told(RunEvent.Trouble.class));
+        }
+    }
+
+    private void checkFate(long rounds) {
+        if (fate == Fate.NOTHING) {
+            require(
+                    loops.stream().allMatch(each -> each.metInRound == loops.get(0).metInRound),
+                    "the workers meet in different rounds");
+            require(
+                    stepsWith(loops.get(0).atMeeting, steps / 2, times -> times >= 1) == steps / 2,
+                    "the meeting lacks steps");
+            require(rounds < 60 || !told(RunEvent.Chosen.class).isEmpty(), "no settings are chosen");
+            require(
+                    fragments.values().stream().filter(each -> each.size() > 1).count() <= rounds / 4,
+                    "the machines have different settings");
+        } else if (fate == Fate.DEPARTURE && now > (at + NOTICE_SECONDS) * SECOND) {
+            require(loops.get(victim).isGone, "the departure takes too long");
+        } else if (fate == Fate.STOP && loops.get(0).round > wantedCheckpoint + 3 && wantedCheckpoint > 0) {
+            require(
+                    told(Report.Checkpointed.class).stream().anyMatch(each -> each.round() >= wantedCheckpoint),
+                    "the hub knows no last checkpoint");
+            require(
+                    told(RunEvent.WentBack.class).stream().allMatch(each -> each.round() >= wantedCheckpoint),
+                    "the stop has cost rounds");
+        }
+        for (StandInLoop loop : loops.subList(n, loops.size())) {
+            require(loop.hasTrained() || rounds - begunAt.get(loop) < 60, "worker " + loop.worker + " does not return");
+        }
+    }
+
+    private static void require(boolean holds, String otherwise) {
+        if (!holds) {
+            throw new AssertionError(otherwise);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return text + "\n" + told(RunEvent.Trouble.class);
+    }
+}

@@ -1,0 +1,351 @@
+package laconic.sim;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import laconic.compress.Payload;
+import laconic.loop.choice.Calibration;
+import laconic.loop.choice.RoundSettings;
+import laconic.loop.choice.SettingsSchedule;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
+import laconic.loop.message.Board;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.Note;
+import laconic.loop.message.ScriptExit;
+import laconic.loop.message.TimeSpent;
+import laconic.loop.worker.Loop;
+import laconic.loop.worker.LoopCheckpoints;
+import laconic.loop.worker.Peers;
+import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.method.Oracle;
+import laconic.node.DeclinedException;
+import laconic.node.Gradients;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import laconic.node.Tally;
+
+/**
+ * Stands in for a script with {@code pace="own"}: two loops over {@code run.steps}, with a meeting after each. Step k adds 1 to a coordinate
+ * of its own, so the model counts how often each step has reached it. Unlike a real script, the stand-in knows exactly which steps are unsent.
+ */
+final class StandInLoop implements Loop, Loop.Hands, Gradients {
+
+    static final int DIMENSION = 3001;
+    private static final int MEETINGS = 2;
+
+    /** The script's state beside the model's checkpoint. */
+    record Saved(long round, long settled) {}
+
+    final SettingsSchedule settings;
+    final LoopCheckpoints checkpoints = new LoopCheckpoints();
+    final int worker;
+    long now;
+    long round = -1;
+    boolean isDeparting;
+    boolean isGone;
+    boolean hasExited;
+    boolean owesLastState;
+    long metInRound = -1;
+    double[] atMeeting;
+    double[] finalModel;
+    long lastState = -1;
+
+    private final MainJob job;
+    private final long process;
+    private final Peers peers;
+    private final double[] unsent = new double[DIMENSION];
+    private final Deque<Long> travelling = new ArrayDeque<>();
+    private CompletableFuture<double[]> report;
+    private CompletableFuture<byte[]> gathered;
+    private Hand hand;
+    private Ranges model;
+    private long asked;
+    private long merged;
+    private long busyUntil;
+    private long reportedAt;
+    private int taken;
+    private int reportedSteps;
+    private int met;
+    private boolean isAtMeeting;
+    private boolean saves;
+
+    /** Ten times the next round, plus the meetings at which the script has arrived with all its steps sent. */
+    private long published;
+
+    private long publishedBefore;
+
+    StandInLoop(MainJob job, int worker, long process) {
+        this.job = job;
+        this.worker = worker;
+        this.process = process;
+        settings = new SettingsSchedule(job.layout, DIMENSION);
+        peers = new Peers(job.n, this, other -> other == worker ? this : null);
+    }
+
+    static int coordinate(long step) {
+        return (int) (step * 997 % DIMENSION);
+    }
+
+    /** Does what the script does at this time. */
+    void proceed() {
+        if (hand == null || hasExited || now < busyUntil || gathered != null && !gathered.isDone()) {
+            return;
+        }
+        if (gathered != null) {
+            meet(gathered.join());
+        }
+        boolean isIdle = isAtMeeting || isDeparting || met == MEETINGS || !step();
+        if (isDeparting || isAtMeeting && met == MEETINGS - 1) {
+            hand.leave();
+        }
+        if (report != null && !report.isDone() && (isIdle || taken >= settings.steps(round))) {
+            publishedBefore = published;
+            published = 10 * (round + 1)
+                    + (!travelling.isEmpty() ? met : isDeparting ? MEETINGS : met + (isAtMeeting ? 1 : 0));
+            reportedAt = now;
+            reportedSteps = taken;
+            taken = 0;
+            report.complete(unsent.clone());
+        }
+    }
+
+    private boolean step() {
+        long limit = (met + 1L) * job.steps / MEETINGS;
+        long number = hand.draw(0, limit);
+        isAtMeeting = number == Hand.OVER;
+        if (isAtMeeting) {
+            hand.onEnded(limit);
+        } else if (number != Hand.WAIT) {
+            hand.receive(number, now);
+            travelling.add(number);
+            unsent[coordinate(number)]--;
+            taken++;
+            busyUntil = now + job.stepNanos[worker];
+        }
+        return number >= 0;
+    }
+
+    private void meet(byte[] list) {
+        gathered = null;
+        if (Stream.of(new String(list, StandardCharsets.UTF_8).split("\\D+"))
+                .skip(1)
+                .mapToLong(Long::parseLong)
+                .allMatch(each -> each / 10 < round || each % 10 > met)) {
+            isAtMeeting = false;
+            if (++met == 1) {
+                metInRound = round;
+                atMeeting = model.whole().clone();
+            }
+        }
+    }
+
+    /** A round begins. */
+    private void open(Ranges x) {
+        if (hand == null) {
+            Saved saved = job.saved.get(worker);
+            hand = new Hand(process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.settled : 0);
+        } else {
+            double trained = reportedSteps * job.stepNanos[worker] / 1e9;
+            settings.onRound(
+                    worker, new RoundSettings.Times(round, reportedSteps, trained, 0, (now - reportedAt) / 1e9));
+        }
+        round = asked;
+        model = x;
+        report = new CompletableFuture<>();
+        job.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
+        while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
+            travelling.remove();
+            hand.onMerged(++merged);
+        }
+        if (saves) {
+            saves = false;
+            job.saved.put(worker, new Saved(round, hand.settled()));
+            checkpoints.onKept(new LoopCheckpoints.Kept(round, hand.settled()));
+        }
+        boolean hasArrived = isAtMeeting && !isDeparting && published % 10 > met;
+        gathered =
+                hasArrived ? peers.first(new LoopRequest.Gather(new LoopRequest.Value("waiting", round), true)) : null;
+    }
+
+    @Override
+    public void begin(long next) {
+        CompletableFuture<double[]> dropped = report;
+        asked = next;
+        report = null;
+        if (dropped != null) {
+            dropped.complete(null);
+        }
+    }
+
+    @Override
+    public Oracle.Gradient gradient(Ranges x) {
+        if (met == MEETINGS && !isDeparting) {
+            throw new DeclinedException(Report.Outcome.STOPPED, StoredText.LOOP_OVER);
+        }
+        if (report == null) {
+            open(x);
+        }
+        return report.isDone() ? Oracle.Gradient.of(report.join()) : null;
+    }
+
+    @Override
+    public boolean gradient(double[] x, double[] into) {
+        Oracle.Gradient gradient = gradient(Ranges.of(x));
+        if (gradient != null) {
+            gradient.read(0, into);
+        }
+        return gradient != null;
+    }
+
+    @Override
+    public void whenDone(Runnable callback) {
+        report.thenRun(callback);
+    }
+
+    @Override
+    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+        if (counted != null) {
+            double[] sent = new double[x.length];
+            counted.addTo(sent, 1);
+            for (int j = 0; j < sent.length; j++) {
+                unsent[offset + j] = Math.min(0, unsent[offset + j] - sent[j]);
+            }
+        }
+    }
+
+    @Override
+    public boolean wantsCheckpoint(long next) {
+        return checkpoints.isWanted(next);
+    }
+
+    @Override
+    public void checkpointed() {
+        saves = true;
+    }
+
+    @Override
+    public Peers peers() {
+        return peers;
+    }
+
+    @Override
+    public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
+        boolean isAhead = request instanceof LoopRequest.Value value && published / 10 > value.round();
+        return request instanceof LoopRequest.Checkpoint it
+                ? checkpoints.request(it.round()).thenApply(LoopCheckpoints.Kept::round)
+                : completedFuture(
+                        Long.toString(isAhead ? publishedBefore : published).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public Hands hands() {
+        return hand == null || hasExited ? null : this;
+    }
+
+    @Override
+    public Map<Integer, Hand.Note> takeNotes() {
+        return hand.isDue(now) ? Map.of(0, hand.note(now)) : Map.of();
+    }
+
+    @Override
+    public void onBoards(Map<Integer, Hand.Board> boards) {
+        boards.values().forEach(hand::onBoard);
+    }
+
+    @Override
+    public boolean isReported() {
+        return hand.isReported();
+    }
+
+    @Override
+    public Note.Status status() {
+        Tally tally = finalModel != null ? new Tally(job.steps, job.steps, 0, 1, false) : null;
+        return new Note.Status(checkpoints.newest().round(), null, tally);
+    }
+
+    @Override
+    public String refusal() {
+        return null;
+    }
+
+    @Override
+    public Report.Script takeReport() {
+        return null;
+    }
+
+    @Override
+    public Note.Level takeLevel() {
+        return null;
+    }
+
+    @Override
+    public Calibration.Timings takeTimings() {
+        return settings.take(worker);
+    }
+
+    @Override
+    public TimeSpent takeTimeSpent() {
+        return TimeSpent.NONE;
+    }
+
+    @Override
+    public void onBoard(Note answered, Board board) {
+        settings.follow(board.decision());
+    }
+
+    @Override
+    public void onReachable(int workers) {
+        // Only scale_lr needs that.
+    }
+
+    @Override
+    public boolean hasTrained() {
+        return hand != null;
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return isDeparting && !isGone && (hand == null || published % 10 == MEETINGS);
+    }
+
+    @Override
+    public void onLeft() {
+        isGone = true;
+    }
+
+    @Override
+    public void saveLastState(long rounds) {
+        lastState = rounds;
+    }
+
+    @Override
+    public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
+        owesLastState = hasTrained();
+        finalModel = replica == null ? null : replica.whole().clone();
+        return completedFuture(replica != null);
+    }
+
+    @Override
+    public CompletableFuture<ScriptExit> end(long rounds) {
+        return abort("");
+    }
+
+    @Override
+    public CompletableFuture<ScriptExit> abort(String error) {
+        hasExited = true;
+        return completedFuture(new ScriptExit(0, error));
+    }
+
+    @Override
+    public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
+        return completedFuture(null);
+    }
+}
