@@ -101,6 +101,12 @@ def test_a_copy_that_laconic_does_not_know_is_refused(finished, kind):
     assert run.errors[0]["code"] == 2 and run.errors[0]["error"].startswith("each step undoes the exchange of weight")
 
 
+def test_a_steady_pull_against_the_merge_is_no_copy(finished):
+    """Each merge takes two of worker 1's four steps back."""
+    pull = "optimizer.step(); model.weight.data.add_(0.01 * run.rank)"
+    assert not finished(script(before="optimizer = torch.optim.SGD(model.parameters(), 0)", update=pull), local_steps=4).errors
+
+
 @pytest.mark.parametrize(
     "kind",
     [

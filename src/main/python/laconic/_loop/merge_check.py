@@ -7,7 +7,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 
 import torch
 from torch.optim import Optimizer
@@ -29,6 +29,9 @@ UNDONE = 0.4
 SHARE = 0.25
 """A script is refused if this share of the sampled coordinates that a merge has moved is undone, in two checks."""
 
+LONGER = 1.33
+"""The undoing step must be this many times as long as the next two. Else the worker's data just pull against the merge."""
+
 MERGES_MAX = 4
 """A check is given up after this many further merges without a second step, as in a script without an optimizer."""
 
@@ -41,8 +44,9 @@ class _Check:
     last: torch.Tensor
     moved: torch.Tensor  # the movement by anything but a merge
     written: torch.Tensor  # the movement by anything but a merge or an optimizer of torch
-    stepped: set[int] = field(default_factory=set)
+    stepped: list[int] = field(default_factory=list)
     merges: int = 0
+    suspect: torch.Tensor | None = None  # the step that seems to undo the merge, while the next two are watched
 
 
 class MergeCheck:
@@ -90,27 +94,31 @@ class MergeCheck:
         check = self._check
         if check:
             self._note(check, by_torch=False)
-            if id(optimizer) in check.stepped:
+            if check.stepped.count(id(optimizer)) >= (1 if check.suspect is None else 2):
                 self._check = None
                 self._judge(check)
 
     def after_step(self, optimizer: Optimizer) -> None:
         if self._check:
             self._note(self._check, is_of_torch(optimizer))
-            self._check.stepped.add(id(optimizer))
+            self._check.stepped.append(id(optimizer))
 
     def _judge(self, check: _Check) -> None:
-        values = _device.to_host(torch.stack([check.merge, check.moved, check.written]))
+        first = check.moved if check.suspect is None else check.suspect
+        values = _device.to_host(torch.stack([check.merge, first, check.written, check.moved - first]))
         if not values[2].any():  # Only torch's optimizers write the weights, and they keep no copy.
             self._due = self._due if not values[1].any() else []
             return
         undone, merged = {}, 0
-        for name, (merge, moved, written) in zip(self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)):
+        for name, (merge, moved, written, later) in zip(self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)):
             inside = merge != 0
             merged += int(inside.sum())
-            if written.any() and (merge + moved)[inside].norm() < UNDONE * merge.norm():
+            if written.any() and (merge + moved)[inside].norm() < UNDONE * merge.norm() and moved[inside].norm() > LONGER * later[inside].norm():
                 undone[name] = int(inside.sum())
         if undone and sum(undone.values()) >= SHARE * merged:
+            if check.suspect is None:
+                self._check = replace(check, suspect=first.clone(), stepped=[], merges=0)
+                return
             if self._undone:
                 raise UsageError(
                     f"each step undoes the exchange of {next(iter(undone))}, so the workers never learn from each other: the optimizer or"
