@@ -367,9 +367,9 @@ def _mean_of(published):
         while data:
             start = 8 + struct.unpack_from("<I", data)[0]
             (count,) = struct.unpack_from("<I", data, start - 4)
-            tensors.setdefault(data[:start], []).append(np.frombuffer(data, "<f4", count, start))
+            tensors.setdefault(data[: start - 4], []).append(np.frombuffer(data, "<f4", count, start))
             data = data[start + 4 * count :]
-    return b"".join(head + _combined(head[4:], each).astype("<f4").tobytes() for head, each in tensors.items())
+    return b"".join(head + struct.pack("<I", each[0].size) + _combined(head[4:], each).astype("<f4").tobytes() for head, each in tensors.items())
 
 
 def _combined(name, each):

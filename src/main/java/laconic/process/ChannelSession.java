@@ -32,14 +32,14 @@ final class ChannelSession {
     private static final float[] NONE = {};
 
     private final ProcessSource source;
-    private final JsonChannel lines;
+    final JsonChannel lines;
     private SharedMemory memory;
     private VectorTransfer transfer;
     private ModelDescription model;
     /** Null for a served model, and for an attached process. */
     private SideChannel side;
     /** Null unless the script has {@code pace="own"}. */
-    private DealChannel deals;
+    DealChannel deals;
 
     private ChannelSession(ProcessSource source, SocketChannel channel, Watchdog timeout, JsonChannel.Listener listener)
             throws IOException {
@@ -116,14 +116,6 @@ final class ChannelSession {
         model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
         side = begun.path(SIDE).asBoolean() ? new SideChannel(file.resolveSibling(SIDE)) : null;
         deals = begun.path(DEALS).asBoolean() ? new DealChannel(file.resolveSibling(DEALS)) : null;
-    }
-
-    DealChannel deals() {
-        return deals;
-    }
-
-    JsonChannel lines() {
-        return lines;
     }
 
     ModelDescription model() {

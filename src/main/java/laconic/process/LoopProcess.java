@@ -126,7 +126,7 @@ final class LoopProcess {
             return CompletableFuture.completedFuture(null);
         }
         CompletableFuture<byte[]> state = process.requests.add(request);
-        process.withSession(open -> process.requests.answer(open.lines()))
+        process.withSession(open -> process.requests.answer(open.lines))
                 .whenComplete((done, e) -> state.complete(null));
         return state;
     }
@@ -188,7 +188,7 @@ final class LoopProcess {
 
     DealChannel deals() {
         ChannelSession open = process.session;
-        return open == null ? null : open.deals();
+        return open == null ? null : open.deals;
     }
 
     /** Sends a training loop the final model x, and waits for the script to exit. */

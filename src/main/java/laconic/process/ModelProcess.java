@@ -253,7 +253,7 @@ public final class ModelProcess implements AutoCloseable {
 
     private void onError(ProcessException error) {
         errors.onErrorReply(error);
-        if (session != null && !session.lines().isOpen()) {
+        if (session != null && !session.lines.isOpen()) {
             disconnect(true);
         }
     }
