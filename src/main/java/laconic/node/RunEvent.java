@@ -110,8 +110,8 @@ public sealed interface RunEvent
     record Batches(boolean areMissed, long more, long soFar) implements Trouble {
         @Override
         public String text() {
-            return (areMissed ? StoredText.MISSED : StoredText.REPEATED)
-                    + (more < soFar ? more + " more, and " + soFar + " so far." : more + ".");
+            return (areMissed ? StoredText.MISSED : StoredText.REPEATED) + (more < soFar ? more + " more, and " : "")
+                    + soFar + " so far.";
         }
     }
 }

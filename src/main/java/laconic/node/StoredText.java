@@ -38,7 +38,7 @@ public final class StoredText {
     private static final String NUMBER = "(\\d{1,9})";
     private static final Pattern OF_SLICE = Pattern.compile(SLICE_LOST.replace("%s", NUMBER));
     private static final Pattern OF_BATCHES =
-            Pattern.compile("(" + REPEATED + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + " so far)?.");
+            Pattern.compile("(" + REPEATED + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
     private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
             + String.join("|", RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
 

@@ -324,6 +324,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
+        job.saved.put(worker, new Saved(rounds, job.steps));
     }
 
     @Override

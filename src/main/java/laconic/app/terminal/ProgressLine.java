@@ -207,8 +207,8 @@ public final class ProgressLine implements Consumer<Report> {
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
             return String.join("  ", parts) + "  no step for " + Units.seconds(ofAll) + still;
         }
-        if (reported.sum(Field.WINDOW_S) == 0 && !still.isEmpty()) {
-            return String.join("  ", parts) + still + ", and the exchange waits";
+        if (reported.sum(Field.WINDOW_S) == 0 && reported.max(Field.STEP) > now.max(Field.STEP) && now.isDealt()) {
+            return parts.get(0) + "  the exchange waits" + still; // Losses and speeds come with the exchanges.
         }
         parts.addAll(LoopText.speeds(now, now.shares()));
         double left = DoubleStream.of(

@@ -61,4 +61,12 @@ class ProgressLineTest {
                 .startsWith("step 80  loss 0.5000 ")
                 .endsWith("0: 100% 1: 0%  worker 1 has taken no step for 15 s");
     }
+
+    @Test
+    void oldFiguresDoNotStandBesideANewStep() {
+        progress.accept(new Report.Script(1, 0, LoopProgress.parse("5,0,20,,,,0.5,,,0.25,1,0,0,0,5,,,1\n")));
+        progress.accept(new Report.Script(1, 0, LoopProgress.parse("10,0,40,,,,0.5,,,0.25,1,0,0,0,0,,,1\n")));
+
+        assertThat(progress.ofLoops(0)).isEqualTo("step 40  the exchange waits");
+    }
 }
