@@ -1,6 +1,6 @@
 """Reports a training loop's parameters to the JVM, and merges the server's answers into them.
 
-Both go through one vector in shared memory, and neither waits for the JVM. Each request for steps names the spans to merge and the
+Both go through one vector in shared memory, the window, and neither waits for the JVM. Each request for steps names the spans to merge and the
 spans to report, so a round with a fragment touches no other coordinate. `LoopVector` in the Java sources is the other end.
 """
 
@@ -19,6 +19,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
+from laconic._channel.protocol import mapped
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters
 from laconic._exchange.weight_copies import WeightCopies
 
@@ -39,12 +40,11 @@ class Exchange:
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self._rounding_errors: dict[int, torch.Tensor] = {}
         """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
-        self._has_residual = False
+        self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
 
     def open(self, path: str, merges: bool, dtype: torch.dtype = torch.float32) -> None:
-        flags = mmap.MAP_SHARED | getattr(mmap, "MAP_POPULATE", 0)  # Else page faults would slow down the first turn.
         with open(path, "r+b") as file:
-            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0, flags), np.float32)).view(dtype)
+            self.vector = torch.from_numpy(np.frombuffer(mmap.mmap(file.fileno(), 0), np.float32)).view(dtype)
         self.merges = merges
 
     def _exact(self, piece: Piece) -> torch.Tensor:
@@ -69,11 +69,13 @@ class Exchange:
 
         downloads: other pending copies from a GPU. The call waits once for all of them.
         """
+        self._report(spans, self.vector, downloads or _device.Downloads())
+
+    def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
         self.restore_residual()
         self.copies.take_masters()
-        downloads = downloads or _device.Downloads()
         for piece in self.trained.pieces(spans) if not group.current.process else ():
-            downloads.add(self._exact(piece), partial(self._write, self.vector[piece.place]))
+            downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
         downloads.wait()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
@@ -84,17 +86,20 @@ class Exchange:
 
     def merge(self, spans: Spans) -> None:
         """Adds these spans of the vector to the model, without waiting for a GPU."""
+        self._merge(spans, self.vector)
+
+    def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
         with self.copies.following(spans):
-            self._add(spans)
+            self._add(spans, vector)
             self._share(spans)
 
     @group.runs_on_leader
-    def _add(self, spans: Spans) -> None:
-        size = sum(stop - start for start, stop in spans) * self.vector.element_size()
+    def _add(self, spans: Spans, vector: torch.Tensor) -> None:
+        size = sum(span[1] - span[0] for span in spans) * vector.element_size()
         pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
         for piece in self.trained.pieces(spans):
             tensor = self.trained.tensor(piece.parameter)
-            change = _device.upload(self.vector[piece.place], tensor.device, pin)
+            change = _device.upload(vector[piece.window], tensor.device, pin)
             if tensor.element_size() < change.element_size():
                 self._set(piece, self._exact(piece) + change)
             else:
@@ -109,11 +114,12 @@ class Exchange:
     def restart(self, keep_residual: bool = False, observer: OnPiece | None = None) -> None:
         """Makes the training go on from the common model.
 
-        keep_residual: whether to store this worker's difference to the common model in the vector, for `restore_residual`.
+        keep_residual: whether to store this worker's difference to the common model, for `restore_residual`.
         """
-        if keep_residual:
-            self.report(self.trained.whole)
-        self._has_residual = keep_residual
+        residual = _on_disk(0 if group.current.process else self.trained.size, self.vector.dtype) if keep_residual else None
+        if residual is not None:
+            self._report(self.trained.whole, residual, _device.Downloads())
+        self._residual = residual
         self._rounding_errors.clear()
         with self.copies.following(self.trained.whole):
             self._take(self._begin_at, observer)
@@ -131,8 +137,8 @@ class Exchange:
             values.copy_(_device.upload(common, values.device))
 
     def _begin_at(self, piece: Piece, common: torch.Tensor) -> None:
-        if self._has_residual:
-            self.vector[piece.place].sub_(common)
+        if self._residual is not None:
+            self._residual[piece.place].sub_(common)
         if self.merges:
             self._set(piece, common)
         else:  # The steps begin at the common model as the parameters round it.
@@ -142,9 +148,9 @@ class Exchange:
 
     def restore_residual(self) -> None:
         """Adds the residual that `restart` has stored."""
-        if self._has_residual:
-            self._has_residual = False
-            self.merge(self.trained.whole)
+        residual, self._residual = self._residual, None
+        if residual is not None:
+            self._merge(self.trained.whole, residual)
 
     @group.runs_on_leader
     def differs(self) -> bool:
@@ -186,6 +192,12 @@ class Exchange:
         for tensor, value in zip(self.trained.tensors(), saved["parameters"]):
             tensor.copy_(value)
         self._rounding_errors = {index: errors.reshape(-1).to(self.trained.tensor(index).device) for index, errors in saved["lost"].items()}
+
+
+def _on_disk(count: int, dtype: torch.dtype) -> torch.Tensor:
+    """A vector in a temporary file, which goes with the tensor."""
+    with tempfile.TemporaryDirectory() as folder:
+        return torch.from_numpy(mapped(f"{folder}/vector", [max(1, count) * torch.finfo(dtype).bits // 32])[0]).view(dtype)
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

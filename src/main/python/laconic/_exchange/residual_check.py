@@ -5,7 +5,7 @@ from __future__ import annotations
 import numpy as np
 import torch
 
-from laconic._exchange.trained_parameters import Piece, Spans
+from laconic._exchange.trained_parameters import Piece, Spans, in_window
 
 SAMPLE = 4096
 
@@ -31,12 +31,12 @@ class ResidualCheck:
         return values.numpy()[-start % self._stride :: self._stride].astype(np.float64)
 
     def reported(self, vector: torch.Tensor, spans: Spans) -> None:
-        for start, stop in spans:
-            self._own[self._sampled(start, stop)] = self._sample(start, vector[start:stop])
+        for span in spans:
+            self._own[self._sampled(*span[:2])] = self._sample(span[0], vector[in_window(span)])
 
     def merged(self, vector: torch.Tensor, spans: Spans) -> None:
-        for start, stop in spans:
-            self._own[self._sampled(start, stop)] += self._sample(start, vector[start:stop])
+        for span in spans:
+            self._own[self._sampled(*span[:2])] += self._sample(span[0], vector[in_window(span)])
 
     def _sampled(self, start: int, stop: int) -> slice:
         return slice(-(-start // self._stride), -(-stop // self._stride))

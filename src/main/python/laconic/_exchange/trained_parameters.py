@@ -17,7 +17,10 @@ from laconic.errors import UsageError
 SAMPLE = 256
 
 Spans = Iterable[Sequence[int]]
-"""Parts of the flat vector, each as its first coordinate and the one behind its last."""
+"""Parts of the flat vector, each as its first coordinate and the one behind its last.
+
+A third number is the span's first index in the window, the memory that the loop shares with the JVM. It defaults to the first coordinate.
+"""
 
 
 class Piece(NamedTuple):
@@ -26,6 +29,7 @@ class Piece(NamedTuple):
     parameter: int
     inside: slice  # its place in the flattened parameter
     place: slice  # its place in the flat vector
+    window: slice  # its place in the window
 
 
 class TrainedParameters:
@@ -55,11 +59,12 @@ class TrainedParameters:
         return [as_real(p.detach()) for p in self.parameters]
 
     def pieces(self, spans: Spans) -> Iterator[Piece]:
-        for start, stop in spans:
-            parameter = bisect_right(self._bounds, start) - 1
+        for span in spans:
+            start, stop = span[:2]
+            parameter, shift = bisect_right(self._bounds, start) - 1, in_window(span).start - start
             while start < stop:
                 first, end = self._bounds[parameter], min(stop, self._bounds[parameter + 1])
-                yield Piece(parameter, slice(start - first, end - first), slice(start, end))
+                yield Piece(parameter, slice(start - first, end - first), slice(start, end), slice(start + shift, end + shift))
                 start, parameter = end, parameter + 1
 
     def values(self, piece: Piece) -> torch.Tensor:
@@ -84,6 +89,11 @@ class TrainedParameters:
     def devices(self) -> list[torch.device]:
         """The accelerators that hold the parameters."""
         return _device.devices_of(self.parameters)
+
+
+def in_window(span: Sequence[int]) -> slice:
+    first = span[2] if len(span) > 2 else span[0]
+    return slice(first, first + span[1] - span[0])
 
 
 def sample(tensor: torch.Tensor) -> torch.Tensor:

@@ -13,7 +13,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange.buffers import STATISTICS, Buffers
 from laconic._exchange.exchange import Exchange
-from laconic._exchange.trained_parameters import Spans
+from laconic._exchange.trained_parameters import Spans, in_window
 from laconic._loop.averages import Averages
 from laconic._loop.saved_objects import SavedObjects
 
@@ -38,7 +38,7 @@ class Soundness:
 
     def is_sound(self, reported: Spans, steps: int) -> bool:
         """Call it after the report's downloads. steps: those of the round."""
-        sums = [*self._maxima, *(float(self._exchange.vector[start:stop].sum()) for start, stop in reported if not group.current.process)]
+        sums = [*self._maxima, *(float(self._exchange.vector[in_window(span)].sum()) for span in reported if not group.current.process)]
         if group.current.from_leader(lambda: all(map(math.isfinite, sums))):
             self._sound_steps += steps
             return True
