@@ -1,12 +1,12 @@
 #!/usr/bin/env python3
-"""Trains a model of GPT-2's size with the automatic settings, while the links take one rate after the other.
+"""Trains a model of GPT-2's size at its own pace and with the automatic settings, while the links take one rate after the other.
 
 For each rate it prints the run's choice, the true turn, the share of time that a worker trains, and what its host sends. These are measured in the
 last 15 s of the first minute. The hosts are network namespaces on this machine (network.sh; root). A step takes 0.25 s and little of
-the processor, as on a GPU. It needs Linux, PyTorch, and 6 GB of memory for each host at the default size.
+the processor, as on a GPU. It needs Linux, PyTorch, and 4 GB of memory for each host at the default size.
 
-With --kill the last host is then killed, and gets its command again. It prints the longest time for which the others stood still, from that
-command until half a minute after the returned worker's first step.
+With --late the last host comes after 35 turns, when it needs the whole model. With --kill it is killed after a checkpoint, and gets its command
+again when that is ten turns old. Both print what the host receives before its first step, and the longest time for which the others stand still.
 """
 
 from __future__ import annotations
@@ -22,18 +22,18 @@ import subprocess
 import sys
 import tempfile
 import time
-from contextlib import suppress
 from pathlib import Path
 from typing import Callable
 
 from members import LACONIC, NETWORK, inside
 
 STEP_SECONDS = 0.25
-SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 45, 15, 300
-AWAY_SECONDS, RETURNED_SECONDS = 30, 30
+SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 45, 15, 700
+LATE_TURNS, AWAY_TURNS, RETURNED_SECONDS = 35, 10, 15
 PROGRESS_SECONDS = 5
 SHAPE = 1000, 2500
 MOVED_EVERY = 8
+TURN_BYTES = 0.145  # for each parameter: a sign, with its share of the scales and of the packets' headers
 
 
 def worker(layers: int, moments: bool, folder: Path) -> None:
@@ -44,11 +44,11 @@ def worker(layers: int, moments: bool, folder: Path) -> None:
     torch.manual_seed(1)
     model = torch.nn.ParameterList(torch.nn.Parameter(torch.randn(SHAPE).mul_(0.02)) for _ in range(layers))
     optimizer = torch.optim.AdamW(model.parameters(), 0)  # Without gradients its step does nothing.
-    with laconic.sync(model, optimizer) as run, torch.no_grad(), open(folder / f"steps-{run.rank}", "a", buffering=1) as steps:
+    with laconic.sync(model, optimizer, pace="own") as run, torch.no_grad(), open(folder / f"steps-{run.rank}", "a", buffering=1) as steps:
         noise = torch.randn(SHAPE[0] + 100, SHAPE[1]) * 1e-3
         for p in model if moments and not optimizer.state else ():
             optimizer.state[p] = {"step": torch.ones(()), "exp_avg": torch.ones_like(p), "exp_avg_sq": torch.ones_like(p)}
-        for step in run.steps(10**6):
+        for step, _ in enumerate(run.steps(10**6)):
             began = time.monotonic()
             for k in range(step % MOVED_EVERY, layers, MOVED_EVERY):
                 model[k].sub_(noise[(7 * k + 13 * step) % 100 :][: SHAPE[0]])
@@ -61,17 +61,27 @@ def output(*command: str) -> str:
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout
 
 
-def resident(host: int) -> int:
-    """The bytes of all processes of a host. A page that several processes map counts once."""
-    total = 0
-    for pid in output("ip", "netns", "pids", f"laconic-{host}").split():
-        with suppress(OSError, IndexError):  # It has just ended.
-            total += 1024 * int(Path(f"/proc/{pid}/smaps_rollup").read_text().split("Pss:")[1].split()[0])
-    return total
+def jvm_peak(host: int) -> int:
+    """The most bytes that the host's JVM has had in memory."""
+    statuses = [Path(f"/proc/{pid}/status").read_text() for pid in output("ip", "netns", "pids", f"laconic-{host}").split()]
+    return max(1024 * int(each.split("VmHWM:")[1].split()[0]) for each in statuses if each.split()[1] == "java")
+
+
+def received(host: int) -> int:
+    return int(output(*inside(host), "cat", "/sys/class/net/eth0/statistics/rx_bytes"))
 
 
 def step_times(folder: Path, worker: int) -> list[float]:
-    return [float(line) for line in (folder / f"steps-{worker}").read_text().split()]
+    file = folder / f"steps-{worker}"
+    return [float(line) for line in file.read_text().split()] if file.exists() else []
+
+
+def wait(what: str, has_come: Callable[[], object]) -> None:
+    deadline = time.monotonic() + START_SECONDS
+    while not has_come():
+        if time.monotonic() > deadline:
+            sys.exit(f"{what} has not come")
+        time.sleep(0.2)
 
 
 def counters(folder: Path) -> tuple[float, int, int]:
@@ -93,23 +103,35 @@ def measure(rate: str, folder: Path) -> str:
     return f"{rate}: a turn of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
 
 
-def kill_and_return(host: int, start: Callable[[int], None], folder: Path) -> str:
+def await_turns(turns: int, parameters: int, before: int = 0) -> None:
+    """Counts them by the bytes that host 1 has received, as signs."""
+    wait(f"turn {turns}", lambda: received(1) - before > turns * TURN_BYTES * parameters)
+
+
+def kill(host: int, parameters: int, folder: Path) -> None:
+    def checkpoints() -> list[float]:
+        return [file.stat().st_mtime for file in (folder / f"state-{host}").rglob("*.model")]
+
+    earlier = checkpoints()
+    wait("a checkpoint", lambda: checkpoints() != earlier)
+    before = received(1)
+    await_turns(AWAY_TURNS // 2, parameters, before)
     for pid in output("ip", "netns", "pids", f"laconic-{host}").split():
         os.kill(int(pid), signal.SIGKILL)
-    time.sleep(AWAY_SECONDS)
-    began = time.monotonic()
+    await_turns(AWAY_TURNS, parameters, before)
+
+
+def arrive(host: int, start: Callable[[int], None], parameters: int, folder: Path) -> str:
+    began, own, common = time.monotonic(), received(host), received(1)
     start(host)
-    while step_times(folder, host)[-1] < began:
-        if time.monotonic() > began + START_SECONDS:
-            sys.exit("the worker has not returned")
-        time.sleep(1)
-    back = min(at for at in step_times(folder, host) if at > began)
+    wait("the first step", lambda: max(step_times(folder, host), default=0) > began)
+    seconds, own, common = time.monotonic() - began, received(host) - own, received(1) - common
     time.sleep(RETURNED_SECONDS)
     others = [[*step_times(folder, worker), time.monotonic()] for worker in range(host)]
-    pauses = [[later - at - STEP_SECONDS for at, later in zip(times, times[1:]) if later > began] for times in others]
+    pause = max(later - at - STEP_SECONDS for times in others for at, later in zip(times, times[1:]) if later > began)
     return (
-        f"host {host} steps again {back - began:.0f} s after its command; the others stood still for at most {max(map(max, pauses)):.1f} s,"
-        f" and trained {min(map(len, pauses)) * STEP_SECONDS / (time.monotonic() - began):.0%} of that time"
+        f"host {host} steps {seconds:.0f} s after its command, and has received {own / parameters:.2f} bytes a parameter;"
+        f" host 1 has received {common / parameters:.2f} meanwhile; the others stood still for at most {pause:.1f} s"
     )
 
 
@@ -128,20 +150,19 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
         shutil.copy(Path(__file__).with_name(name), folder)
     parameters = layers * SHAPE[0] * SHAPE[1]
     script = ["busy.py", "worker", str(layers), str(int(args.moments)), str(folder)]
-    servers = hosts if args.server else 1
-    heap = f"-Xmx{500 + (16 + (1 + args.kill) * 32 // servers) * parameters // 10**6}m"  # Members on one machine do not know of each other.
+    heap = f"-Xmx{500 + 16 * parameters // 10**6}m"  # Members on one machine do not know of each other.
     environment = {"JDK_JAVA_OPTIONS": heap, **os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable}
     members: list[subprocess.Popen[bytes]] = []
 
     def start(host: int) -> None:
-        first = ["10.99.0.10:2551", "--members", str(hosts), "--out", "run"]
+        first = ["10.99.0.10:2551", "--members", f"{hosts - 1}..{hosts}" if args.late or args.kill else str(hosts), "--out", "run"]
         options = ["--plaintext", "--server", *first] if args.server else ["--token", token(folder)] if host else ["--invite", *first]
         variables = {**environment, "LACONIC_STATE": str(folder / f"state-{host}")}
         with (folder / f"printed-{host}").open("a") as printed:
             members.append(subprocess.Popen([*inside(host), LACONIC, "join", *options, *script], cwd=folder, env=variables, stdout=printed))
 
     try:
-        for host in range(hosts):
+        for host in range(hosts - args.late):
             start(host)
         deadline = time.monotonic() + START_SECONDS
         while not (folder / "steps-1").exists():
@@ -150,10 +171,14 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
             time.sleep(0.1)
         for rate in args.rates:
             print(measure(rate, folder), flush=True)
-        for host in 0, 1:
-            print(f"host {host} has {resident(host) / parameters - 4:.1f} bytes a parameter beside the script's model")
+        if args.late:
+            await_turns(LATE_TURNS, parameters)
+            print(f"late: {arrive(hosts - 1, start, parameters, folder)}", flush=True)
         if args.kill:
-            print(kill_and_return(hosts - 1, start, folder))
+            kill(hosts - 1, parameters, folder)
+            print(f"killed: {arrive(hosts - 1, start, parameters, folder)}")
+        for host in range(hosts):
+            print(f"the JVM of host {host} has taken at most {jvm_peak(host) / parameters:.1f} bytes a parameter")
     finally:
         for member in members:
             member.kill()
@@ -167,8 +192,11 @@ def main() -> None:
     parser.add_argument("--hosts", type=int, default=2, choices=range(2, 9), help="(default: 2)")
     parser.add_argument("--server", action="store_true", help="joins the hosts by address, not by token; each then serves a slice")
     parser.add_argument("--kill", action="store_true", help="kills the last host at the end, and lets it return")
+    parser.add_argument("--late", action="store_true", help="starts the last host when the others have trained for a while")
     parser.add_argument("--moments", action="store_true", help="gives the optimizer Adam's moments, which a returning worker must copy")
     args = parser.parse_args()
+    if (args.late or args.kill) and args.hosts < 3:
+        parser.error("--late and --kill need --hosts 3 or more")
     subprocess.run([LACONIC, "--version"], check=True)  # compiles if needed, which the hosts cannot
     subprocess.run([NETWORK, "up", str(args.hosts - 1)], check=True)
     try:

@@ -21,6 +21,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.node.Report;
 import laconic.node.StoredText;
+import laconic.process.TrainingLoop;
 import laconic.report.Version;
 
 /** Runs {@code laconic join} on the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
@@ -291,7 +292,7 @@ final class FirstMachine {
     private synchronized Report.ModelFile checkpointAndExport() {
         if (!isStopped) {
             isStopped = true;
-            Optional<String> cost = workers.loops().findFirst().map(each -> each.checkpoint(JoinedMachine.DEPARTURE));
+            Optional<String> cost = workers.loops().findFirst().map(TrainingLoop::checkpoint);
             cost.ifPresent(notices);
             stopCost = cost.map(each -> "; " + each).orElse("");
             OrderlyStop.record(stateFolder, stopCost);

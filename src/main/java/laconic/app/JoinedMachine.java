@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
@@ -23,8 +22,7 @@ import laconic.report.directory.AtomicFile;
 /** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
 final class JoinedMachine {
 
-    /** The time for a departure. Kubernetes and the shortest notices of spot instances give 30 s. */
-    static final Duration DEPARTURE = Duration.ofSeconds(27);
+    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
 
     /** The member keeps its scripts this much longer than it waits for the server, so that they can still write their model. */
     private static final Duration RESCUE = Duration.ofMinutes(30);
@@ -98,6 +96,7 @@ final class JoinedMachine {
             throws InterruptedException {
         Duration timeout = config.recovery().serverTimeout();
         long served = System.nanoTime();
+        long told = served;
         boolean advised = false;
         while (!end.isDone() && !dismissal.isDone()) {
             served = member.isReady() ? System.nanoTime() : served;
@@ -118,6 +117,13 @@ final class JoinedMachine {
                     .map(TrainingLoop::refusalOfReturn)
                     .filter(Objects::nonNull)
                     .forEach(sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
+            if (System.nanoTime() - told > PROGRESS_EVERY.toNanos()) {
+                told = System.nanoTime();
+                workers.loops()
+                        .map(TrainingLoop::takeFetchProgress)
+                        .filter(Objects::nonNull)
+                        .forEach(each -> notices.accept("this machine " + each.text()));
+            }
             Thread.sleep(POLL_MILLIS);
         }
         return null;
@@ -163,7 +169,6 @@ final class JoinedMachine {
             try {
                 CompletableFuture.allOf(
                                 workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new))
-                        .orTimeout(DEPARTURE.toSeconds(), TimeUnit.SECONDS)
                         .join();
                 notices.accept("this machine is leaving, and may be switched off");
             } catch (CompletionException e) {

@@ -14,7 +14,7 @@ public record SavedState(Chunks chunks, int format, boolean borrowed) {
      * The format that this release writes. All earlier formats are read, too. If you add, remove or move a field of a checkpoint, raise
      * this number, and check {@link StateReader#isBefore} where the field is read.
      */
-    public static final int FORMAT = 4;
+    public static final int FORMAT = 5;
 
     /** The oldest format of stored files. */
     public static final int FIRST = 2;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import laconic.math.StateVector;
 
 /**
  * Deserialises a node's state from a checkpoint. It accepts what {@link StateWriter} writes, reads nothing beyond the end, and allocates no
@@ -179,6 +180,27 @@ public final class StateReader {
             Arrays.fill(into, 0);
         } else {
             throw new DecodeException("a vector of another length than " + into.length);
+        }
+    }
+
+    /** Reads what {@link StateWriter#state} wrote, in place. Formats before 5 have every vector in float64. */
+    public void state(StateVector into) throws DecodeException {
+        if (!into.isPacked()) {
+            vector(into.doubles());
+        } else if (isBefore(5)) {
+            double[] wide = new double[into.length()];
+            vector(wide);
+            into.set(StateVector.of(wide));
+        } else {
+            for (int at = 0; at < into.length(); ) {
+                ByteBuffer bytes = ByteBuffer.wrap(chunk().bytes()).order(ByteOrder.LITTLE_ENDIAN);
+                int count = bytes.remaining() / Float.BYTES;
+                if (count > into.length() - at) {
+                    throw new DecodeException("a vector of another length than " + into.length());
+                }
+                bytes.asFloatBuffer().get(into.floats(), at, count);
+                at += count;
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 import laconic.math.StartVector;
+import laconic.math.StateVector;
 
 /**
  * Serialises a node's state for a checkpoint, which {@link StateReader} reads. Little-endian. Each part is twice as long as the one before,
@@ -125,6 +126,24 @@ public final class StateWriter {
         return this;
     }
 
+    /** A packed vector is a sequence of blobs with float32 numbers. */
+    public StateWriter state(StateVector value) {
+        if (!value.isPacked()) {
+            return vector(value.doubles());
+        }
+        for (int at = 0; at < value.length(); at += BORROWED_NUMBERS) {
+            int from = at;
+            int count = Math.min(BORROWED_NUMBERS, value.length() - from);
+            Chunks.Chunk lazy = new Chunks.Chunk(Float.BYTES * count, () -> {
+                ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * count).order(ByteOrder.LITTLE_ENDIAN);
+                bytes.asFloatBuffer().put(value.floats(), from, count);
+                return bytes.array();
+            });
+            blob(borrows ? lazy : Chunks.Chunk.of(lazy.bytes()));
+        }
+        return this;
+    }
+
     private StateWriter borrow(double[] value) {
         count(value.length).endPart();
         for (long at = 0; at < value.length; at += BORROWED_NUMBERS) {
@@ -170,7 +189,7 @@ public final class StateWriter {
         return borrowing(other.borrowed());
     }
 
-    private StateWriter rest(Chunks.Chunk chunk) {
+    public StateWriter rest(Chunks.Chunk chunk) {
         endPart();
         parts.add(chunk);
         return this;

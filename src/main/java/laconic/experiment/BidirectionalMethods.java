@@ -25,6 +25,7 @@ import static laconic.experiment.MethodMaker.entry;
 
 import java.util.List;
 import laconic.compress.Compressor;
+import laconic.compress.FragmentCompressor;
 import laconic.compress.Identity;
 import laconic.method.Aggregation;
 import laconic.method.Artemis;
@@ -186,7 +187,12 @@ final class BidirectionalMethods {
                 .with(r.residual())
                 .with(r.aggregation(
                         r.isAutomatic() ? Aggregation.meanBySpeeds(r.givenSteps()) : Aggregation.PLAIN_MEAN));
-        return r.roundsModel() ? method.inFloat32() : method;
+        if (!r.roundsModel()) {
+            return method;
+        }
+        // A packed residual has other bits, which a run with fixed settings must keep.
+        boolean packs = r.isAutomatic() && method.x().compressor() instanceof FragmentCompressor;
+        return packs ? method.inFloat32().withPackedResidual() : method.inFloat32();
     }
 
     private static Method dore(Recipe r) {

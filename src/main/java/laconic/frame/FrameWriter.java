@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import laconic.coding.Chunks;
 import laconic.math.Ranges;
@@ -92,7 +93,10 @@ final class FrameWriter {
     /** A count and that many numbers, from a vector in ranges. */
     FrameWriter vector(Ranges value) {
         varint(value.length());
-        value.each(0, value.length(), (array, from, count, at) -> doubles(array));
+        value.each(
+                0,
+                value.length(),
+                (array, from, count, at) -> doubles(value.isPacked() ? Arrays.copyOf(array, count) : array));
         return this;
     }
 

@@ -45,7 +45,7 @@ public interface Kernels {
     /** {@code x[to + j]} += {@code z[from + j]} for j &lt; count. Only the sum is rounded to float32. */
     void addRounded(double[] z, int from, int count, float[] x, int to);
 
-    /** As {@link #addRounded} if x is zero, without reading x. */
+    /** {@code x[to + j]} := {@code z[from + j]}, rounded to float32, for j &lt; count. */
     void narrow(double[] z, int from, int count, float[] x, int to);
 
     /** Rounds x_j to float32 for j = from … to − 1. */

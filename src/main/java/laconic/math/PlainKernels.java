@@ -180,7 +180,7 @@ final class PlainKernels implements Kernels {
     @Override
     public void narrow(double[] z, int from, int count, float[] x, int to) {
         for (int j = 0; j < count; j++) {
-            x[to + j] = (float) (z[from + j] + 0.0);
+            x[to + j] = (float) z[from + j];
         }
     }
 

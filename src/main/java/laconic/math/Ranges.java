@@ -2,6 +2,7 @@ package laconic.math;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 
 /** A vector stored in several arrays, one for each range of its coordinates. The arrays are not copied. */
 public final class Ranges {
@@ -15,16 +16,24 @@ public final class Ranges {
         void visit(double[] array, int from, int count, int at);
     }
 
-    private final List<double[]> arrays;
+    private final StateVector[] ranges;
     /** Range k has the coordinates from bounds[k] to bounds[k + 1]. */
     private final int[] bounds;
 
     public Ranges(List<double[]> arrays) {
-        this.arrays = arrays;
-        bounds = new int[arrays.size() + 1];
-        for (int k = 0; k < arrays.size(); k++) {
-            bounds[k + 1] = bounds[k] + arrays.get(k).length;
+        this(arrays.stream().map(StateVector::of).toArray(StateVector[]::new));
+    }
+
+    private Ranges(StateVector[] ranges) {
+        this.ranges = ranges;
+        bounds = new int[ranges.length + 1];
+        for (int k = 0; k < ranges.length; k++) {
+            bounds[k + 1] = bounds[k] + ranges[k].length();
         }
+    }
+
+    public static Ranges of(List<StateVector> ranges) {
+        return new Ranges(ranges.toArray(StateVector[]::new));
     }
 
     public static Ranges of(double[] whole) {
@@ -33,17 +42,21 @@ public final class Ranges {
 
     /** These vectors, one after the other. */
     public static Ranges joined(List<Ranges> vectors) {
-        return new Ranges(vectors.stream().flatMap(each -> each.arrays.stream()).toList());
+        return of(vectors.stream().flatMap(each -> Arrays.stream(each.ranges)).toList());
     }
 
     public int length() {
-        return bounds[arrays.size()];
+        return bounds[ranges.length];
     }
 
-    /** The vector in one array, which is a copy only if there are several ranges. */
+    public boolean isPacked() {
+        return ranges[0].isPacked();
+    }
+
+    /** The vector in one array, which is a copy only if it is packed or has several ranges. */
     public double[] whole() {
-        if (arrays.size() == 1) {
-            return arrays.get(0);
+        if (ranges.length == 1) {
+            return ranges[0].doubles();
         }
         double[] whole = new double[length()];
         each(0, whole.length, (array, from, count, at) -> System.arraycopy(array, from, whole, at, count));
@@ -52,41 +65,48 @@ public final class Ranges {
 
     /** Visits the coordinates {@code from} … {@code to} − 1 in their order. */
     public void each(int from, int to, Visitor visitor) {
-        int found = Arrays.binarySearch(bounds, from);
-        int at = from;
-        for (int k = found < 0 ? -found - 2 : found; at < to; k++) {
-            int end = Math.min(to, bounds[k + 1]);
-            visitor.visit(arrays.get(k), at - bounds[k], end - at, at);
-            at = end;
+        for (int k = rangeOf(from); bounds[k] < to; k++) {
+            int offset = bounds[k];
+            ranges[k].each(
+                    Math.max(from, offset) - offset,
+                    Math.min(to, bounds[k + 1]) - offset,
+                    (array, first, count, at) -> visitor.visit(array, first, count, offset + at));
+        }
+    }
+
+    private int rangeOf(int coordinate) {
+        int found = Arrays.binarySearch(bounds, coordinate);
+        return found < 0 ? -found - 2 : found;
+    }
+
+    /** As {@link StateVector#read(int, int, float[], int)}. */
+    public void read(int from, int count, float[] into, int at) {
+        for (int k = rangeOf(from); bounds[k] < from + count; k++) {
+            int first = Math.max(from, bounds[k]);
+            ranges[k].read(first - bounds[k], Math.min(from + count, bounds[k + 1]) - first, into, at + first - from);
         }
     }
 
     /** The coordinates {@code from} … {@code to} − 1, rounded to float32. */
     public float[] floats(int from, int to) {
         float[] floats = new float[to - from];
-        each(from, to, (array, first, count, at) -> {
-            for (int j = 0; j < count; j++) {
-                floats[at - from + j] = (float) array[first + j];
-            }
-        });
+        read(from, floats.length, floats, 0);
         return floats;
     }
 
     /** What this vector adds to {@link Vectors#digest(double[])} of a longer one, in which it begins at {@code offset}. */
     public long digest(int offset) {
-        long digest = 0;
-        for (int k = 0; k < arrays.size(); k++) {
-            double[] array = arrays.get(k);
-            int first = offset + bounds[k];
-            digest += ParallelPasses.sum(array.length, (from, to) -> {
-                long sum = 0;
-                for (int j = from; j < to; j++) {
-                    sum += Vectors.digest(array[j], first + j);
-                }
-                return sum;
-            });
-        }
-        return digest;
+        LongAdder digest = new LongAdder();
+        ParallelPasses.each(
+                length(),
+                (start, end) -> each(start, end, (array, from, count, at) -> {
+                    long sum = 0;
+                    for (int j = 0; j < count; j++) {
+                        sum += Vectors.digest(array[from + j], offset + at + j);
+                    }
+                    digest.add(sum);
+                }));
+        return digest.sum();
     }
 
     @Override
@@ -101,6 +121,6 @@ public final class Ranges {
 
     @Override
     public String toString() {
-        return length() + " coordinates in " + arrays.size() + " ranges";
+        return length() + " coordinates in " + ranges.length + " ranges";
     }
 }

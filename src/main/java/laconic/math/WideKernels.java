@@ -144,8 +144,8 @@ final class WideKernels implements Kernels {
     public void narrow(double[] z, int from, int count, float[] x, int to) {
         int whole = count - count % N;
         for (int j = 0; j < whole; j += N) {
-            DoubleVector sum = DoubleVector.fromArray(DOUBLES, z, from + j).add(0.0);
-            ((FloatVector) sum.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(x, to + j);
+            DoubleVector wide = DoubleVector.fromArray(DOUBLES, z, from + j);
+            ((FloatVector) wide.convertShape(VectorOperators.D2F, FLOATS, 0)).intoArray(x, to + j);
         }
         PLAIN.narrow(z, from + whole, count - whole, x, to + whole);
     }

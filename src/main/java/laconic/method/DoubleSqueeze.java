@@ -2,7 +2,11 @@ package laconic.method;
 
 import java.util.List;
 import laconic.compress.Compressor;
+import laconic.compress.FragmentCompressor;
+import laconic.compress.Payload;
 import laconic.math.Formula;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
 import laconic.replica.Local;
@@ -25,7 +29,8 @@ import laconic.replica.Writer;
  *
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
-public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual, Aggregation aggregation)
+public record DoubleSqueeze(
+        Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual, Aggregation aggregation, boolean packsResidual)
         implements ServerMethod.Coordinatewise {
 
     /** Where a worker stores its residual, the part that it has not sent. */
@@ -53,21 +58,27 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
                 Stream.broadcast("x", x0, Fold.add(t -> -optimiser.gamma().at(t)), down),
                 Stream.messages("c", n, x0.length, up),
                 Residual.BESIDE_MODEL,
-                Aggregation.PLAIN_MEAN);
+                Aggregation.PLAIN_MEAN,
+                false);
     }
 
     /** A copy with the workers' residuals in another place. */
     public DoubleSqueeze with(Residual place) {
-        return new DoubleSqueeze(optimiser, x, c, place, aggregation);
+        return new DoubleSqueeze(optimiser, x, c, place, aggregation, packsResidual);
     }
 
     public DoubleSqueeze with(Aggregation rule) {
-        return new DoubleSqueeze(optimiser, x, c, residual, rule);
+        return new DoubleSqueeze(optimiser, x, c, residual, rule, packsResidual);
     }
 
-    /** A copy whose model is rounded to float32 after each increment. */
+    /** A copy whose model is rounded to float32 after each increment. A training loop's model is then stored in float32, too. */
     public DoubleSqueeze inFloat32() {
-        return new DoubleSqueeze(optimiser, x.inFloat32(), c, residual, aggregation);
+        return new DoubleSqueeze(optimiser, x.inFloat32(leavesResidual()), c, residual, aggregation, packsResidual);
+    }
+
+    /** A copy whose server rounds its residual to float32 after each round. It must have fragments, and no momentum. */
+    public DoubleSqueeze withPackedResidual() {
+        return new DoubleSqueeze(optimiser, x, c, residual, aggregation, true);
     }
 
     @Override
@@ -107,14 +118,33 @@ public record DoubleSqueeze(Optimiser.Sgd optimiser, Stream x, Stream c, Residua
     @Override
     public ServerHalf server(ServerEnds ends) {
         Writer x = ends.down(this.x);
+        if (packsResidual) {
+            return ServerHalf.showing(x, packedStep(ends, x));
+        }
         double[] residual = ends.zeros(this.x.width());
         // A step of −1 adds the direction to the residual.
         Descent add =
                 new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));
         Aggregation.Combiner combined = aggregation.at(ends, c);
-        return ServerHalf.of(x::now, (t, responders) -> {
+        return ServerHalf.showing(x, (t, responders) -> {
             add.step(t, combined.of(t, responders));
             x.write(t, residual).addTo(residual, -1);
         });
+    }
+
+    /** Widens only the coordinates that a round touches. */
+    private ServerHalf.Closing packedStep(ServerEnds ends, Writer answers) {
+        StateVector stored = ends.packedZeros(x.width());
+        Aggregation.Combiner combined = aggregation.at(ends, c);
+        Messages messages = new Messages(ends, c);
+        double[] wide = ends.scratch("residual", x.width());
+        return (t, responders) -> {
+            Span answered = ((FragmentCompressor) x.compressor()).span().apply(t);
+            Span span = messages.of(responders).stream().map(Payload::span).reduce(answered, Span::hull);
+            stored.read(span.from(), span.length(), wide, span.from());
+            combined.of(t, responders).addTo(wide, 1);
+            answers.write(t, wide).addTo(wide, -1);
+            stored.write(span.from(), span.length(), wide, span.from());
+        };
     }
 }

@@ -35,9 +35,9 @@ public final class Messages {
     public static ServerMethod.WorkerHalf worker(ServerMethod.WorkerEnds ends, Stream x, Stream up) {
         Reader at = ends.down(x);
         Writer messages = ends.up(up);
-        double[] gradient = ends.scratch("gradient", at.now().length);
+        double[] gradient = ends.scratch("gradient", at.state().length());
         return (t, oracle) -> {
-            oracle.gradient(at.now(), gradient);
+            oracle.gradientAt(at.state(), gradient);
             messages.write(t, gradient);
         };
     }

@@ -1,6 +1,7 @@
 package laconic.method;
 
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 
 /**
  * Gives a method the gradients of a node's local function f_i, over all of its data or over mini-batches. Round and number determine a
@@ -33,6 +34,11 @@ public interface Oracle {
     /** The gradient over the step's first mini-batch. MARINA and 2Direction request that batch at two points. */
     default void gradient(double[] x, double[] into) {
         gradient(x, 0, into);
+    }
+
+    /** The gradient at a replica's state. An oracle for large models does not copy a packed state. */
+    default void gradientAt(StateVector x, double[] into) {
+        gradient(x.doubles(), into);
     }
 
     /** The gradient at a point in ranges. The point must stay unchanged until the step is settled. */

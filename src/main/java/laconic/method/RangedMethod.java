@@ -5,6 +5,7 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
@@ -71,7 +72,7 @@ public final class RangedMethod implements ServerMethod {
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Scratch scratch = new SharedScratch();
+        Scratch scratch = ends.scratchOfRanges();
         List<ServerHalf> halves = IntStream.range(0, ranges.size())
                 .mapToObj(r -> ranges.get(r).server(new RangeEnds(ends, r, scratch)))
                 .toList();
@@ -105,7 +106,7 @@ public final class RangedMethod implements ServerMethod {
 
             @Override
             public Ranges ranges() {
-                return new Ranges(halves.stream().map(ServerHalf::model).toList());
+                return Ranges.joined(halves.stream().map(ServerHalf::ranges).toList());
             }
         };
     }
@@ -131,6 +132,11 @@ public final class RangedMethod implements ServerMethod {
         @Override
         public double[] zeros(int length) {
             return all.zeros(length);
+        }
+
+        @Override
+        public StateVector packedZeros(int length) {
+            return all.packedZeros(length);
         }
 
         @Override

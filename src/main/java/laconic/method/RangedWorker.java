@@ -9,6 +9,7 @@ import laconic.math.Draw;
 import laconic.math.Formula;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
 import laconic.replica.Reader;
@@ -30,6 +31,18 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
 
         private Asked() {
             super("a range has named its point", null, false, false);
+        }
+    }
+
+    /** An oracle that takes every point without a copy. */
+    private interface RangeOracle extends Oracle {
+
+        @Override
+        void gradientAt(StateVector x, double[] into);
+
+        @Override
+        default void gradient(double[] x, int h, double[] into) {
+            gradientAt(StateVector.of(x), into);
         }
     }
 
@@ -60,14 +73,14 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         round = t;
         newest = null;
         gradient = null;
-        List<double[]> point = new ArrayList<>();
+        List<StateVector> point = new ArrayList<>();
         int offset = 0;
         for (Range range : ranges) {
             range.offset = offset;
             range.addPoint(point);
-            offset += point.get(range.index).length;
+            offset += point.get(range.index).length();
         }
-        gradient = oracle.gradient(new Ranges(point));
+        gradient = oracle.gradient(Ranges.of(point));
         ranges.forEach(Range::step);
     }
 
@@ -84,9 +97,9 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
             this.index = index;
         }
 
-        void addPoint(List<double[]> point) {
+        void addPoint(List<StateVector> point) {
             try {
-                half.step(round, (x, h, into) -> {
+                half.step(round, (RangeOracle) (x, into) -> {
                     point.add(x);
                     throw Asked.SIGNAL;
                 });
@@ -96,7 +109,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         }
 
         void step() {
-            half.step(round, (x, h, into) -> gradient.read(offset, into));
+            half.step(round, (RangeOracle) (x, into) -> gradient.read(offset, into));
             uplinks.forEach(uplink -> uplink.pendingPayload().shrink());
             newest = this;
         }

@@ -5,6 +5,7 @@ import java.util.function.Supplier;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 import laconic.replica.Local;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -147,6 +148,26 @@ public non-sealed interface ServerMethod extends Method {
             return of(model::x, model::open, model::open, closing);
         }
 
+        /** A half whose model is the state of a broadcast. */
+        static ServerHalf showing(Writer x, Closing closing) {
+            return new ServerHalf() {
+                @Override
+                public void close(long round, Responders responders) {
+                    closing.close(round, responders);
+                }
+
+                @Override
+                public double[] model() {
+                    return x.now();
+                }
+
+                @Override
+                public Ranges ranges() {
+                    return Ranges.of(List.of(x.state()));
+                }
+            };
+        }
+
         /** A half with nothing to do before the workers are asked. */
         static ServerHalf of(Supplier<double[]> model, Closing closing) {
             return of(model, (round, participants) -> {}, closing);
@@ -201,6 +222,11 @@ public non-sealed interface ServerMethod extends Method {
         default double[] scratch(String purpose, int length) {
             return new double[length];
         }
+
+        /** The temporary arrays of this node's ranges. The slices of a worker share them, so they stay in the processor's cache. */
+        default Scratch scratchOfRanges() {
+            return new SharedScratch();
+        }
     }
 
     /** The server's context: gives a method the server's stream endpoints (writers and readers), private vectors and coins. */
@@ -223,6 +249,11 @@ public non-sealed interface ServerMethod extends Method {
         /** A {@link #vector} that starts at zero. */
         default double[] zeros(int length) {
             return vector(new double[length]);
+        }
+
+        /** Like {@link #zeros}, but may be stored in float32. */
+        default StateVector packedZeros(int length) {
+            return StateVector.of(zeros(length));
         }
 
         /**
@@ -255,10 +286,5 @@ public non-sealed interface ServerMethod extends Method {
 
         /** The result of the server's coin toss in this round. */
         boolean coin(Purpose coin);
-
-        /** The temporary arrays of this worker's ranges. The slices of a worker share them, so they stay in the processor's cache. */
-        default Scratch scratchOfRanges() {
-            return new SharedScratch();
-        }
     }
 }

@@ -7,6 +7,7 @@ import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.method.Oracle;
 
@@ -67,7 +68,7 @@ public interface Gradients extends NodeFuture {
      * @param span the coordinates, counted within the range
      * @param counted the payload that the server has counted; null for none
      */
-    default void beforeChange(int offset, double[] x, Span span, Payload counted) {}
+    default void beforeChange(int offset, StateVector x, Span span, Payload counted) {}
 
     /**
      * For a worker that returns while the others train: begins the slow work before the next gradient, unless that has begun.
@@ -79,6 +80,9 @@ public interface Gradients extends NodeFuture {
         return true;
     }
 
+    /** The worker has fetched more of the model. */
+    default void onFetch(FetchProgress progress) {}
+
     /** As {@link laconic.method.Responders#effectiveWorkers}. A slice on this node uses it. */
     default double effectiveWorkers() {
         return Double.NaN;
@@ -89,7 +93,7 @@ public interface Gradients extends NodeFuture {
         return false;
     }
 
-    /** The node has written a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
+    /** The node writes a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 
     /** Appends the source's state, if any, to the node's. That includes changes that wait for {@link #settle}. */

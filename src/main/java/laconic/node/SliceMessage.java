@@ -58,10 +58,17 @@ public sealed interface SliceMessage extends Message.OfSlices {
      * @param held how many streams the last reply has covered
      * @param versions of all the worker's replicas
      */
-    record RangesRequest(long number, int incarnation, int held, List<Long> versions) implements Transfer {}
+    record RangesRequest(long number, int incarnation, int held, List<Long> versions) implements Transfer {
+
+        /** Stands for the version of a replica that needs the whole state. */
+        public static final long NO_STATE = 1L << 48;
+    }
 
     /** The reply: a downlink that asks for no step, with offers for the first streams only. */
     record RangesReply(long number, Message.Downlink downlink) implements Transfer {
+
+        /** The number of a reply without offers, which tells the worker to begin its requests. */
+        public static final long UNASKED = 0;
 
         @Override
         public long payloadBits() {

@@ -1,5 +1,6 @@
 package laconic.node;
 
+import java.util.List;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -9,6 +10,7 @@ import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.Oracle;
 
 /**
@@ -40,6 +42,15 @@ public final class StepGradients {
                 throw NotReady.SIGNAL;
             }
             lastGradient = into;
+        }
+
+        @Override
+        public void gradientAt(StateVector x, double[] into) {
+            if (x.isPacked()) {
+                gradient(Ranges.of(List.of(x))).read(0, into);
+            } else {
+                gradient(x.doubles(), into);
+            }
         }
 
         @Override
@@ -143,7 +154,7 @@ public final class StepGradients {
         waiting = false;
     }
 
-    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         source.beforeChange(offset, x, span, counted);
     }
 

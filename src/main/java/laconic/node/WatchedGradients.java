@@ -5,6 +5,7 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
 import laconic.math.Span;
+import laconic.math.StateVector;
 
 /** A wrapper of a gradient source, with which a host simulates or measures compute time. By default it delegates to the source. */
 public interface WatchedGradients extends Gradients {
@@ -42,7 +43,7 @@ public interface WatchedGradients extends Gradients {
     }
 
     @Override
-    default void beforeChange(int offset, double[] x, Span span, Payload counted) {
+    default void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         source().beforeChange(offset, x, span, counted);
     }
 
@@ -74,5 +75,10 @@ public interface WatchedGradients extends Gradients {
     @Override
     default void load(StateReader in) throws DecodeException {
         source().load(in);
+    }
+
+    @Override
+    default void onFetch(FetchProgress progress) {
+        source().onFetch(progress);
     }
 }

@@ -1,5 +1,7 @@
 package laconic.node;
 
+import java.util.concurrent.CompletableFuture;
+import laconic.coding.Ring;
 import laconic.coding.SavedState;
 
 /** Stores a worker's latest checkpoint, so that the worker's next process can load it. */
@@ -17,6 +19,21 @@ public interface WorkerDisk {
 
     /** Replaces the checkpoint. After a failure the previous one remains. */
     void write(SavedState checkpoint) throws Failure;
+
+    /** As {@link #write}, in another thread if the host has any. Completes with the write's nanoseconds, or with its {@link Failure}. */
+    default CompletableFuture<Long> writeLater(SavedState checkpoint) {
+        try {
+            write(checkpoint);
+            return CompletableFuture.completedFuture(0L);
+        } catch (Failure e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** Temporary room for so many bytes; null if there is none. A disk that writes in another thread must have it. */
+    default Ring ring(long bytes) {
+        return null;
+    }
 
     /** The newest checkpoint on this machine, which may be of another rank; null if there is none. */
     SavedState read() throws Failure;

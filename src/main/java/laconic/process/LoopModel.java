@@ -13,7 +13,9 @@ import laconic.loop.choice.LocalStepPlan;
 import laconic.loop.choice.RoundSettings;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.Oracle;
+import laconic.node.FetchProgress;
 import laconic.node.Message;
 
 /** A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. */
@@ -54,6 +56,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             processes.storeStart(folder);
         }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
+        processes.loop(worker).turnRounds = (int) fields.get("fragments");
         fields.put("delay", plan.delay());
         if (checkpointed) {
             checkpointed = false;
@@ -105,12 +108,17 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
+    public void onFetch(FetchProgress progress) {
+        processes.loop(worker).onFetch(progress);
+    }
+
+    @Override
     boolean asksAtReplica() {
         return plan.residualInModel();
     }
 
     @Override
-    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         vector.beforeChange(offset, x, span, counted);
     }
 

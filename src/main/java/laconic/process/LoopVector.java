@@ -1,9 +1,7 @@
 package laconic.process;
 
 import java.io.IOException;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,17 +18,18 @@ import laconic.loop.choice.LocalStepPlan;
 import laconic.math.Kernels;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.node.DeclinedException;
 import laconic.process.vector.Numbers;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.ScratchBlock;
-import laconic.process.vector.SharedMemory;
-import laconic.store.TemporaryFolder;
+import laconic.process.vector.Window;
 
 /**
- * The shared-memory vector through which a training loop reports to its worker, and gets the server's answer. {@code exchange.py} is the
+ * The vector through which a training loop reports to its worker, and gets the server's answer. {@code exchange.py} is the
  * other end. Each request for steps names the spans that the loop adds to its model, and the spans that it reports after the steps.
+ * Only these spans are in shared memory, in a {@link Window}.
  *
  * <table>
  * <caption>x is the common model and x′ the next one, y the loop's model, and c the counted uplink</caption>
@@ -46,9 +45,6 @@ final class LoopVector {
 
     /** The length of the pieces in a checkpoint. */
     private static final int CHECKPOINT_PIECE = 1 << 20;
-
-    /** Space that must stay free in the first folder. Otherwise the file goes to disk. */
-    private static final long SPARE_BYTES = 1L << 30;
 
     /**
      * A span for which x − c is held, until x′ is known.
@@ -68,8 +64,7 @@ final class LoopVector {
     private final TreeMap<Integer, Held> held = new TreeMap<>();
 
     private List<Span> reported = List.of();
-    private Path file;
-    private SharedMemory memory;
+    private Window window;
 
     /** Whether the loop's model continues from the worker's last step. If not, the loop loads the whole model. */
     private boolean valid;
@@ -86,34 +81,45 @@ final class LoopVector {
         kernels = Kernels.of(dimension);
     }
 
-    /** The mapped vector. The first call creates its file. */
-    synchronized SharedMemory memory() {
-        if (memory == null) {
-            long bytes = (long) precision.bytes() * dimension;
-            try {
-                file = Files.createTempFile(folder(bytes), "laconic-vector-", "");
-                try (OutputStream zeros =
-                        Files.newOutputStream(file)) { // A full disk must fail here, and not in the mapping.
-                    byte[] block = new byte[Float.BYTES * VectorTransfer.BLOCK];
-                    for (long left = bytes; left > 0; left -= block.length) {
-                        zeros.write(block, 0, (int) Math.min(left, block.length));
-                    }
-                }
-                memory = new SharedMemory(file, dimension, precision);
-            } catch (IOException e) {
-                throw new DeclinedException(
-                        "the temporary folder needs room for " + (bytes >> 20) + " MB: " + e.getMessage());
-            }
-        }
-        return memory;
+    /** The first call creates the window's file. */
+    private synchronized Window window() throws IOException {
+        window = window == null ? new Window(besideProcess, dimension, precision) : window;
+        return window;
     }
 
-    private Path folder(long bytes) throws IOException {
-        if (besideProcess != null) {
-            return besideProcess;
+    private List<Window.Placed> place(Span span) {
+        try {
+            return window().place(span);
+        } catch (IOException e) {
+            throw noRoom(e);
         }
-        Path folder = TemporaryFolder.inMemory();
-        return Files.getFileStore(folder).getUsableSpace() >= bytes + SPARE_BYTES ? folder : TemporaryFolder.onDisk();
+    }
+
+    private void clearWindow() {
+        try {
+            window().clear();
+        } catch (IOException e) {
+            throw noRoom(e);
+        }
+    }
+
+    private DeclinedException noRoom(IOException e) {
+        long megabytes = (long) precision.bytes() * dimension >> 20;
+        return new DeclinedException("the temporary folder needs room for " + megabytes + " MB: " + e.getMessage());
+    }
+
+    /** Work on {@code count} coordinates from {@code from} on, which {@code numbers} has from {@code at} on. */
+    private interface Pass {
+        void over(ScratchBlock block, int from, int count, Numbers numbers, int at);
+    }
+
+    private void inWindow(Span span, Pass pass) {
+        place(span).forEach(each -> run(each.span(), window.memory(), each.at(), pass));
+    }
+
+    private static void run(Span span, Numbers numbers, int at, Pass pass) {
+        ScratchBlock.inParallel(
+                span.length(), (block, done, count) -> pass.over(block, span.from() + done, count, numbers, at + done));
     }
 
     /** The last request for steps. The next request must wait for its reply. */
@@ -135,57 +141,58 @@ final class LoopVector {
 
     /** Writes the change that the loop must add, and returns the fields of a round's request. x is the round's model, and z is x − x⁰. */
     Map<String, Object> prepare(long round, Parameters x, Ranges z) {
-        memory();
         boolean merges = valid && !pendingRequest.isCompletedExceptionally();
         List<Span> changed = new ArrayList<>();
         if (merges && plan.residualInModel()) {
-            ScratchBlock.Pass next = (block, from, count) -> z.each(
-                    from,
-                    from + count,
-                    (array, first, some, at) -> precision.round(kernels, array, first, block, at - from, some));
-            held.values().forEach(each -> changed.add(writeChange(each, next)));
+            held.values().forEach(each -> changed.add(writeChange(each, Parameters.of(z))));
         } else if (merges) {
-            changed.add(writeChange(
-                    new Held(Span.all(dimension), null),
-                    (block, from, count) -> precision.read(x, from, block, count)));
+            changed.add(writeChange(new Held(Span.all(dimension), null), x));
         }
+        List<int[]> toMerge = described(changed);
         invalidate();
+        clearWindow(); // The loop merges before it reports.
         reported = plan.residualInModel() ? fragments.spans(round) : List.of(Span.all(dimension));
         return Map.of(
-                "vector", file.toString(),
-                "merge", merges,
-                "residual", plan.residualInModel(),
-                "changed", joined(changed),
-                "report", joined(reported),
-                "fragments", plan.residualInModel() ? fragments.period(round) : 1);
+                "vector",
+                window.path().toString(),
+                "merge",
+                merges,
+                "residual",
+                plan.residualInModel(),
+                "changed",
+                toMerge,
+                "report",
+                described(reported),
+                "fragments",
+                plan.residualInModel() ? fragments.period(round) : 1);
     }
 
-    /** Replaces the held values by the values that {@code next} gives the block, minus the held ones. */
-    private Span writeChange(Held before, ScratchBlock.Pass next) {
-        int first = before.span.from();
-        ScratchBlock.inParallel(before.span.length(), (block, from, count) -> {
-            next.over(block, first + from, count);
+    /** Replaces the held values by those of {@code next}, minus the held ones. */
+    private Span writeChange(Held before, Parameters next) {
+        inWindow(before.span, (block, from, count, memory, at) -> {
+            precision.read(next, from, block, count);
             if (before.detached == null) {
-                precision.subtract(memory, first + from, block, count);
+                precision.subtract(memory, at, block, count);
             } else {
-                precision.subtract(before.detached, from, block, count);
+                precision.subtract(before.detached, from - before.span.from(), block, count);
             }
-            precision.put(memory, first + from, block, count);
+            precision.put(memory, at, block, count);
         });
         return before.span;
     }
 
-    /** Ascending spans as pairs of bounds. Neighbours become one pair. */
-    private static List<int[]> joined(List<Span> spans) {
-        List<int[]> pairs = new ArrayList<>();
-        for (Span span : spans) {
-            if (!pairs.isEmpty() && pairs.get(pairs.size() - 1)[1] == span.from()) {
-                pairs.get(pairs.size() - 1)[1] = span.to();
-            } else if (!span.isEmpty()) {
-                pairs.add(new int[] {span.from(), span.to()});
+    /** Ascending spans, each as its two bounds and its index in the window. Neighbours become one. */
+    private List<int[]> described(List<Span> spans) {
+        List<int[]> triples = new ArrayList<>();
+        spans.stream().flatMap(span -> place(span).stream()).forEach(each -> {
+            int[] last = triples.isEmpty() ? null : triples.get(triples.size() - 1);
+            if (last != null && last[1] == each.span().from() && last[2] + last[1] - last[0] == each.at()) {
+                last[1] = each.span().to();
+            } else {
+                triples.add(new int[] {each.span().from(), each.span().to(), each.at()});
             }
-        }
-        return pairs;
+        });
+        return triples;
     }
 
     /**
@@ -197,14 +204,14 @@ final class LoopVector {
         for (Span each : reported) {
             Span span = each.and(new Span(offset, offset + into.length));
             AtomicBoolean finite = new AtomicBoolean(true);
-            ScratchBlock.inParallel(span.length(), (block, from, count) -> {
+            inWindow(span, (block, from, count, memory, at) -> {
                 if (plan.merges()) {
-                    precision.read(x, span.from() + from, block, count);
-                    precision.subtract(memory, span.from() + from, block, count);
+                    precision.read(x, from, block, count);
+                    precision.subtract(memory, at, block, count);
                 } else {
-                    precision.get(memory, span.from() + from, block, count);
+                    precision.get(memory, at, block, count);
                 }
-                if (!precision.widen(kernels, block, count, into, span.from() - offset + from)) {
+                if (!precision.widen(kernels, block, count, into, from - offset)) {
                     finite.set(false);
                 }
             });
@@ -218,8 +225,8 @@ final class LoopVector {
     }
 
     /** As {@link laconic.node.Gradients#beforeChange}. Without fragments whole ranges are held, as the checkpoint's format needs it. */
-    void beforeChange(int offset, double[] z, Span span, Payload counted) {
-        Span wanted = (plan.fragments() == 0 ? Span.all(z.length) : span).shifted(offset);
+    void beforeChange(int offset, StateVector z, Span span, Payload counted) {
+        Span wanted = (plan.fragments() == 0 ? Span.all(z.length()) : span).shifted(offset);
         for (int from = wanted.from(); valid && from < wanted.to(); ) {
             Map.Entry<Integer, Held> before = held.floorEntry(from);
             if (before != null && before.getValue().span.to() > from) {
@@ -233,27 +240,27 @@ final class LoopVector {
         }
     }
 
-    private void hold(Span span, int offset, double[] z, Payload counted) {
+    private void hold(Span span, int offset, StateVector z, Payload counted) {
         Numbers detached = pendingRequest.isDone() ? null : Numbers.zeros(span.length(), precision);
         held.put(span.from(), new Held(span, detached));
         boolean byParts = counted != null && counted.hasParts();
-        double[] rest = counted == null || byParts ? z : z.clone();
+        StateVector rest = counted == null || byParts ? z : StateVector.of(z.copy());
         if (rest != z) {
-            counted.addTo(rest, -1);
+            counted.addTo(rest.doubles(), -1);
         }
-        int first = span.from() - offset;
-        ScratchBlock.inParallel(span.length(), (block, from, count) -> {
-            System.arraycopy(rest, first + from, block.wide, 0, count);
+        Pass pass = (block, from, count, numbers, at) -> {
+            rest.read(from - offset, count, block.wide, 0);
             if (byParts) {
-                counted.addTo(block.wide, 0, -1, first + from, first + from + count);
+                counted.addTo(block.wide, 0, -1, from - offset, from - offset + count);
             }
             precision.round(kernels, block, count);
-            if (detached == null) {
-                precision.put(memory, span.from() + from, block, count);
-            } else {
-                precision.put(detached, from, block, count);
-            }
-        });
+            precision.put(numbers, at, block, count);
+        };
+        if (detached == null) {
+            inWindow(span, pass);
+        } else {
+            run(span, detached, 0, pass);
+        }
     }
 
     /** Writes what the next merge needs to a checkpoint, unless the loop is ahead of the checkpoint. */
@@ -274,7 +281,8 @@ final class LoopVector {
         for (Span piece : storedPieces()) {
             out.vector(piece.length(), () -> {
                 double[] exact = new double[piece.length()];
-                memory.from(piece.from(), precision).read(0, exact.length, exact, 0);
+                inWindow(piece, (block, from, count, memory, at) -> memory.from(at, precision)
+                        .read(0, count, exact, from - piece.from()));
                 return exact;
             });
         }
@@ -300,10 +308,10 @@ final class LoopVector {
         for (Span piece : storedPieces()) {
             double[] exact = new double[piece.length()];
             in.vector(exact);
-            ScratchBlock.each(0, exact.length, (block, from, count) -> {
-                System.arraycopy(exact, from, block.wide, 0, count);
+            inWindow(piece, (block, from, count, memory, at) -> {
+                System.arraycopy(exact, from - piece.from(), block.wide, 0, count);
                 precision.round(kernels, block, count);
-                precision.put(memory(), piece.from() + from, block, count);
+                precision.put(memory, at, block, count);
             });
         }
     }
@@ -321,12 +329,10 @@ final class LoopVector {
         return pieces;
     }
 
-    /** Removes the file. Its memory is free when both ends have dropped their mappings. */
     synchronized void discard() {
-        if (memory != null) {
+        if (window != null) {
             try {
-                memory.close();
-                Files.deleteIfExists(file);
+                window.discard();
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }

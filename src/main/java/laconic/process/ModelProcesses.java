@@ -178,15 +178,6 @@ public final class ModelProcesses implements AutoCloseable {
         return isStart == null || runStart != null;
     }
 
-    /** Fetches the run's initial model if this JVM lacks it, and makes the shared vector. */
-    synchronized CompletableFuture<?> prepareVectors(int worker) {
-        LoopVector vector = vectors.get(worker);
-        return vector == null
-                ? start(worker)
-                : CompletableFuture.allOf(
-                        start(worker), CompletableFuture.runAsync(vector::memory, LoopProcesses.THREADS));
-    }
-
     /** From this machine's disk, or else from another worker. */
     private CompletableFuture<StoredVector> findStart(TrainingLoop loop) {
         Path folder = loop.folder();

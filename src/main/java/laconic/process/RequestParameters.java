@@ -4,7 +4,7 @@ import java.lang.invoke.VarHandle;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 
-/** The parameters of a request to a script. Another thread may {@link #copy} them while the worker overwrites them. */
+/** The parameters of a request to a script. Another thread may read them while the worker overwrites them. */
 final class RequestParameters implements Parameters {
 
     private final Parameters point;
@@ -69,9 +69,8 @@ final class RequestParameters implements Parameters {
     }
 
     @Override
-    public Parameters copy(int dimension) {
-        Parameters copy = overwritten ? null : point.copy(dimension);
+    public boolean isOverwritten() {
         VarHandle.acquireFence();
-        return overwritten ? null : copy;
+        return overwritten;
     }
 }

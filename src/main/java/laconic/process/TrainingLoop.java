@@ -30,6 +30,7 @@ import laconic.loop.worker.LoopCheckpoints;
 import laconic.loop.worker.Peers;
 import laconic.math.Ranges;
 import laconic.node.Devices;
+import laconic.node.FetchProgress;
 import laconic.node.Report;
 import laconic.node.RunEvent;
 import laconic.process.channel.DealChannel;
@@ -47,8 +48,16 @@ public final class TrainingLoop implements Loop {
     /** If a round is quicker, a requested checkpoint comes one round later, so that all workers hear of it in time. */
     private static final long QUICK_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** How long a departing script may take to report its steps. */
-    private static final long LAST_TURN_SECONDS = 20;
+    /** The least time that a departing script gets to report its steps. */
+    private static final Duration LAST_TURN = Duration.ofSeconds(20);
+
+    private static final Duration LAST_TURN_MAX = Duration.ofMinutes(10);
+
+    /** With {@link #LAST_TURN}, a small model fits the 30 s of Kubernetes and of the shortest notices of spot instances. */
+    private static final Duration HANDOVER = Duration.ofSeconds(7);
+
+    /** One parameter's residual at 100 Mbit/s, or its checkpoint with Adam's moments at 40 MB/s. */
+    private static final long STOP_NANOS_PER_PARAMETER = 320;
 
     final ModelProcess script;
     final LoopProcess process;
@@ -57,6 +66,9 @@ public final class TrainingLoop implements Loop {
     /** As {@link laconic.node.Gradients#effectiveWorkers}. */
     volatile double effectiveWorkers = Double.NaN;
 
+    /** The rounds in which this worker reports every coordinate once. */
+    volatile long turnRounds;
+
     private final int worker;
     private final ModelProcesses machine;
     private final PublishedState published;
@@ -64,6 +76,8 @@ public final class TrainingLoop implements Loop {
     private final Peers peers;
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
+    private final AtomicReference<FetchProgress> fetchProgress = new AtomicReference<>();
+    private boolean isHopeless;
     private volatile boolean leaving;
     private volatile LoopSettings settings;
 
@@ -120,7 +134,7 @@ public final class TrainingLoop implements Loop {
      * @return never fails: the first round repeats what is left undone
      */
     CompletableFuture<Void> prepareReturn(long round) {
-        return CompletableFuture.allOf(process.prepareReturn(worker, round), machine.prepareVectors(worker))
+        return CompletableFuture.allOf(process.prepareReturn(worker, round), machine.start(worker))
                 .exceptionally(e -> null);
     }
 
@@ -128,15 +142,41 @@ public final class TrainingLoop implements Loop {
      * Makes the script report all its steps, which takes a turn of rounds without steps. The node then hands over its slices. The script
      * answers further rounds without steps until it is closed.
      *
-     * @return completes when the worker can go; with a {@code TimeoutException} if some steps are unsent. The caller must limit its wait
+     * @return completes when the worker can go; with a {@code TimeoutException} if some steps are unsent, or the handover takes too long
      */
     public CompletableFuture<Void> depart() {
-        CompletableFuture<Void> sent = process.depart().orTimeout(LAST_TURN_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture<Void> sent = process.depart().orTimeout(lastTurn().toNanos(), TimeUnit.NANOSECONDS);
         sent.exceptionally(late -> null).thenRun(() -> {
             leaving = true;
             peers.node().ifPresentOrElse(RemoteCalls::wake, this::onLeft);
         });
-        return left.thenCompose(gone -> sent);
+        return left.thenCompose(gone -> sent).orTimeout(stopNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Twice the measured turn, within its limits. */
+    private Duration lastTurn() {
+        return Duration.ofNanos(
+                Math.max(LAST_TURN.toNanos(), Math.min(LAST_TURN_MAX.toNanos(), 2 * turnRounds * roundNanos)));
+    }
+
+    /** The time-out of a departure or a last checkpoint. */
+    private long stopNanos() {
+        return lastTurn().plus(HANDOVER).toNanos()
+                + STOP_NANOS_PER_PARAMETER * machine.begun().join().dimension();
+    }
+
+    /** A worker that cannot catch up is also named in the run's warnings. */
+    void onFetch(FetchProgress progress) {
+        fetchProgress.set(progress);
+        if (progress.isHopeless() && !isHopeless) {
+            isHopeless = true;
+            published.notices.add(new RunEvent.Warning("Worker " + worker + " " + progress.text() + "."));
+        }
+    }
+
+    /** Null if the worker has fetched nothing since the last call. */
+    public FetchProgress takeFetchProgress() {
+        return fetchProgress.getAndSet(null);
     }
 
     /** This machine's folder of the run's states; null for none. */
@@ -149,13 +189,13 @@ public final class TrainingLoop implements Loop {
      *
      * @return a sentence on what the stop costs; null if the run has no such checkpoints, or this loop has not trained
      */
-    public String checkpoint(Duration limit) {
+    public String checkpoint() {
         if (!hasTrained() || folder() == null || !settings.hasCheckpoints()) {
             return null;
         }
         long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
         peers.all(new LoopRequest.Checkpoint(round))
-                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(null, stopNanos(), TimeUnit.NANOSECONDS)
                 .join();
         LoopCheckpoints.Kept kept = published.checkpoints.newest();
         if (kept.round() >= round) {
@@ -180,7 +220,8 @@ public final class TrainingLoop implements Loop {
         }
         published.away = false;
         long now = System.nanoTime();
-        roundNanos = now - askedNanos;
+        fetchProgress.set(null);
+        roundNanos = hasTrained() ? now - askedNanos : QUICK_ROUND_NANOS;
         askedNanos = now;
         JsonNode times = published.times.getAndSet(null);
         if (times != null && reportedNanos != 0) {
@@ -189,7 +230,7 @@ public final class TrainingLoop implements Loop {
         models.onRound(steps.round(), x);
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
         answer.thenRun(() -> reportedNanos = System.nanoTime());
-        return answer;
+        return models.afterCopy(answer, x);
     }
 
     /** Records the last round's times. The arrival of the next model ends that round's exchange. */

@@ -30,6 +30,7 @@ final class WholeModels {
     private final int dimension;
     private final Precision precision;
     private volatile Newest newest;
+    private volatile CompletableFuture<?> copying = CompletableFuture.completedFuture(null);
 
     /** The final model, or until then the last evaluated one. */
     volatile Parameters last;
@@ -95,15 +96,42 @@ final class WholeModels {
         if (it == null || it.round <= after) {
             return CompletableFuture.completedFuture(null);
         }
-        Parameters x = it.x.copy(dimension);
-        if (x == null) {
-            return it.replaced
-                    .copy()
-                    .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
-                    .thenComposeAsync(next -> newestModel(after))
-                    .exceptionally(e -> null);
-        }
-        return export(it.round, x);
+        CompletableFuture<Void> copied = new CompletableFuture<>();
+        copying = copied;
+        return store(it)
+                .whenComplete((stored, e) -> copied.complete(null))
+                .thenCompose(stored -> export(stored.round, stored.x))
+                .exceptionally(e -> null);
+    }
+
+    /** Copies a round's model to a file, or the next round's if the worker overwrites it. */
+    private CompletableFuture<Newest> store(Newest it) {
+        return CompletableFuture.supplyAsync(
+                        () -> {
+                            StoredVector file = new StoredVector(dimension, machine.range(), precision);
+                            for (long from = 0;
+                                    from < dimension && !it.x.isOverwritten();
+                                    from += VectorTransfer.BLOCK) {
+                                file.append(precision.encode(
+                                        it.x, (int) from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
+                            }
+                            return file.values();
+                        },
+                        LoopProcesses.THREADS)
+                .thenCompose(copy -> it.x.isOverwritten()
+                        ? it.replaced
+                                .copy()
+                                .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
+                                .thenCompose(next -> store(newest))
+                        : CompletableFuture.completedFuture(new Newest(it.round, copy, null)));
+    }
+
+    /** Holds back the loop's report of a round while that round's model is copied. Else no copy of a large model would ever be whole. */
+    <T> CompletableFuture<T> afterCopy(CompletableFuture<T> report, Parameters x) {
+        CompletableFuture<T> held =
+                report.thenCompose(value -> x.isOverwritten() ? report : copying.thenCompose(copied -> report));
+        held.whenComplete((value, e) -> report.cancel(false));
+        return held;
     }
 
     /** Exports x as the model after {@code round} rounds; null if the script cannot write the file. */

@@ -65,8 +65,16 @@ public interface Fold {
         }
     }
 
-    /** Adds, and then rounds the sums to float32. So a reader without the state can get it in 4 bytes a coordinate. */
-    record Rounded(Add add) implements Fold {
+    /**
+     * Adds, and then rounds the sums to float32. So a reader without the state can get it in 4 bytes a coordinate.
+     *
+     * @param isPacked whether the state is also stored in float32. {@link Reader#now} then makes a copy
+     */
+    record Rounded(Add add, boolean isPacked) implements Fold {
+
+        public Rounded(Add add) {
+            this(add, false);
+        }
 
         @Override
         public void move(double[] state, Payload payload, long version) {

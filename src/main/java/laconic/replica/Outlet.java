@@ -1,6 +1,7 @@
 package laconic.replica;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import laconic.coding.DecodeException;
@@ -24,11 +25,15 @@ public final class Outlet extends WritingReplica {
      */
     private record Retained(Increment increment, long bits, double theoryBits) {}
 
+    /** With a {@link History}, the heap has only so many increments. */
+    private static final int RETAINED_BESIDE_HISTORY = 4;
+
     private final ArrayDeque<Retained> log = new ArrayDeque<>();
     private final int minRetained;
     private long logBits;
-    private CatchUp offered;
-    private long offeredTo;
+    /** Null for none. */
+    private History older;
+
     private CatchUp.Replay replayed;
 
     /**
@@ -84,16 +89,20 @@ public final class Outlet extends WritingReplica {
         }
     }
 
+    /** Takes older increments from a reader on this node. */
+    public void replayFrom(History history) {
+        older = history;
+    }
+
     /** The oldest version from which the retained increments lead to the present one. */
     public long oldestVersion() {
         return version() - log.size();
     }
 
-    /** Drops the retained increments up to a version, which no reader will request any more. */
+    /** Drops the retained increments up to a version, which no reader will request any more, and those that the history has. */
     public void forget(long version) {
-        while (log.size() > version() - version) {
+        while (log.size() > version() - version || older != null && log.size() > RETAINED_BESIDE_HISTORY) {
             logBits -= log.removeFirst().bits();
-            offered = null;
             replayed = null;
         }
     }
@@ -104,7 +113,7 @@ public final class Outlet extends WritingReplica {
         super.renumber(version);
         log.clear();
         logBits = 0;
-        offered = null;
+        replayed = null;
     }
 
     /**
@@ -112,19 +121,22 @@ public final class Outlet extends WritingReplica {
      * same object.
      */
     public CatchUp since(long have) {
-        if (offered == null || offeredTo != have || offered.version() != version()) {
-            offered = offer(have);
-            offeredTo = have;
+        if (have < oldestVersion() && bitsSince(have) < snapshotBits()) {
+            List<Increment> increments = new ArrayList<>(older.between(have, oldestVersion()));
+            log.forEach(each -> increments.add(each.increment()));
+            return new CatchUp.Replay(have, increments);
         }
-        return offered;
-    }
-
-    private CatchUp offer(long have) {
         if (have < 0 || version() - have > log.size()) {
             return sharedSnapshot();
         }
         CatchUp.Replay replay = replay(have);
         return replay.increments().size() > 1 && replay.bits() >= snapshotBits() ? sharedSnapshot() : replay;
+    }
+
+    /** The size of {@link #since} for a version below {@link #oldestVersion}. */
+    public long bitsSince(long have) {
+        long bits = older == null ? -1 : older.bits(have, oldestVersion());
+        return bits < 0 ? snapshotBits() : Math.min(bits + logBits, snapshotBits());
     }
 
     /**
@@ -153,10 +165,10 @@ public final class Outlet extends WritingReplica {
         return new CatchUp.Replay(have, List.of(increments));
     }
 
-    /** Bits that the papers count for the {@code newest} increments, which must all be retained. */
+    /** Bits that the papers count for the {@code newest} increments, as far as they are retained. */
     public double theoryBits(int newest) {
         return log.stream()
-                .skip(log.size() - newest)
+                .skip(Math.max(0, log.size() - newest))
                 .mapToDouble(Retained::theoryBits)
                 .reduce(0, Double::sum);
     }
@@ -181,6 +193,6 @@ public final class Outlet extends WritingReplica {
         if (log.size() > version()) {
             throw new DecodeException(stream() + " keeps " + log.size() + " increments at version " + version());
         }
-        offered = null;
+        replayed = null;
     }
 }

@@ -4,6 +4,7 @@ import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
+import laconic.coding.Ring;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.FragmentCompressor;
@@ -13,6 +14,7 @@ import laconic.math.Kernels;
 import laconic.math.ParallelPasses;
 import laconic.math.Randomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
 
 /**
@@ -32,7 +34,11 @@ public class Replica implements Reader {
     private final Stream stream;
     private final Randomness randomness;
     private final int address;
+    private final StateVector state;
+    /** The state's array; null if the state is packed. */
     private final double[] now;
+    /** Null unless the state is packed. */
+    private final PackedDigest packedDigest;
     /** Whether the state before the newest increment is needed. */
     private final boolean retainsBefore;
 
@@ -49,6 +55,15 @@ public class Replica implements Reader {
     private boolean digestKnown;
     /** What each {@link #PIECE} adds to the digest, so that a fragment's old values need no hash; null if unknown. */
     private long[] pieceDigests;
+
+    /** Null unless the increments are kept. */
+    private History history;
+
+    /** Runs before the state next changes; null for nothing. */
+    private Runnable recall;
+
+    /** Whether the state may differ from the writer's state of this version. */
+    private boolean suspect;
 
     /** The last result of {@link #sharedSnapshot}, which all readers that lack the state share. */
     private WeakReference<CatchUp.Snapshot> shared = new WeakReference<>(null);
@@ -68,12 +83,49 @@ public class Replica implements Reader {
         this.randomness = randomness;
         this.retainsBefore = retainsBefore;
         rounds = stream.fold() instanceof Fold.Rounded;
-        now = stream.start();
+        now = stream.isPacked() ? null : stream.start();
+        state = now == null ? StateVector.packedZeros(stream.width()) : StateVector.of(now);
+        packedDigest = now == null ? new PackedDigest(state.floats()) : null;
     }
 
     @Override
     public final double[] now() {
-        return now;
+        return state.doubles();
+    }
+
+    @Override
+    public final StateVector state() {
+        return state;
+    }
+
+    /** Keeps the increments from now on. */
+    public final History keepHistory(Ring ring) {
+        history = history == null ? new History(ring) : history;
+        return history;
+    }
+
+    /** Lets another thread read a borrowed {@link #save}. The action must end that reading, and runs before the state next changes. */
+    public final void lend(Runnable action) {
+        recall = action;
+        if (retainsBefore) { // Even reading such a state changes it.
+            beforeChange();
+        }
+    }
+
+    private void beforeChange() {
+        if (recall != null) {
+            recall.run();
+            recall = null;
+        }
+    }
+
+    /** A suspect replica accepts no increments, but a snapshot of any version. */
+    public final void setSuspect(boolean whether) {
+        suspect = whether;
+    }
+
+    public final boolean isSuspect() {
+        return suspect;
     }
 
     @Override
@@ -124,7 +176,7 @@ public class Replica implements Reader {
             return 0;
         }
         if (!digestKnown) {
-            digest = Vectors.digest(now);
+            digest = now == null ? packedDigest.after(Span.all(state.length())) : Vectors.digest(now);
             digestKnown = true;
         }
         return digest;
@@ -153,7 +205,11 @@ public class Replica implements Reader {
                 saveBefore(touched);
             }
             if (payload.bits() > 0) { // An empty payload leaves the state as it is, even if the fold replaces.
+                beforeChange();
                 move(payload, touched);
+            }
+            if (history != null) {
+                history.add(version, increment);
             }
             version++;
         }
@@ -207,6 +263,10 @@ public class Replica implements Reader {
     private void move(Payload payload, int[] touched) {
         boolean anew = (version + 1) % VERSIONS_PER_RECOUNT == 0;
         Fold fold = stream.fold() instanceof Fold.Rounded rounded ? rounded.add() : stream.fold();
+        if (now == null) {
+            movePacked(payload, ((Fold.Add) fold).rate().applyAsDouble(version));
+            return;
+        }
         if (digestKnown && fold instanceof Fold.Add add) {
             double rate = add.rate().applyAsDouble(version);
             if (touched != null && !anew && !rounds) {
@@ -221,6 +281,19 @@ public class Replica implements Reader {
         }
         stream.fold().move(now, payload, version);
         forgetDigest();
+    }
+
+    private void movePacked(Payload payload, double rate) {
+        if (payload.hasParts()) {
+            state.change(payload.span(), (block, from, count, at) -> payload.addTo(block, from, rate, at, at + count));
+        } else {
+            double[] sum = state.copy();
+            payload.addTo(sum, rate);
+            state.set(StateVector.of(sum));
+        }
+        if (digestKnown) {
+            digest = packedDigest.after(payload.span());
+        }
     }
 
     private void forgetDigest() {
@@ -259,16 +332,16 @@ public class Replica implements Reader {
     /** The whole state, for a reader that has none. */
     public final CatchUp.Snapshot snapshot() {
         if (!retainsBefore) {
-            return new CatchUp.Snapshot(version, now.clone(), null, rounds && fitsFloat32());
+            return new CatchUp.Snapshot(version, state.copy(), null, rounds && fitsFloat32());
         }
-        double[] state = new double[now.length];
-        before(held -> Vectors.copy(held, state));
-        return new CatchUp.Snapshot(version, state, newestIncrement);
+        double[] earlier = new double[now.length];
+        before(held -> Vectors.copy(held, earlier));
+        return new CatchUp.Snapshot(version, earlier, newestIncrement);
     }
 
     /** Whether float32 holds every coordinate exactly. Coordinates of a float64 start may not fit until they change. */
     private boolean fitsFloat32() {
-        return Arrays.stream(now).allMatch(value -> value == (float) value);
+        return now == null || Arrays.stream(now).allMatch(value -> value == (float) value);
     }
 
     /** Like {@link #snapshot}, but reuses the copy of this version while a message still refers to it. */
@@ -284,7 +357,7 @@ public class Replica implements Reader {
     /** Bits of {@link #snapshot}. */
     public final long snapshotBits() {
         long newestBits = retainsBefore && newestIncrement != null ? newestIncrement.bits() : 0;
-        return (rounds ? 32L : 64L) * now.length + newestBits;
+        return (rounds ? 32L : 64L) * state.length() + newestBits;
     }
 
     /**
@@ -296,14 +369,14 @@ public class Replica implements Reader {
      */
     public final boolean accept(CatchUp catchUp, Consumer<Span> changing) throws DecodeException {
         if (catchUp instanceof CatchUp.Snapshot snapshot) {
-            if (snapshot.version() > version) {
-                changing.accept(Span.all(now.length));
+            if (snapshot.version() > version || suspect) {
+                changing.accept(Span.all(state.length()));
                 restore(snapshot);
             }
             return true;
         }
         CatchUp.Replay replay = (CatchUp.Replay) catchUp;
-        if (replay.from() > version) {
+        if (replay.from() > version || suspect) {
             return false;
         }
         for (int k = (int) (version - replay.from()); k < replay.increments().size(); k++) {
@@ -321,22 +394,26 @@ public class Replica implements Reader {
             out.vector(now.length, () -> snapshot().state()).flag(true);
             newestIncrement.save(out);
         } else {
-            out.vector(now).flag(false);
+            out.state(state).flag(false);
         }
     }
 
     public void load(StateReader in) throws DecodeException {
         long saved = in.count();
-        double[] state = new double[now.length];
-        in.vector(state);
-        restore(new CatchUp.Snapshot(saved, state, in.flag() ? Increment.load(in) : null));
+        beforeReplacing();
+        in.state(state);
+        if (now != null) {
+            check(now);
+        }
+        Increment last = in.flag() ? Increment.load(in) : null;
+        goOnAt(saved, last, last == null ? null : decode(last));
     }
 
     /** Checks that a vector can be a state of this stream. */
-    public final void check(double[] state) throws DecodeException {
-        if (state.length != now.length || !Vectors.finite(state)) {
+    public final void check(double[] values) throws DecodeException {
+        if (values.length != state.length() || !Vectors.finite(values)) {
             throw new DecodeException(
-                    stream + ": a snapshot must hold " + now.length + " finite numbers, got " + state.length);
+                    stream + ": a snapshot must hold " + state.length() + " finite numbers, got " + values.length);
         }
     }
 
@@ -347,9 +424,9 @@ public class Replica implements Reader {
     }
 
     /** Replaces the state by one that has been {@link #check checked}, whatever version this copy had. */
-    public final void take(CatchUp.Snapshot state) {
-        replace(state.state());
-        renumber(state.version());
+    public final void take(CatchUp.Snapshot snapshot) {
+        replace(snapshot.state());
+        renumber(snapshot.version());
     }
 
     /** Replaces the state, whatever version this copy had. */
@@ -357,15 +434,26 @@ public class Replica implements Reader {
         check(snapshot.state());
         Payload payload = snapshot.newest() == null ? null : decode(snapshot.newest());
         replace(snapshot.state());
-        version = snapshot.version();
-        if (payload != null) {
+        goOnAt(snapshot.version(), snapshot.newest(), payload);
+    }
+
+    /** @param last the increment that the state still lacks at that version; null for none */
+    private void goOnAt(long next, Increment last, Payload payload) {
+        version = next;
+        if (last != null) {
             version--;
-            fold(snapshot.newest(), payload);
+            fold(last, payload);
         }
     }
 
     /** Takes the state and version of another copy of this stream. */
     public final void copy(Replica other) {
+        if (!other.retainsBefore) {
+            beforeReplacing();
+            state.set(other.state);
+            version = other.version;
+            return;
+        }
         try {
             restore(other.snapshot());
         } catch (DecodeException e) {
@@ -379,8 +467,17 @@ public class Replica implements Reader {
         version = 0;
     }
 
-    private void replace(double[] state) {
-        Vectors.copy(state, now);
+    private void replace(double[] values) {
+        beforeReplacing();
+        state.set(StateVector.of(values));
+    }
+
+    private void beforeReplacing() {
+        beforeChange();
+        if (history != null) {
+            history.clear();
+        }
+        suspect = false;
         shared.clear();
         changed = new int[0];
         before = new double[0];

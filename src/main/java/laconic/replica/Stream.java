@@ -94,7 +94,12 @@ public record Stream(
 
     /** The same stream, whose state is rounded to float32 after each increment. Its fold must be a {@link Fold.Add}. */
     public Stream inFloat32() {
-        Fold rounded = new Fold.Rounded((Fold.Add) fold);
+        return inFloat32(false);
+    }
+
+    /** @param mayPack whether all readers use {@link Reader#state}, so that the state can be stored in float32 */
+    public Stream inFloat32(boolean mayPack) {
+        Fold rounded = new Fold.Rounded((Fold.Add) fold, mayPack && origin.isZero() && !retainsBefore);
         return new Stream(name, way, copies, mode, origin, width, rounded, compressor, purpose, retainsBefore, range);
     }
 
@@ -111,6 +116,10 @@ public record Stream(
     /** The same stream for one range of a large model. It has random choices of its own, and its ends retain no buffers. */
     public Stream inRange(int index) {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, retainsBefore, index);
+    }
+
+    public boolean isPacked() {
+        return fold instanceof Fold.Rounded rounded && rounded.isPacked();
     }
 
     public boolean isRange() {

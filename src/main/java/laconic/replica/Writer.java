@@ -2,6 +2,7 @@ package laconic.replica;
 
 import laconic.compress.Payload;
 import laconic.math.Formula;
+import laconic.math.StateVector;
 
 /**
  * The sending end of a replicated vector: compresses changes into increments. A worker may write no increment in a step: that costs no
@@ -11,6 +12,11 @@ public interface Writer {
 
     /** The shared state, shape (d); not to be written to. */
     double[] now();
+
+    /** As {@link #now}, but does not copy a packed state. */
+    default StateVector state() {
+        return StateVector.of(now());
+    }
 
     /** Whether the newest increment was written in this round. Always false except at a server. */
     default boolean hasWritten(long round) {

@@ -2,6 +2,7 @@ package laconic.store;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -9,6 +10,11 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.node.WorkerDisk;
 
@@ -17,6 +23,37 @@ import laconic.node.WorkerDisk;
  * But a checkpoint belongs to the run: a worker reads the newest one, whichever rank has written it.
  */
 record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
+
+    /** One thread for all, because a worker's next node may begin while the last one's write goes on. */
+    private static final Executor WRITER = Executors.newSingleThreadExecutor(task -> {
+        Thread thread = new Thread(task, "laconic-checkpoint-writer");
+        thread.setDaemon(true);
+        return thread;
+    });
+
+    static void awaitWrites() {
+        CompletableFuture.runAsync(() -> {}, WRITER).join();
+    }
+
+    @Override
+    public CompletableFuture<Long> writeLater(SavedState checkpoint) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    long began = System.nanoTime();
+                    try {
+                        write(checkpoint);
+                    } catch (Failure e) {
+                        throw new CompletionException(e);
+                    }
+                    return System.nanoTime() - began;
+                },
+                WRITER);
+    }
+
+    @Override
+    public Ring ring(long bytes) {
+        return new FileRing(bytes);
+    }
 
     /** The files in a folder, the newest first. */
     static List<Path> in(Path folder) {
@@ -42,7 +79,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
             out.append(checkpoint);
             out.force();
             Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-        } catch (IOException e) {
+        } catch (IOException | UncheckedIOException e) {
             aside.toFile().delete();
             throw new Failure(e);
         }
@@ -56,6 +93,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
     /** A damaged file is passed over, unless all are damaged. */
     @Override
     public SavedState read() throws Failure {
+        awaitWrites();
         IOException damage = null;
         for (Path file : in(folder)) {
             try (RecordFile in = RecordFile.read(file)) {

@@ -56,15 +56,28 @@ public final class OpenFile implements Chunks.Spool {
 
     @Override
     public void append(byte[] chunk) {
+        write(end, chunk);
+        appended.add(chunk(end, chunk.length));
+        end += chunk.length;
+    }
+
+    void write(long position, byte[] chunk) {
         try {
             for (int at = 0; at < chunk.length; ) {
-                at += channel.write(ByteBuffer.wrap(chunk, at, Math.min(BLOCK_BYTES, chunk.length - at)), end + at);
+                at += channel.write(
+                        ByteBuffer.wrap(chunk, at, Math.min(BLOCK_BYTES, chunk.length - at)), position + at);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(noRoom(e));
         }
-        appended.add(chunk(end, chunk.length));
-        end += chunk.length;
+    }
+
+    void close() {
+        try {
+            channel.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Override

@@ -39,7 +39,7 @@ final class RecordFile implements Closeable {
     /** The large parts of a longer record stay in the file until they are needed. */
     private static final int IN_MEMORY_BYTES = 8 << 20;
 
-    private static final int LARGE_PART_BYTES = 1 << 19;
+    private static final int LARGE_PART_BYTES = 1 << 17;
 
     private final Path path;
     private final FileChannel channel;

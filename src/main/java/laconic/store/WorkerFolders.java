@@ -80,6 +80,7 @@ public record WorkerFolders(Path root) {
 
     public void remove(long session) {
         if (root != null) {
+            CheckpointFiles.awaitWrites();
             remove(path(session));
         }
     }

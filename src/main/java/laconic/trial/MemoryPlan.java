@@ -12,6 +12,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.Recipe;
 import laconic.math.Draw;
 import laconic.math.SeededRandomness;
+import laconic.math.StateVector;
 import laconic.method.Method;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
@@ -82,10 +83,10 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         sample.server(ofServer);
         WorkerStreams ofWorker = new WorkerStreams(plan, sample.streams(), 0);
         sample.worker(0, ofWorker);
-        long vectors = ofServer.vectors().stream()
-                .filter(each -> each.length == Math.min(d, SAMPLE))
-                .count();
-        double server = STATE * (vectors + copies(sample));
+        double server = ofServer.vectors().stream()
+                .filter(each -> each.length() == Math.min(d, SAMPLE))
+                .mapToInt(StateVector::entryBytes)
+                .sum();
         int gradient = experiment.hasFloat64Loop() ? Double.BYTES : Float.BYTES;
         double worker = STATE * ofWorker.locals().size() + gradient;
         double replicas = 0;
@@ -98,7 +99,9 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                     (message.bytes().length + (message.touched() == null ? 0.0 : ENTRY * message.touched().length))
                             / stream.width();
             double before = stream.retainsBefore() && message.touched() == null ? STATE : 0;
-            replicas += stream.mode() == Stream.Mode.MESSAGE ? 0 : STATE;
+            int state = stream.mode() == Stream.Mode.MESSAGE ? 0 : stream.isPacked() ? Float.BYTES : STATE;
+            replicas += state;
+            server += stream.copies() * state;
             if (stream.way() == Stream.Way.UP) {
                 up += bytes;
                 server += stream.retainsBefore() ? STATE + n * before : 0; // with the mean of the memories
@@ -139,6 +142,11 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                 .map(s -> bounds[s + 1] - bounds[s])
                 .sum();
         return new MemoryPlan(dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared);
+    }
+
+    /** The plan for the peak. After a restart, the machine with the newest model serves all slices until the others have caught up. */
+    MemoryPlan servingAll() {
+        return new MemoryPlan(dimension, Math.min(1, slices), n, ranged, server, worker, shared);
     }
 
     private static int copies(ServerMethod method) {

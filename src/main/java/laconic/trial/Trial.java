@@ -296,7 +296,16 @@ public record Trial(
                     : new MemoryPlan.Scripts(
                             script.processes().count(workers),
                             script.description().memory());
-            here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+            boolean isPacked = method instanceof ServerMethod server
+                    && server.streams().get(0).isPacked();
+            (isPacked ? memory.servingAll() : here)
+                    .check(
+                            hub,
+                            workers,
+                            isAlone() || isPacked,
+                            scripts,
+                            Runtime.getRuntime().maxMemory(),
+                            MachineResources.MEMORY);
             if (memory.ranged() && dimension() > RangeRules.LARGE) {
                 MachineResources.keepHeapSmall(
                         here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);

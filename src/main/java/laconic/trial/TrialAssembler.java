@@ -53,7 +53,7 @@ final class TrialAssembler {
     /** The base retry time-out in real time, where messages are normally not lost. */
     private static final long RETRY_NANOS = 2_000_000_000L;
 
-    /** The longest retry time-out, however slow replies are. Broken connections are detected at once. */
+    /** The longest retry time-out, unless the model is very large. Broken connections are detected at once. */
     private static final long RETRY_MOST_NANOS = 600_000_000_000L;
 
     /** One bit's time at 10 Mbit/s. */
@@ -277,7 +277,8 @@ final class TrialAssembler {
             return new RetryBounds(RETRY_LEAST_NANOS, RETRY_NANOS, RETRY_NANOS);
         }
         long timeoutNanos = RETRY_NANOS + 2 * Float.SIZE * SLOW_BIT_NANOS * problem.dimension();
-        return new RetryBounds(RETRY_NANOS, Math.min(timeoutNanos, RETRY_MOST_NANOS), RETRY_MOST_NANOS);
+        long most = Math.max(RETRY_MOST_NANOS, timeoutNanos / 5); // Two whole vectors at 50 Mbit/s.
+        return new RetryBounds(RETRY_NANOS, Math.min(timeoutNanos, most), most);
     }
 
     /** Everything that f depends on, as text. */

@@ -5,8 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.node.WorkerDisk;
+import laconic.store.FileRing;
 import laconic.store.WorkerFolders;
 
 /**
@@ -32,6 +34,11 @@ public record WorkerStorage(IntFunction<WorkerDisk> disks, Supplier<Path> folder
                     @Override
                     public void write(SavedState checkpoint) {
                         checkpoints.put(worker, checkpoint.copied());
+                    }
+
+                    @Override
+                    public Ring ring(long bytes) {
+                        return new FileRing(bytes);
                     }
 
                     @Override

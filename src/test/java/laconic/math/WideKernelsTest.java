@@ -200,7 +200,7 @@ class WideKernelsTest {
         Kernels.WIDE.narrow(x, from, x.length - from, start, 0);
         for (int j = from; j < x.length; j++) {
             if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
-                    || Float.compare(start[j - from], (float) (0 + x[j])) != 0
+                    || Float.compare(start[j - from], (float) x[j]) != 0
                     || Double.compare(rounded[j], (float) x[j]) != 0
                     || Double.compare(sum[j], y[j] - 0.3 * (x[j - from] / 4)) != 0
                     || part[j - from] != 0) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
@@ -21,6 +22,7 @@ import laconic.loop.choice.LocalStepPlan;
 import laconic.loop.choice.ServerRule;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
 import laconic.method.Oracle;
@@ -121,21 +123,21 @@ class LoopVectorTest {
                     model.read(0, DIMENSION, y, 0);
                     assertThat(moves).as("moves that a whole model replaces").isZero();
                 }
-                coordinates(request.get("changed")).forEach(j -> y[j] += shared[j]);
+                each(request.get("changed"), (j, at) -> y[j] += shared[at]);
                 for (int j = 0; j < DIMENSION && moves < MOVES; j++) {
                     float move = (float) random.nextGaussian();
                     y[j] += move;
                     meanOfMoves[j] += move / WORKERS;
                 }
                 moves++;
-                coordinates(request.get("report")).forEach(j -> memory.put(j, y, j, 1));
+                each(request.get("report"), (j, at) -> memory.put(at, y, j, 1));
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
 
         @Override
-        public void beforeChange(int offset, double[] z, Span span, Payload counted) {
+        public void beforeChange(int offset, StateVector z, Span span, Payload counted) {
             changedWhilePending += span.isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
             vector.beforeChange(offset, z, span, counted);
         }
@@ -148,18 +150,15 @@ class LoopVectorTest {
         }
     }
 
-    private static IntStream coordinates(Object spans) {
-        return ((List<?>) spans)
-                .stream().map(int[].class::cast).flatMapToInt(span -> IntStream.range(span[0], span[1]));
-    }
-
     private static ServerMethod inLoop(Fragments fragments, int from, int to) {
         List<ServerMethod> ranges = new ArrayList<>();
         for (int first = from; first < to; first += RANGE) {
             Span range = new Span(first, Math.min(to, first + RANGE));
             Compressor signs = fragments.compressor(range, round -> new BlockSigns(4));
             ranges.add(new DoubleSqueeze(WORKERS, new double[range.length()], Optimiser.plain(1), signs, signs)
-                    .with(DoubleSqueeze.Residual.IN_LOOP));
+                    .with(DoubleSqueeze.Residual.IN_LOOP)
+                    .inFloat32()
+                    .withPackedResidual());
         }
         return new RangedMethod(ranges);
     }
@@ -229,5 +228,13 @@ class LoopVectorTest {
 
         assertThat(rejected).isGreaterThan(SEEDS);
         assertThat(changedWhilePending).isPositive();
+    }
+
+    /** Visits each coordinate of a request's spans, with its index in the window. */
+    private static void each(Object spans, BiConsumer<Integer, Integer> visitor) {
+        for (Object each : (List<?>) spans) {
+            int[] span = (int[]) each;
+            IntStream.range(span[0], span[1]).forEach(j -> visitor.accept(j, span[2] + j - span[0]));
+        }
     }
 }

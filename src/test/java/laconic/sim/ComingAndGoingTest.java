@@ -228,8 +228,11 @@ class ComingAndGoingTest {
                         super.onMessage(from, message, out);
                         return;
                     }
-                    double[] residual =
-                            ((SlicedNode) node).server(it.slice()).vectors().get(range.index());
+                    double[] residual = ((SlicedNode) node)
+                            .server(it.slice())
+                            .vectors()
+                            .get(range.index())
+                            .doubles();
                     double[] expected = residual.clone();
                     if (!added.contains(range.index())) {
                         added.add(range.index());

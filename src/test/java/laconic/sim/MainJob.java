@@ -36,6 +36,7 @@ import laconic.math.Span;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
 import laconic.method.Optimiser;
+import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
 import laconic.node.AsyncEvaluator;
 import laconic.node.Durable;
@@ -75,6 +76,7 @@ final class MainJob {
     private static final long RETRY_NANOS = SECOND / 2;
     private static final long LIMIT_NANOS = 500 * SECOND;
     private static final int NOTICE_SECONDS = 15;
+    private static final int RANGE = 600;
     private static final Timer SCRIPT = new Timer(Timer.Cause.CALL, -1);
 
     /** What happens to the machines. Messages may be lost, repeated and reordered in each case. */
@@ -170,18 +172,28 @@ final class MainJob {
         return "at = " + millis + "ms" + (returns ? ", back = " + (millis + random.nextInt(200, 8000)) + "ms" : "");
     }
 
-    private SliceSetup setup(RoundSettings settings) {
-        int[] bounds = layout.bounds(StandInLoop.DIMENSION);
+    private ServerMethod method(RoundSettings settings, int[] bounds, Span span) {
         Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
                 .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
+        Compressor up = new Fragments(bounds, settings::fragments).compressor(span, round -> new Identity());
+        Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
+        return new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
+                .with(DoubleSqueeze.Residual.IN_LOOP)
+                .with(sum)
+                .inFloat32()
+                .withPackedResidual();
+    }
+
+    /** With an odd seed the model has ranges, as a large one does. */
+    private SliceSetup setup(RoundSettings settings) {
+        int[] bounds = layout.bounds(StandInLoop.DIMENSION);
         List<ServerMethod> methods = new ArrayList<>();
         for (int s = 0; s < layout.count(); s++) {
-            Span span = new Span(bounds[s], bounds[s + 1]);
-            Compressor up = new Fragments(bounds, settings::fragments).compressor(span, round -> new Identity());
-            Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
-            DoubleSqueeze method =
-                    new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down);
-            methods.add(method.with(DoubleSqueeze.Residual.IN_LOOP).with(sum).inFloat32());
+            Span slice = new Span(bounds[s], bounds[s + 1]);
+            List<ServerMethod> ranges = IntStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
+                    .mapToObj(at -> method(settings, bounds, new Span(at, at + RANGE).and(slice)))
+                    .toList();
+            methods.add(experiment.seed() % 2 == 0 ? method(settings, bounds, slice) : new RangedMethod(ranges));
         }
         return new SliceSetup(
                 new Slices(methods, layout, bounds, n),

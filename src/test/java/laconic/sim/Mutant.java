@@ -197,7 +197,7 @@ enum Mutant {
             return Target.FLIPS;
         }
     },
-    VECTORS_NOT_SAVED("node/server/ServerStreams.java", "in.vector(vector);", "in.vector(vector.clone());"),
+    VECTORS_NOT_SAVED("node/server/ServerStreams.java", "in.state(vector);", "in.vector(vector.copy());"),
     EDGE_FLOW_WITH_THE_CURRENT_COPY(
             "node/gossip/TickingEdge.java", "while (theirs.version() <= tick) {", "while (!arrived.isEmpty()) {"),
     EXCHANGE_NOT_DEDUPED("node/gossip/TickingEdge.java", "long k = received - replay.from()", "long k = 0"),
@@ -306,7 +306,10 @@ enum Mutant {
             "        listener.checkpoint(out);\n        retry(out);",
             "        retry(out);"),
     CHECKPOINT_NOT_ADOPTED("node/slice/SliceWorker.java", "        replicas = loaded;\n", ""),
-    CHECKPOINT_NOT_WRITTEN("node/slice/ModelCheckpoints.java", "disk.write(state.saved());", "disk.read();"),
+    CHECKPOINT_NOT_WRITTEN(
+            "node/slice/ModelCheckpoints.java",
+            "disk.writeLater(state.saved())",
+            "CompletableFuture.completedFuture(0L)"),
     REPLICAS_NOT_RETAINED(
             "node/slice/SliceWorker.java",
             "            replicas = node.replicas();\n            replicaRound",

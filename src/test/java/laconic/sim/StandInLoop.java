@@ -25,6 +25,7 @@ import laconic.loop.worker.LoopCheckpoints;
 import laconic.loop.worker.Peers;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
@@ -211,9 +212,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public void beforeChange(int offset, double[] x, Span span, Payload counted) {
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         if (counted != null) {
-            double[] sent = new double[x.length];
+            double[] sent = new double[x.length()];
             counted.addTo(sent, 1);
             for (int j = 0; j < sent.length; j++) {
                 unsent[offset + j] = Math.min(0, unsent[offset + j] - sent[j]);

@@ -126,16 +126,16 @@ class CheckpointTest {
     void refusesWhatItDoesNotKnow() throws IOException {
         keep(7);
         Path cut = directory().resolve("cut");
-        Files.writeString(cut, "laconic 5 and more");
+        Files.writeString(cut, "laconic 6 and more");
         assertThatThrownBy(this::newest)
                 .isInstanceOf(CheckpointException.class)
                 .hasMessageEndingWith(
-                        "/cut was written by a later release of Laconic, in the format \"laconic 5\"; this one"
-                                + " reads up to \"laconic 4\"");
+                        "/cut was written by a later release of Laconic, in the format \"laconic 6\"; this one"
+                                + " reads up to \"laconic 5\"");
         Files.writeString(cut, "a letter to a friend");
         assertThatThrownBy(this::newest)
                 .isInstanceOf(CheckpointException.class)
-                .hasMessageEndingWith("/cut is not of Laconic, or damaged: it does not begin with \"laconic 4\"");
+                .hasMessageEndingWith("/cut is not of Laconic, or damaged: it does not begin with \"laconic 5\"");
     }
 
     @Test

@@ -94,7 +94,7 @@ final class BitCounter {
         }
         if (missed > 1 || catchUp instanceof CatchUp.Snapshot) {
             Payload shown = outlet.stream().retainsBefore() ? outlet.newest() : null;
-            long state = (long) wire.bits() * outlet.now().length;
+            long state = (long) wire.bits() * outlet.state().length();
             bits = Math.min(bits, state + (shown == null ? 0 : shown.bits()));
             paperBits = Math.min(paperBits, state + (shown == null ? 0 : shown.theoryBits()));
         }

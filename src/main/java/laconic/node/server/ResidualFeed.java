@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.compress.Payload;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.ServerMethod;
 import laconic.node.StepGradients;
 import laconic.replica.Proposal;
@@ -19,7 +20,7 @@ import laconic.replica.Stream;
 final class ResidualFeed {
 
     /** A range of the model, and the uplink that belongs to it. */
-    private record Range(int offset, double[] x, Proposal uplink) {}
+    private record Range(int offset, StateVector x, Proposal uplink) {}
 
     private final StepGradients gradients;
     private final Map<Replica, Range> ranges = new IdentityHashMap<>();
@@ -33,8 +34,8 @@ final class ResidualFeed {
         for (Replica end : ends) {
             if (method.leavesResidual() && end instanceof Proposal uplink) {
                 Replica x = (Replica) streams.down(model.next());
-                ranges.put(x, new Range(offset, x.now(), uplink));
-                offset += x.now().length;
+                ranges.put(x, new Range(offset, x.state(), uplink));
+                offset += x.state().length();
             }
         }
     }
@@ -59,6 +60,6 @@ final class ResidualFeed {
 
     /** All replicas are about to be replaced. */
     void beforeReplacing() {
-        ends.forEach(end -> beforeChange(end, Span.all(end.now().length)));
+        ends.forEach(end -> beforeChange(end, Span.all(end.state().length())));
     }
 }

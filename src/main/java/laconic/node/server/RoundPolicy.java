@@ -62,4 +62,9 @@ public interface RoundPolicy {
     default boolean returnsInBackground() {
         return false;
     }
+
+    /** Whether a worker in the rounds also fetches range by range, if it lacks much. */
+    default boolean fetchesInPlace() {
+        return false;
+    }
 }

@@ -10,9 +10,11 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 import laconic.method.RangedMethod;
 import laconic.method.Responders;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -62,9 +64,20 @@ public final class ServerNode implements Node {
 
     /** @param term the server's term, higher than that of any earlier server of this run */
     public ServerNode(ServerMethod method, Plan plan, RoundPolicy policy, Schedule schedule, int term) {
+        this(method, plan, policy, schedule, term, new SharedScratch());
+    }
+
+    /** @param scratch as {@link ServerMethod.Scratch#scratchOfRanges} */
+    public ServerNode(
+            ServerMethod method,
+            Plan plan,
+            RoundPolicy policy,
+            Schedule schedule,
+            int term,
+            ServerMethod.Scratch scratch) {
         this.plan = plan;
         this.policy = policy;
-        ends = new ServerStreams(plan, method.streams());
+        ends = new ServerStreams(plan, method.streams(), scratch);
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
 
@@ -114,7 +127,7 @@ public final class ServerNode implements Node {
     }
 
     /** The method's private vectors, such as the residual. They are not copies. */
-    public List<double[]> vectors() {
+    public List<StateVector> vectors() {
         return ends.vectors();
     }
 
@@ -292,7 +305,32 @@ public final class ServerNode implements Node {
     }
 
     private void ask(int worker, Outbox out) {
-        uplinks.ask(worker, policy.number(round.number(), history.number(worker)), out);
+        if (mustFetch(worker)) {
+            uplinks.callToFetch(worker, round.number(), out);
+        } else {
+            uplinks.ask(worker, policy.number(round.number(), history.number(worker)), out);
+        }
+    }
+
+    /** One downlink with a whole slice would need several copies of that slice. */
+    private boolean mustFetch(int worker) {
+        return policy.fetchesInPlace()
+                && round.waiting().get(worker)
+                && uplinks.link(worker).lacksMuch(round.number());
+    }
+
+    /** A worker in the rounds gets the last of what it lacks by a downlink. */
+    private void onRangesRequest(int worker, SliceMessage.RangesRequest request, Outbox out) {
+        boolean takesPart = round.reachable().get(worker);
+        if (takesPart && !mustFetch(worker)) {
+            return;
+        }
+        uplinks.link(worker).onRangesRequest(request);
+        if (takesPart && !mustFetch(worker)) {
+            ask(worker, out);
+        } else {
+            uplinks.sendRanges(worker, nextRound(), request, out);
+        }
     }
 
     /**
@@ -355,7 +393,9 @@ public final class ServerNode implements Node {
         if (late.intersects(round.reachable())
                 || !late.isEmpty() && awaited().findAny().isEmpty()) {
             String detail = round.counted() + " of " + round.open().cardinality() + " uplinks";
-            out.report(new Report.Incident(Report.Incident.Kind.ASKED_AGAIN, plan.hub(), round.number(), detail));
+            if (awaited().noneMatch(this::mustFetch)) {
+                out.report(new Report.Incident(Report.Incident.Kind.ASKED_AGAIN, plan.hub(), round.number(), detail));
+            }
             askAll(late.stream(), true, out);
         }
     }
@@ -395,9 +435,7 @@ public final class ServerNode implements Node {
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
         } else if (message instanceof SliceMessage.RangesRequest request) {
-            if (!round.reachable().get(from)) { // A worker in the rounds gets the ranges by downlinks.
-                uplinks.sendRanges(from, nextRound(), request, out);
-            }
+            onRangesRequest(from, request, out);
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, round.evaluators(), out)) {
                 continueRun(out);

@@ -9,8 +9,10 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.math.Purpose;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Plan;
 import laconic.replica.Increment;
 import laconic.replica.Outlet;
@@ -28,14 +30,20 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     private final Plan plan;
     private final List<Stream> streams;
     private final Replica[][] copies;
-    private final List<double[]> vectors = new ArrayList<>();
+    private final List<StateVector> vectors = new ArrayList<>();
     /** The vectors that make up the model, each with the index of the stream that broadcasts it. */
     private final List<Map.Entry<double[], Integer>> models = new ArrayList<>();
 
     private final long[] versionsBeforeClose;
+    private final ServerMethod.Scratch scratchOfRanges;
     private int coins;
 
     public ServerStreams(Plan plan, List<Stream> streams) {
+        this(plan, streams, new SharedScratch());
+    }
+
+    ServerStreams(Plan plan, List<Stream> streams, ServerMethod.Scratch scratchOfRanges) {
+        this.scratchOfRanges = scratchOfRanges;
         this.plan = plan;
         this.streams = streams;
         copies = new Replica[streams.size()][];
@@ -58,7 +66,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
                 copy.save(out);
             }
         }
-        vectors.forEach(out::vector);
+        vectors.forEach(out::state);
     }
 
     void load(StateReader in) throws DecodeException {
@@ -75,8 +83,8 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     private void loadVectors(StateReader in) throws DecodeException {
-        for (double[] vector : vectors) {
-            in.vector(vector);
+        for (StateVector vector : vectors) {
+            in.state(vector);
         }
     }
 
@@ -141,7 +149,9 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
      * no memories of workers, and has written at most one increment to each broadcast.
      */
     long resultBytes() {
-        long bytes = vectors.stream().mapToLong(vector -> 8L * vector.length).sum();
+        long bytes = vectors.stream()
+                .mapToLong(vector -> (long) vector.entryBytes() * vector.length())
+                .sum();
         for (int s = 0; s < copies.length; s++) {
             long written = versions(s) - versionsBeforeClose[s];
             if (streams.get(s).mode() == Stream.Mode.COMMIT || written > (copies[s].length > 1 ? 0 : 1)) {
@@ -156,7 +166,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
 
     /** Writes what closing the round has changed. */
     void saveResult(StateWriter out) {
-        vectors.forEach(out::vector);
+        vectors.forEach(out::state);
         for (int s = 0; s < copies.length; s++) {
             boolean written = versions(s) > versionsBeforeClose[s];
             out.flag(written);
@@ -192,7 +202,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     }
 
     /** The server's private vectors themselves, in the order in which the method has made them. */
-    public List<double[]> vectors() {
+    public List<StateVector> vectors() {
         return vectors;
     }
 
@@ -225,8 +235,19 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
         return own(new double[length]);
     }
 
+    @Override
+    public StateVector packedZeros(int length) {
+        vectors.add(StateVector.packedZeros(length));
+        return vectors.get(vectors.size() - 1);
+    }
+
+    @Override
+    public ServerMethod.Scratch scratchOfRanges() {
+        return scratchOfRanges;
+    }
+
     private double[] own(double[] vector) {
-        vectors.add(vector);
+        vectors.add(StateVector.of(vector));
         return vector;
     }
 

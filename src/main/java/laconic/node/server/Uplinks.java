@@ -179,8 +179,18 @@ final class Uplinks {
         }
     }
 
+    /** Tells a worker to fetch ranges, after which it will get the downlink of this round. */
+    void callToFetch(int worker, long round, Outbox out) {
+        Message.Downlink empty =
+                new Message.Downlink(term, links[worker].incarnation(), round, 0, Message.Downlink.NONE, List.of(), 0);
+        out.send(worker, new SliceMessage.RangesReply(SliceMessage.RangesReply.UNASKED, empty));
+    }
+
     /** Sends a returning worker its next ranges of the model of a round. */
     void sendRanges(int worker, long round, SliceMessage.RangesRequest request, Outbox out) {
+        if (!links[worker].needsReply(request, out.nanos())) {
+            return;
+        }
         Message.Downlink ranges = links[worker].ranges(term, round, request);
         bitCounter.resync(ranges.payloadBits());
         out.send(worker, new SliceMessage.RangesReply(request.number(), ranges));

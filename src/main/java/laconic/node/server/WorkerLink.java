@@ -29,6 +29,9 @@ final class WorkerLink {
     /** Limits a reply to a returning worker, because other messages on the server's link wait behind that reply. */
     private static final long REPLY_BITS = 8 << 20;
 
+    /** A reply may wait behind another one. Its first time-out allows for that at 1 Mbit/s. */
+    private static final long REPLY_NANOS_PER_BIT = 2000;
+
     private final int worker;
     private final ServerStreams ends;
     private final long[] acknowledged;
@@ -46,6 +49,14 @@ final class WorkerLink {
     /** Whether the downlink is held back until the worker acknowledges the update. */
     private boolean updating;
 
+    /** The last request for ranges that was answered, and the time-out of its reply. */
+    private SliceMessage.RangesRequest answered;
+
+    private final AdaptiveTimeout replyTimeout;
+
+    /** The newest round of a downlink or an update to this incarnation. */
+    private long servedRound = Message.Downlink.NONE;
+
     private long askedRound = Message.Downlink.NONE;
     private long applied = Message.Downlink.NONE;
     private long answers;
@@ -62,6 +73,12 @@ final class WorkerLink {
         sent = new long[acknowledged.length];
         updateVersions = new long[acknowledged.length];
         timeout = new AdaptiveTimeout(retry);
+        long patience = Math.min(retry.maxNanos(), retry.minNanos() + REPLY_NANOS_PER_BIT * rangeBits());
+        replyTimeout = new AdaptiveTimeout(new RetryBounds(patience, patience, retry.maxNanos()));
+    }
+
+    private long rangeBits() {
+        return ends.shared(0, worker).snapshotBits();
     }
 
     void save(StateWriter out) {
@@ -153,6 +170,7 @@ final class WorkerLink {
     void renew(int term) {
         incarnation = Math.max(incarnation, Math.min(term, TERMS_MAX) * INCARNATIONS_PER_TERM) + 1;
         needsState = true;
+        servedRound = Message.Downlink.NONE;
         updateRound = Message.Downlink.NONE;
         updated = false;
         updating = false;
@@ -177,6 +195,17 @@ final class WorkerLink {
     /** Whether the worker needs the whole state. */
     boolean needsWholeState() {
         return needsState;
+    }
+
+    /** Whether the first downlink of a round would carry more than one range beside the newest increments. */
+    boolean lacksMuch(long round) {
+        long bits = 0;
+        for (int s = 0; s < sent.length && bits <= rangeBits(); s++) {
+            if (ends.shared(s, worker) instanceof Outlet outlet && acknowledged[s] < outlet.oldestVersion()) {
+                bits += outlet.bitsSince(acknowledged[s]);
+            }
+        }
+        return round != servedRound && (needsState || bits > rangeBits());
     }
 
     /** Records the versions and counters in an uplink of the current incarnation, even a late one. */
@@ -251,6 +280,7 @@ final class WorkerLink {
         replyOutstanding = true;
         updating = false;
         askedRound = round;
+        servedRound = round;
         return new Message.Downlink(term, incarnation, round, coins, applied, offers, digest);
     }
 
@@ -279,9 +309,47 @@ final class WorkerLink {
             timeout.onRequest(now, update.payloadBits());
         }
         updateRound = round;
+        servedRound = round;
         updated = false;
         updating = true;
         return update;
+    }
+
+    private boolean fits(SliceMessage.RangesRequest request) {
+        return request.incarnation() == incarnation && request.versions().size() == sent.length;
+    }
+
+    /** Records the versions of a worker that catches up. A replica that is ahead of the server's counts as none. */
+    void onRangesRequest(SliceMessage.RangesRequest request) {
+        if (fits(request)) {
+            needsState = false;
+            replyOutstanding = false;
+            updated = false;
+            for (int s = 0; s < sent.length; s++) {
+                long version = request.versions().get(s);
+                acknowledged[s] = version > ends.shared(s, worker).version() ? -1 : version;
+                sent[s] = acknowledged[s];
+            }
+        }
+    }
+
+    /** A retry gets no second reply while the first one may be on its way. */
+    boolean needsReply(SliceMessage.RangesRequest request, long now) {
+        if (answered == null
+                || answered.incarnation() != request.incarnation()
+                || answered.number() != request.number()) {
+            if (answered != null && request.held() > answered.held()) { // The worker has asked as soon as it had the reply.
+ replyTimeout.onReply(now);
+}
+            answered = request;
+            replyTimeout.onRequest(now);
+            return true;
+        }
+        boolean isOverdue = replyTimeout.isExpired(now);
+        if (isOverdue) {
+            replyTimeout.onRetry(now);
+        }
+        return isOverdue;
     }
 
     /**
@@ -291,15 +359,7 @@ final class WorkerLink {
     Message.Downlink ranges(int term, long round, SliceMessage.RangesRequest request) {
         List<CatchUp> offers = new ArrayList<>();
         long digest = 0;
-        if (request.incarnation() == incarnation && request.versions().size() == sent.length) {
-            needsState = false;
-            replyOutstanding = false;
-            updated = false;
-            Arrays.setAll(
-                    acknowledged,
-                    s -> Math.min(
-                            request.versions().get(s), ends.shared(s, worker).version()));
-            System.arraycopy(acknowledged, 0, sent, 0, sent.length);
+        if (fits(request)) {
             long added = 0;
             for (int s = 0;
                     s < sent.length && (added < REPLY_BITS || !(ends.shared(s, worker) instanceof Outlet));

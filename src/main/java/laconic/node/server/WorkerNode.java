@@ -66,6 +66,9 @@ public final class WorkerNode implements Node {
     /** Whether the server has replaced a lost one, and may have started from other replicas than this worker's. */
     private boolean unverified;
 
+    /** Whether the replicas stay when the worker joins, so that it needs no second model and fetches only what it has missed. */
+    private boolean keepsReplicas;
+
     private long lostBits;
     private long repeatedBits;
     private long lostBitsReported;
@@ -99,12 +102,20 @@ public final class WorkerNode implements Node {
         reset();
     }
 
+    /** Only for a method that has no state but the model's replicas. */
+    public void keepReplicas() {
+        keepsReplicas = true;
+    }
+
     private void reset() {
         gradients.reset();
         round = Message.Downlink.NONE;
         caughtUp = Message.Downlink.NONE;
-        partial = false;
         sent = null;
+        if (keepsReplicas) {
+            return;
+        }
+        partial = false;
         streams = new WorkerStreams(plan, method.streams(), worker, scratch);
         half = method.worker(worker, streams);
         feed = new ResidualFeed(method, streams, gradients);
@@ -172,7 +183,7 @@ public final class WorkerNode implements Node {
         return streams.ends().get(s);
     }
 
-    /** All replicas. When the worker joins again, it creates new ones and leaves these unchanged. */
+    /** All replicas. Unless it keeps them, a worker that joins again creates new ones and leaves these unchanged. */
     public List<Replica> replicas() {
         return streams.ends();
     }
@@ -193,7 +204,9 @@ public final class WorkerNode implements Node {
                 number,
                 incarnation,
                 held,
-                streams.ends().stream().map(Replica::version).toList());
+                streams.ends().stream()
+                        .map(each -> each.isSuspect() ? SliceMessage.RangesRequest.NO_STATE : each.version())
+                        .toList());
     }
 
     /** Applies the reply to {@link #requestRanges}. Returns how many streams are now of its round. */
@@ -222,6 +235,7 @@ public final class WorkerNode implements Node {
             partial = false;
         }
         streams.adopt(replicas);
+        setSuspect(false);
         term = 0;
         incarnation = 0;
         round = Message.Downlink.NONE;
@@ -249,8 +263,8 @@ public final class WorkerNode implements Node {
     public Ranges heldModel(long rounds) {
         return caughtUp() == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
                 ? null
-                : new Ranges(method.modelStreams().stream()
-                        .map(each -> streams.down(each).now())
+                : Ranges.of(method.modelStreams().stream()
+                        .map(each -> streams.down(each).state())
                         .toList());
     }
 
@@ -273,8 +287,10 @@ public final class WorkerNode implements Node {
 
     private void join(Outbox out) {
         endStep(false);
-        feed.beforeReplacing();
-        unverified = false;
+        if (!keepsReplicas) {
+            feed.beforeReplacing();
+        }
+        unverified = keepsReplicas && streams.ends().stream().noneMatch(Replica::isSuspect);
         // The server has already counted the bits that an earlier uplink reported.
         lostBits -= lostBitsReported;
         repeatedBits -= repeatedBitsReported;
@@ -430,6 +446,9 @@ public final class WorkerNode implements Node {
             CatchUp offer = downlink.offers().get(s);
             try {
                 if (!end.accept(offer, span -> feed.beforeChange(end, span)) || end.version() != offer.version()) {
+                    if (end.version() > offer.version()) {
+                        setSuspect(true);
+                    }
                     return reportMismatch(
                             Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version(), out);
                 }
@@ -446,8 +465,17 @@ public final class WorkerNode implements Node {
         return true;
     }
 
+    private void setSuspect(boolean whether) {
+        if (keepsReplicas) {
+            streams.ends().forEach(each -> each.setSuspect(whether && !(each instanceof Proposal)));
+        }
+    }
+
     /** Reports why the replicas differ from the server's, unless a change of server explains it. Returns false. */
     private boolean reportMismatch(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
+        if (kind != Report.Incident.Kind.GAP) {
+            setSuspect(true);
+        }
         if (!unverified) {
             out.report(new Report.Incident(kind, worker, downlink.round(), detail));
         }

@@ -2,8 +2,11 @@ package laconic.node.slice;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
+import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -12,9 +15,7 @@ import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
-import laconic.node.server.WorkerStreams;
 import laconic.replica.Replica;
-import laconic.replica.Stream;
 
 /** Stores a worker's model checkpoints, from which a run with a sharded server recovers after losing all workers. */
 final class ModelCheckpoints {
@@ -26,14 +27,18 @@ final class ModelCheckpoints {
     /** The round of the last gradient. */
     private long round;
 
+    /** The write whose end has not been seen yet; null for none. */
+    private CompletableFuture<Long> writing;
+
+    private long began;
+    private boolean hasFailed;
     private boolean warned;
 
     ModelCheckpoints(SliceSetup setup, int worker, WorkerDisk disk) {
         this.setup = setup;
         this.worker = worker;
         this.disk = disk;
-        long dimension = setup.slices().bounds()[setup.slices().count()];
-        schedule = new CheckpointSchedule(setup.checkpointEvery(), Double.BYTES * dimension);
+        schedule = new CheckpointSchedule(setup.checkpointEvery(), setup.modelBytes());
     }
 
     /** Loads an earlier process's checkpoint into the slice workers, if there is one. */
@@ -47,37 +52,67 @@ final class ModelCheckpoints {
             StateReader in = new StateReader(saved);
             round = in.number();
             List<List<Replica>> loaded = new ArrayList<>();
-            for (int s = 0; s < slices.size(); s++) {
-                List<Stream> streams = setup.slices().methods().get(s).streams();
-                loaded.add(SliceWorker.loadModel(
-                        in, new WorkerStreams(setup.plans().apply(s), streams, worker)));
+            for (SliceWorker slice : slices) {
+                loaded.add(setup.fetchesInPlace() ? slice.node().replicas() : slice.initialReplicas());
+                for (Replica replica : SliceWorker.model(loaded.get(loaded.size() - 1))) {
+                    replica.load(in);
+                }
             }
             in.end();
             IntStream.range(0, slices.size()).forEach(s -> slices.get(s).adoptCheckpoint(loaded.get(s), round));
         } catch (WorkerDisk.Failure | DecodeException e) {
+            model(slices).forEach(Replica::restart);
             warn("read its checkpoint: " + e.getMessage(), out);
         }
     }
 
-    /** Called before a round's gradient. With {@code wanted} a checkpoint is due in any case. Returns whether a checkpoint was written. */
+    private static List<Replica> model(List<SliceWorker> slices) {
+        return slices.stream()
+                .flatMap(each -> SliceWorker.model(each.node().replicas()).stream())
+                .toList();
+    }
+
+    /**
+     * Called before a round's gradient. A training loop's rounds go on during the write.
+     *
+     * @param wanted whether the run stops or ends, so that a checkpoint is due and must be awaited
+     * @return whether this round has a checkpoint
+     */
     boolean writeIfDue(long next, boolean wanted, List<SliceWorker> slices, Outbox out) {
-        long began = out.nanos();
-        boolean due = disk != WorkerDisk.NONE && next > 0 && (schedule.advance(round, next, began) || wanted);
+        if (writing != null && (wanted || next < round || writing.isDone())) {
+            awaitWrite(out);
+        }
+        boolean due = disk != WorkerDisk.NONE
+                && next > 0
+                && writing == null
+                && (schedule.advance(round, next, out.nanos()) || wanted);
         round = next;
         if (!due) {
             return false;
         }
+        began = out.nanos();
+        // After a failure the loop must keep the state that belongs to the last sound checkpoint.
+        Ring aside = setup.fetchesInPlace() && !wanted && !hasFailed ? disk.ring(Long.MAX_VALUE / 2) : null;
         StateWriter state = new StateWriter().borrowing(true).number(round);
-        slices.forEach(each -> each.saveModel(state));
-        try {
-            disk.write(state.saved());
-        } catch (WorkerDisk.Failure e) {
-            warn("write a checkpoint: " + e.getMessage(), out);
-            schedule.restart(out.nanos());
-            return false;
+        model(slices).forEach(aside == null ? each -> each.save(state) : each -> LentReplica.save(each, aside, state));
+        writing = disk.writeLater(state.saved());
+        if (aside == null) {
+            awaitWrite(out);
+        } else {
+            writing.whenComplete((nanos, e) -> aside.close());
         }
-        schedule.written(began, out.nanos());
-        return true;
+        return !hasFailed;
+    }
+
+    private void awaitWrite(Outbox out) {
+        try {
+            schedule.written(began, began + writing.join());
+        } catch (CompletionException e) {
+            warn("write a checkpoint: " + e.getCause().getMessage(), out);
+            schedule.restart(out.nanos());
+        }
+        hasFailed = writing.isCompletedExceptionally();
+        writing = null;
     }
 
     private void warn(String what, Outbox out) {

@@ -7,7 +7,7 @@ import laconic.node.SliceMessage;
 
 /**
  * Fetches one slice of the model for a returning worker, while the others train. Each reply brings one more range, and the new increments
- * of the earlier ranges. One request is open at a time, so the rounds' messages never wait behind more than one range.
+ * of the earlier ranges. One request is open at a time.
  */
 final class ModelFetch {
 
@@ -27,6 +27,9 @@ final class ModelFetch {
     /** The other slices' round at the last request. */
     private long followed = Message.Downlink.NONE;
 
+    /** How often the server no longer had the increments of a range that was already fetched. */
+    private int setbacks;
+
     ModelFetch(SliceWorker worker, RetryBounds retry) {
         this.worker = worker;
         timeout = new AdaptiveTimeout(retry.startingAtMin());
@@ -42,10 +45,22 @@ final class ModelFetch {
         return Math.min(held, heldBefore) == worker.node().replicas().size();
     }
 
-    /** The slice has a new server, which may have another model. */
+    /** The share of the slice that the worker has. */
+    double share() {
+        return (double) held / worker.node().replicas().size();
+    }
+
+    int setbacks() {
+        return setbacks;
+    }
+
+    /** Forgets the progress, as when the slice has a new server. The replicas keep their versions. */
     void restart() {
         open = false;
         held = 0;
+        setbacks = 0;
+        round = Message.Downlink.NONE;
+        followed = Message.Downlink.NONE;
     }
 
     /** @param newest the highest round of any slice's reply. A complete slice keeps up with the others */
@@ -64,6 +79,7 @@ final class ModelFetch {
             timeout.onReply(worker.nanos());
             heldBefore = held;
             held = worker.takeRanges(reply.downlink());
+            setbacks += held > 0 && held <= heldBefore && share() < 1 ? 1 : 0;
             round = reply.downlink().round();
         }
     }

@@ -2,6 +2,7 @@ package laconic.node.slice;
 
 import java.util.List;
 import laconic.math.Ranges;
+import laconic.math.StateVector;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.RetryBounds;
 import laconic.node.SliceMessage;
@@ -13,7 +14,7 @@ import laconic.node.SliceMessage;
 final class ResidualHandover {
 
     private final SliceWorker worker;
-    private final List<double[]> vectors;
+    private final List<StateVector> vectors;
     private final AdaptiveTimeout timeout;
     /** The vector that is sent next, or is under way. */
     private int index;
@@ -21,7 +22,7 @@ final class ResidualHandover {
     private boolean open;
 
     /** @param worker this node's end of the slice */
-    ResidualHandover(SliceWorker worker, List<double[]> vectors, RetryBounds retry) {
+    ResidualHandover(SliceWorker worker, List<StateVector> vectors, RetryBounds retry) {
         this.worker = worker;
         this.vectors = vectors;
         timeout = new AdaptiveTimeout(retry.startingAtMin());
@@ -53,7 +54,8 @@ final class ResidualHandover {
     }
 
     private void send() {
-        double[] vector = vectors.get(index);
-        worker.toServer(new SliceMessage.Residual(index, Ranges.of(vector).floats(0, vector.length)));
+        StateVector vector = vectors.get(index);
+        worker.toServer(
+                new SliceMessage.Residual(index, Ranges.of(List.of(vector)).floats(0, vector.length())));
     }
 }

@@ -11,6 +11,7 @@ import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
 import laconic.math.Ranges;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
@@ -137,7 +138,7 @@ final class SharedGradient {
             }
 
             @Override
-            public void beforeChange(int from, double[] x, Span span, Payload counted) {
+            public void beforeChange(int from, StateVector x, Span span, Payload counted) {
                 source.beforeChange(offset + from, x, span, counted);
             }
 

@@ -65,4 +65,9 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
     public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
         return barrier.weigh(workers, members, responseRate).withEffectiveWorkers(server.effectiveWorkers());
     }
+
+    @Override
+    public boolean fetchesInPlace() {
+        return server.setup().fetchesInPlace() && server.setup().waitsForAll(); // Rounds with a deadline could outrun a fetch.
+    }
 }

@@ -1,8 +1,9 @@
 package laconic.node.slice;
 
-import java.util.Arrays;
 import java.util.OptionalLong;
 import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Durable;
 import laconic.node.ForwardingOutbox;
@@ -60,7 +61,7 @@ final class SliceServer extends ForwardingOutbox {
                 Durable.Policy.NONE,
                 ModelRetention.NOTHING,
                 RemoteEvaluation.withoutFetching(setup.sendsModel()));
-        node = new ServerNode(setup.slices().methods().get(slice), plan, policy, schedule, 0);
+        node = new ServerNode(setup.slices().methods().get(slice), plan, policy, schedule, 0, owner.scratch());
         timeout = new AdaptiveTimeout(plan.retry());
     }
 
@@ -118,10 +119,14 @@ final class SliceServer extends ForwardingOutbox {
         if (residual.index() != inherited || inherited == node.vectors().size()) {
             return;
         }
-        double[] own = node.vectors().get(inherited++);
+        StateVector own = node.vectors().get(inherited++);
         float[] values = residual.values();
-        if (values.length == own.length) {
-            Arrays.setAll(own, j -> own[j] + values[j]);
+        if (values.length == own.length()) {
+            own.change(Span.all(values.length), (array, from, count, at) -> {
+                for (int j = 0; j < count; j++) {
+                    array[from + j] += values[at + j];
+                }
+            });
         }
     }
 

@@ -40,4 +40,18 @@ public record SliceSetup(
         return participation.sampling().probability() == 1
                 && participation.deadline().equals(Participation.Deadline.NONE);
     }
+
+    /**
+     * Whether a worker has one model for life, and catches up range by range. That is for training loops, whose machines all have
+     * one release.
+     */
+    boolean fetchesInPlace() {
+        return returnsInBackground() && slices.methods().get(0).leavesResidual();
+    }
+
+    /** The size of a worker's replicas. */
+    long modelBytes() {
+        long each = slices.methods().get(0).streams().get(0).isPacked() ? Float.BYTES : Double.BYTES;
+        return each * slices.bounds()[slices.count()];
+    }
 }

@@ -2,9 +2,6 @@ package laconic.node.slice;
 
 import java.util.List;
 import java.util.function.Supplier;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.node.ForwardingOutbox;
 import laconic.node.Message;
 import laconic.node.NodeFuture;
@@ -12,7 +9,6 @@ import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.server.WorkerNode;
-import laconic.node.server.WorkerStreams;
 import laconic.replica.Replica;
 import laconic.replica.Stream;
 
@@ -31,6 +27,11 @@ final class SliceWorker extends ForwardingOutbox {
     private Timer callback;
 
     private boolean left;
+
+    /** The round for which the server has told this worker to fetch, and that of its last downlink or update. */
+    private long calledRound = Message.Downlink.NONE;
+
+    private long servedRound = Message.Downlink.NONE;
 
     private final Supplier<List<Replica>> initialReplicas;
 
@@ -68,7 +69,25 @@ final class SliceWorker extends ForwardingOutbox {
 
     void onMessage(int from, Message message) {
         node.onMessage(from, message, this);
+        Message bare = message instanceof Message.Update update ? update.downlink() : message;
+        if (bare instanceof Message.Downlink downlink && downlink.round() == node.caughtUp()) {
+            servedRound = downlink.round();
+        }
         retainReplicas();
+    }
+
+    void onCallToFetch(long round) {
+        calledRound = Math.max(calledRound, round);
+    }
+
+    /** Whether the server holds back a downlink until this worker has fetched what it lacks. */
+    boolean isCalledToFetch() {
+        return calledRound > servedRound;
+    }
+
+    /** The worker that serves this slice. */
+    int server() {
+        return owner.host(slice).worker();
     }
 
     /** As {@link WorkerNode#takeRanges}. */
@@ -79,6 +98,7 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     private void retainReplicas() {
+        servedRound = node.joining() ? Message.Downlink.NONE : servedRound;
         if (node.caughtUp() != Message.Downlink.NONE) {
             replicas = node.replicas();
             replicaRound = node.caughtUp();
@@ -87,32 +107,27 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     void changeServer() {
+        calledRound = Message.Downlink.NONE;
+        servedRound = Message.Downlink.NONE;
         node.changeServer(replicas());
         replicas = node.replicas();
     }
 
-    /** Writes the replicas of the model to a checkpoint. */
-    void saveModel(StateWriter out) {
-        node.replicas().stream().filter(SliceWorker::isOfModel).forEach(replica -> replica.save(out));
+    /** Of these replicas, those of the model. */
+    static List<Replica> model(List<Replica> replicas) {
+        return replicas.stream()
+                .filter(each -> each.stream().way() == Stream.Way.DOWN)
+                .toList();
     }
 
-    /** Reads what {@link #saveModel} wrote into the fresh replicas of {@code empty}. */
-    static List<Replica> loadModel(StateReader in, WorkerStreams empty) throws DecodeException {
-        for (Replica replica : empty.ends()) {
-            if (isOfModel(replica)) {
-                replica.load(in);
-            }
-        }
-        return empty.ends();
+    /** New replicas at version 0. */
+    List<Replica> initialReplicas() {
+        return initialReplicas.get();
     }
 
     void adoptCheckpoint(List<Replica> loaded, long round) {
         replicas = loaded;
         replicaRound = round;
-    }
-
-    private static boolean isOfModel(Replica replica) {
-        return replica.stream().way() == Stream.Way.DOWN;
     }
 
     /** Continues a waiting step if the gradient has arrived, or skips the step if the gradient never will. */

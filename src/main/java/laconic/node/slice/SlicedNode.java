@@ -10,11 +10,13 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
+import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.FragmentCompressor;
 import laconic.math.Ranges;
+import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
 import laconic.method.SharedScratch;
 import laconic.node.Gradients;
@@ -29,6 +31,7 @@ import laconic.node.WorkerDisk;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
 import laconic.node.server.WorkerStreams;
+import laconic.replica.Outlet;
 import laconic.replica.Replica;
 
 /**
@@ -62,8 +65,11 @@ public final class SlicedNode implements Node {
 
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
-    /** One for each slice while this worker returns in the background; else none. */
-    private final List<ModelFetch> fetches = new ArrayList<>();
+    private final Fetches fetches;
+    private final SharedScratch scratch = new SharedScratch();
+
+    /** The old answers for machines that return; null for none. More than a model's bytes would save nothing. */
+    private final Ring answers;
 
     /** The unfinished handover of each slice that has left this node. */
     private final SortedMap<Integer, ResidualHandover> handovers = new TreeMap<>();
@@ -113,14 +119,22 @@ public final class SlicedNode implements Node {
                 data.checkpointed();
             }
         });
-        SharedScratch scratch = new SharedScratch();
+        boolean isLarge = slices.methods().get(0) instanceof RangedMethod; // Else a server's heap has the old answers.
+        answers = setup.fetchesInPlace() && isLarge ? disk.ring(setup.modelBytes()) : null;
         for (int s = 0; s < slices.count(); s++) {
             ServerMethod method = slices.methods().get(s);
             Plan plan = setup.plans().apply(s);
             WorkerNode node = new WorkerNode(method, plan, self, gradient.of(s), process, returning, scratch);
+            if (setup.fetchesInPlace()) {
+                node.keepReplicas();
+            }
+            if (answers != null && slices.layout().hasShare(self)) { // This node may inherit any slice.
+                SliceWorker.model(node.replicas()).forEach(each -> each.keepHistory(answers));
+            }
             workers.add(new SliceWorker(
                     this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));
         }
+        fetches = new Fetches(workers, setup, data);
         sendingOrder = slices.methods().get(0).streams().get(0).compressor() instanceof FragmentCompressor
                 ? Arrays.stream(slices.layout().sendingOrder(self))
                         .mapToObj(workers::get)
@@ -128,7 +142,18 @@ public final class SlicedNode implements Node {
                 : workers;
         IntStream.range(0, slices.count())
                 .filter(s -> !returning && slices.host(s) == self)
-                .forEach(s -> servers.put(s, new SliceServer(this, setup, s, 0)));
+                .forEach(s -> servers.put(s, newServer(s, 0)));
+    }
+
+    private SliceServer newServer(int slice, int term) {
+        SliceServer server = new SliceServer(this, setup, slice, term);
+        List<Replica> replicas = workers.get(slice).node().replicas();
+        for (int s = 0; s < replicas.size() && answers != null; s++) {
+            if (server.node().shared(s, self) instanceof Outlet outlet) {
+                outlet.replayFrom(replicas.get(s).keepHistory(answers));
+            }
+        }
+        return server;
     }
 
     public void observe(Observer by) {
@@ -179,8 +204,7 @@ public final class SlicedNode implements Node {
         if (!in.isBefore(4)) {
             assigned = in.flag();
             servers.clear();
-            Arrays.stream(in.workers(slices.count()))
-                    .forEach(s -> servers.put(s, new SliceServer(this, setup, s, host(s).term())));
+            Arrays.stream(in.workers(slices.count())).forEach(s -> servers.put(s, newServer(s, host(s).term())));
         }
         gradient.restoring(true);
         for (Node node : nodes()) {
@@ -252,9 +276,7 @@ public final class SlicedNode implements Node {
         }
         int slice = addressed.slice();
         if (bare instanceof SliceMessage.RangesReply reply) {
-            if (!fetches.isEmpty()) {
-                fetches.get(slice).onReply(reply);
-            }
+            fetches.onReply(slice, reply, out.nanos());
         } else if (bare instanceof SliceMessage.ResidualReply reply) {
             handovers.computeIfPresent(slice, (s, handover) -> handover.onReply(reply) ? null : handover);
         } else if (down) {
@@ -320,9 +342,7 @@ public final class SlicedNode implements Node {
                                 setup.plan().retry()));
             }
             workers.get(s).changeServer();
-            if (!fetches.isEmpty()) {
-                fetches.get(s).restart();
-            }
+            fetches.onNewServer(s);
         }
         for (SliceServer server : servers.values()) {
             if (moved.length > 0) {
@@ -335,7 +355,7 @@ public final class SlicedNode implements Node {
 
     private void takeOver(int slice) {
         SliceWorker worker = workers.get(slice);
-        SliceServer server = new SliceServer(this, setup, slice, host(slice).term());
+        SliceServer server = newServer(slice, host(slice).term());
         server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
         observer.onTakeOver(slice, host(slice).term(), server.node().nextRound(), worker.replicas());
         servers.put(slice, server);
@@ -403,7 +423,7 @@ public final class SlicedNode implements Node {
             out.send(hub, assigned ? broken : new Message.Join(process));
         }
         servers.values().forEach(SliceServer::retry);
-        fetches.forEach(ModelFetch::retry);
+        fetches.retry();
         handovers.values().forEach(ResidualHandover::retry);
         presenceSent = -1;
         long newest = newestRound();
@@ -446,7 +466,7 @@ public final class SlicedNode implements Node {
                 && (!assigned
                         || broken != null
                         || mayDrift()
-                        || !fetches.isEmpty()
+                        || fetches.isActive()
                         || !handovers.isEmpty()
                         || leaving && takesPart()
                         || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
@@ -461,16 +481,9 @@ public final class SlicedNode implements Node {
 
     /** Advances this worker's return or departure, and the moves of slices. */
     private void comeOrGo() {
-        if (takesPart() || leaving) {
-            fetches.clear();
-        } else if (fetches.isEmpty()) {
-            workers.forEach(
-                    each -> fetches.add(new ModelFetch(each, setup.plan().retry())));
-        }
-        long round = fetches.stream().mapToLong(ModelFetch::round).max().orElse(Message.Downlink.NONE);
-        fetches.forEach(each -> each.proceed(round));
+        fetches.proceed(!takesPart() && !leaving, out.nanos());
         handovers.values().forEach(ResidualHandover::proceed);
-        if (presenceSent != assignment.number() && (leaving ? takesPart() : isReady(round))) {
+        if (presenceSent != assignment.number() && (leaving ? takesPart() : !takesPart() && isReady(fetches.round()))) {
             presenceSent = assignment.number();
             out.send(hub, new SliceMessage.Presence(assignment.number(), !leaving));
         }
@@ -482,9 +495,7 @@ public final class SlicedNode implements Node {
 
     /** Whether this returning worker could take its next step at once. The gradient source prepares while the model travels. */
     private boolean isReady(long round) {
-        return round != Message.Downlink.NONE
-                && data.prepareReturn(round)
-                && fetches.stream().allMatch(ModelFetch::isComplete);
+        return round != Message.Downlink.NONE && data.prepareReturn(round) && fetches.isComplete();
     }
 
     @Override
@@ -529,6 +540,10 @@ public final class SlicedNode implements Node {
 
     Outbox out() {
         return out;
+    }
+
+    SharedScratch scratch() {
+        return scratch;
     }
 
     int self() {

@@ -23,7 +23,12 @@ public interface Parameters {
         return Precision.FLOAT32;
     }
 
-    /** An immutable copy; null if the parameters were overwritten meanwhile. */
+    /** Whether the values have changed, or may be changing. What was read before the answer false is sound. */
+    default boolean isOverwritten() {
+        return false;
+    }
+
+    /** An immutable copy. */
     default Parameters copy(int dimension) {
         if (precision() == Precision.FLOAT64) {
             double[] x = new double[dimension];
@@ -45,10 +50,21 @@ public interface Parameters {
     }
 
     static Parameters of(Ranges x) {
-        return (Wide) (from, count, into, at) -> x.each(
-                from,
-                from + count,
-                (array, first, some, coordinate) -> System.arraycopy(array, first, into, at + coordinate - from, some));
+        return new Wide() {
+            @Override
+            public void read(int from, int count, double[] into, int at) {
+                x.each(
+                        from,
+                        from + count,
+                        (array, first, some, coordinate) ->
+                                System.arraycopy(array, first, into, at + coordinate - from, some));
+            }
+
+            @Override
+            public void read(int from, int count, float[] into, int at) {
+                x.read(from, count, into, at);
+            }
+        };
     }
 
     /** Parameters in float64. */

@@ -36,8 +36,8 @@ public enum Precision {
         }
 
         @Override
-        public void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count) {
-            kernels.narrow(x, from, count, block.narrow, at);
+        public void round(Kernels kernels, ScratchBlock block, int count) {
+            kernels.narrow(block.wide, 0, count, block.narrow, 0);
         }
 
         @Override
@@ -80,9 +80,7 @@ public enum Precision {
         }
 
         @Override
-        public void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count) {
-            System.arraycopy(x, from, block.wide, at, count);
-        }
+        public void round(Kernels kernels, ScratchBlock block, int count) {}
 
         @Override
         public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
@@ -124,12 +122,7 @@ public enum Precision {
     public abstract void put(Numbers target, long position, ScratchBlock block, int count);
 
     /** values := {@code wide}, rounded. */
-    public void round(Kernels kernels, ScratchBlock block, int count) {
-        round(kernels, block.wide, 0, block, 0, count);
-    }
-
-    /** The values from {@code at} on := the entries of x from {@code from} on, rounded. */
-    public abstract void round(Kernels kernels, double[] x, int from, ScratchBlock block, int at, int count);
+    public abstract void round(Kernels kernels, ScratchBlock block, int count);
 
     /** Writes the values to an array from {@code at} on. Returns whether all are finite. */
     public abstract boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at);

@@ -22,6 +22,10 @@ public final class StoredVector {
     private static final ThreadLocal<ByteBuffer> BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK).order(ByteOrder.LITTLE_ENDIAN));
 
+    /** A loop is vectorized only if all its arrays have the same index. */
+    private static final ThreadLocal<float[][]> SUMMANDS =
+            ThreadLocal.withInitial(() -> new float[2][ScratchBlock.LENGTH]);
+
     private final Precision precision;
 
     /** The vector's bytes on the heap; null if the vector is in the file. */
@@ -95,7 +99,7 @@ public final class StoredVector {
 
     /** A lazy view of this vector plus z. */
     public Parameters plus(Ranges z) {
-        if (precision == Precision.FLOAT64) {
+        if (precision == Precision.FLOAT64 || z.isPacked()) {
             return plus(Parameters.of(z));
         }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
@@ -118,11 +122,16 @@ public final class StoredVector {
             };
         }
         return (from, count, into, at) -> {
-            float[] displacement = new float[count];
-            z.read(from, count, displacement, 0);
-            readFloats(from, count, into, at);
-            for (int j = 0; j < count; j++) {
-                into[at + j] += displacement[j];
+            float[] sum = SUMMANDS.get()[0];
+            float[] displacement = SUMMANDS.get()[1];
+            for (int done = 0; done < count; done += sum.length) {
+                int some = Math.min(sum.length, count - done);
+                z.read(from + done, some, displacement, 0);
+                readFloats(from + done, some, sum, 0);
+                for (int j = 0; j < some; j++) {
+                    sum[j] += displacement[j];
+                }
+                System.arraycopy(sum, 0, into, at + done, some);
             }
         };
     }

@@ -1,0 +1,39 @@
+package laconic.replica;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.zip.CRC32C;
+import laconic.math.ParallelPasses;
+import laconic.math.SeededRandomness;
+import laconic.math.Span;
+
+/** The checksum of a state in float32. It is a sum over pieces, so a change of one span reads no other coordinate. */
+final class PackedDigest {
+
+    private static final int PIECE = 4096;
+
+    private final float[] state;
+    private final long[] pieces;
+
+    PackedDigest(float[] state) {
+        this.state = state;
+        pieces = new long[(state.length - 1) / PIECE + 1];
+    }
+
+    /** Reads a span again, and returns the checksum of the whole state. The first span must be all of it. */
+    long after(Span changed) {
+        int first = changed.from() / PIECE * PIECE;
+        ParallelPasses.each(changed.to() - first, (start, end) -> {
+            ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * PIECE).order(ByteOrder.LITTLE_ENDIAN);
+            for (int from = first + start; from < first + end; from += PIECE) {
+                int count = Math.min(PIECE, state.length - from);
+                bytes.asFloatBuffer().put(state, from, count);
+                CRC32C crc = new CRC32C();
+                crc.update(bytes.array(), 0, Float.BYTES * count);
+                pieces[from / PIECE] = SeededRandomness.mix(crc.getValue() << Integer.SIZE | from);
+            }
+        });
+        return Arrays.stream(pieces).sum();
+    }
+}

@@ -1,0 +1,67 @@
+package laconic.store;
+
+import java.io.UncheckedIOException;
+import laconic.coding.Ring;
+
+/** A {@link Ring} in a temporary file. A full disk loses entries, and is no error. */
+public final class FileRing implements Ring {
+
+    private final long capacity;
+
+    /** Null before the first entry. */
+    private OpenFile file;
+
+    /** The bytes that have been used so far, in all laps. */
+    private long end;
+
+    public FileRing(long capacity) {
+        this.capacity = capacity;
+    }
+
+    @Override
+    public synchronized Entry put(byte[] bytes) {
+        long left = capacity - end % capacity;
+        long position = bytes.length > left ? end + left : end;
+        end = position + bytes.length;
+        try {
+            file = file == null ? OpenFile.temporary() : file;
+            file.write(position % capacity, bytes);
+            return new Stored(position, bytes.length);
+        } catch (UncheckedIOException e) {
+            return new Stored(Long.MIN_VALUE, 0);
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        end += capacity + 1;
+        if (file != null) {
+            file.close();
+        }
+    }
+
+    private final class Stored implements Entry {
+
+        private final long position;
+        private final int length;
+
+        Stored(long position, int length) {
+            this.position = position;
+            this.length = length;
+        }
+
+        @Override
+        public boolean isKept() {
+            synchronized (FileRing.this) {
+                return position >= end - capacity;
+            }
+        }
+
+        @Override
+        public byte[] bytes() {
+            synchronized (FileRing.this) {
+                return isKept() ? file.chunk(position % capacity, length).bytes() : null;
+            }
+        }
+    }
+}
