@@ -1,5 +1,9 @@
 package laconic.process;
 
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.lang.management.MemoryPoolMXBean;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
@@ -24,6 +28,13 @@ public final class MachineResources {
     /** The launcher lets a collection begin when the heap is 60 % full. With so much free, the used part first grows by a third. */
     private static final long FREE_PERCENT_GROWING = 55;
 
+    /** With so much free, a collection begins when the used part has grown by 3 %. Free heap that is never used takes no memory. */
+    private static final long FREE_PERCENT_STEADY = 42;
+
+    private static final long GARBAGE_BYTES = 64 << 20;
+    private static final long GARBAGE_CHECK_SECONDS = 20;
+    private static final AtomicBoolean IS_STEADY = new AtomicBoolean();
+
     /** The limit that {@link #keepHeapSmall} has set; 0 for none. */
     private static volatile long freePercentMax;
 
@@ -32,12 +43,10 @@ public final class MachineResources {
     /** The lowest limit of this process's control group and its parents. Some releases of Java miss it (JDK-8322420, JDK-8349988). */
     static long groupLimit(Path membership, Path root) {
         return lines(membership)
-                .filter(line -> line.startsWith("0::/"))
-                .flatMap(line -> Stream.iterate(
-                        root.resolve(line.substring("0::/".length())),
-                        group -> group.startsWith(root),
-                        Path::getParent))
-                .flatMap(group -> lines(group.resolve("memory.max")))
+                .map(line -> line.split(":/?", 3))
+                .filter(fields -> fields.length == 3 && (fields[1].isEmpty() || fields[1].equals("memory")))
+                .flatMap(fields -> Stream.iterate(root.resolve(fields[1]).resolve(fields[2]), group -> group.startsWith(root), Path::getParent))
+                .flatMap(group -> Stream.of("memory.max", "memory.limit_in_bytes").flatMap(name -> lines(group.resolve(name))))
                 .filter(limit -> limit.matches("\\d{1,18}"))
                 .mapToLong(Long::parseLong)
                 .min()
@@ -63,6 +72,28 @@ public final class MachineResources {
         freePercentMax = FREE_PERCENT_MIN + Math.round(Math.min(68, 100 * transientShare));
         keepFree(FREE_PERCENT_MIN, freePercentMax);
         set("G1PeriodicGCInterval", busy ? 10_000 : 500);
+    }
+
+    /**
+     * Takes the place of {@link #keepHeapSmall} if rounds leave almost no garbage. G1 would either search such a heap all the time, or let
+     * garbage grow by a share of the model. A rare full collection is cheaper, because it moves no large array.
+     */
+    public static void keepHeapSteady() {
+        freePercentMax = 0;
+        keepFree(FREE_PERCENT_STEADY, FREE_PERCENT_STEADY + 1);
+        if (!IS_STEADY.getAndSet(true)) {
+            ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> pool.getName().equals("G1 Old Gen")).forEach(old -> collectIfGrown(old, 0));
+        }
+    }
+
+    private static void collectIfGrown(MemoryPoolMXBean old, long liveBytes) {
+        CompletableFuture.delayedExecutor(GARBAGE_CHECK_SECONDS, TimeUnit.SECONDS).execute(() -> {
+            boolean hasGrown = freePercentMax == 0 && old.getUsage().getUsed() > liveBytes + GARBAGE_BYTES;
+            if (hasGrown) {
+                System.gc();
+            }
+            collectIfGrown(old, Math.min(old.getUsage().getUsed(), hasGrown ? Long.MAX_VALUE : liveBytes));
+        });
     }
 
     /** Suspends {@link #keepHeapSmall} while lasting vectors are allocated. In a nearly full heap each vector would start a collection. */

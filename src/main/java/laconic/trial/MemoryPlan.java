@@ -30,8 +30,10 @@ import laconic.topology.Mixing;
  * @param slices how often a worker's slice fits into the model, by default the widest; 0 without slices
  * @param server a server, or the coordinator of peers; with slices, all of them together
  * @param shared of a worker's bytes for each parameter, those that it shares with its loop, outside the heap
+ * @param packed whether a loop's model is stored in float32 and fetched in place. The plan is then for the peak: after a restart, the
+ *     machine with the newest model serves all slices until the others have caught up
  */
-record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared) {
+record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared, boolean packed) {
 
     /**
      * A node's memory need, in bytes for each parameter.
@@ -63,6 +65,9 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
     /** The heap for the scratch arrays of ranges and the program's own objects. */
     private static final long SCRATCH_BYTES = 200_000_000L;
 
+    /** The bytes for each parameter of the split rule's state, with matrices of a few thousand columns. */
+    private static final double SKETCHES = 0.6;
+
     private static final int SAMPLE = 4096;
     private static final int STATE = Double.BYTES;
 
@@ -75,7 +80,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
         if (!RangeRules.isPossible(experiment)) {
             int shared = method instanceof ServerMethod server ? copies(server) : n;
             int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
-            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas), 0);
+            return new MemoryPlan(d, 0, n, false, roughly(shared, 1, n), roughly(replicas, 2, replicas), 0, false);
         }
         ServerMethod sample = RangeRules.whole(experiment, recipe, problem, 0, Math.min(d, SAMPLE));
         Plan plan = new Plan(n, new SeededRandomness(0, n), experiment.wire(), 1);
@@ -128,7 +133,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                         whole ? worker + Float.BYTES + STATE : worker,
                         ofWorkerAlone,
                         ofWorkerAlone + down + 2 * replicas),
-                experiment.hasLoop() ? gradient : 0);
+                experiment.hasLoop() ? gradient : 0, !whole && experiment.slices() > 0 && sample.streams().get(0).isPacked());
     }
 
     /** The plan for a machine with these workers. With shares they serve only their own slices, and perhaps none. */
@@ -141,12 +146,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                 .filter(s -> workers.contains(layout.hosts().get(s)))
                 .map(s -> bounds[s + 1] - bounds[s])
                 .sum();
-        return new MemoryPlan(dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared);
-    }
-
-    /** The plan for the peak. After a restart, the machine with the newest model serves all slices until the others have caught up. */
-    MemoryPlan servingAll() {
-        return new MemoryPlan(dimension, Math.min(1, slices), n, ranged, server, worker, shared);
+        return new MemoryPlan(dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
     }
 
     private static int copies(ServerMethod method) {
@@ -178,12 +178,12 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
 
     /** Bytes for each parameter on a machine. A worker may have the server of a slice. */
     private double perParameter(ToDoubleFunction<Need> which, boolean hub, int workers) {
-        double servers = slices == 0 ? (hub ? 1 : 0) : Math.min(workers, slices) / slices;
+        double servers = slices == 0 ? (hub ? 1 : 0) : packed ? Math.min(workers, 1) : Math.min(workers, slices) / slices;
         return servers * which.applyAsDouble(server) + workers * which.applyAsDouble(worker);
     }
 
     private long planned(boolean hub, int workers, boolean alone) {
-        return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone), hub, workers)) + JVM_BYTES;
+        return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone || packed), hub, workers)) + JVM_BYTES;
     }
 
     double transientShare(boolean hub, int workers, boolean alone) {
@@ -199,6 +199,11 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
 
     /** What the machines of a cluster need. */
     String onCluster() {
+        if (packed) {
+            long without = (long) (OVERHEAD * dimension * (worker.inOneJvm - shared)) + JVM_BYTES;
+            return "up to " + size(planned(false, 1, true)) + " for a worker while it serves the whole model, and about "
+                    + size(without) + " while it serves nothing, besides the script";
+        }
         if (ranged && slices > 0) { // Messages are small, and a returning worker fetches the model range by range.
             long without = (long) (OVERHEAD * dimension * worker.inOneJvm) + JVM_BYTES;
             return "about " + size(planned(false, 1, true)) + " for a worker that serves the widest slice, and "
@@ -218,7 +223,7 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
     void check(boolean hub, int workers, boolean alone, Scripts scripts, long heap, long machine) {
         // With ranges the plan is exact. Otherwise it is an upper bound, which must not refuse a run that fits.
         ToDoubleFunction<Need> certain = need -> ranged ? need.inOneJvm : need.least;
-        double each = perParameter(certain, hub, workers);
+        double each = perParameter(certain, hub, workers) + (packed && workers > 0 ? SKETCHES : 0);
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
         long offHeap = (long) shared * dimension;

@@ -296,17 +296,10 @@ public record Trial(
                     : new MemoryPlan.Scripts(
                             script.processes().count(workers),
                             script.description().memory());
-            boolean isPacked = method instanceof ServerMethod server
-                    && server.streams().get(0).isPacked();
-            (isPacked ? memory.servingAll() : here)
-                    .check(
-                            hub,
-                            workers,
-                            isAlone() || isPacked,
-                            scripts,
-                            Runtime.getRuntime().maxMemory(),
-                            MachineResources.MEMORY);
-            if (memory.ranged() && dimension() > RangeRules.LARGE) {
+            here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+            if (memory.packed() && dimension() > RangeRules.LARGE) {
+                MachineResources.keepHeapSteady();
+            } else if (memory.ranged() && dimension() > RangeRules.LARGE) {
                 MachineResources.keepHeapSmall(
                         here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
             }

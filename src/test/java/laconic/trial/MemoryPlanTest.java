@@ -19,7 +19,7 @@ class MemoryPlanTest {
 
     /** 10 bytes a parameter for the server and 20 for each worker. */
     private static final MemoryPlan PLAN = new MemoryPlan(
-            100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0);
+            100_000_000, 0, 8, true, new MemoryPlan.Need(10, 10, 10), new MemoryPlan.Need(20, 20, 20), 0, false);
 
     private static Trial trial(String size, String more) {
         String text = "workers = 2, local.steps = 4, problem { type = process, script = a.py, layers = [\"w " + size
@@ -99,7 +99,7 @@ class MemoryPlanTest {
     /** Two workers need 4 GB and 0.2 GB of scratch arrays, of which 0.8 GB are shared. */
     @Test
     void theSharedVectorCountsAgainstTheMachineAndNotTheHeap() {
-        MemoryPlan loops = new MemoryPlan(PLAN.dimension(), 0, 8, true, PLAN.server(), PLAN.worker(), 4);
+        MemoryPlan loops = new MemoryPlan(PLAN.dimension(), 0, 8, true, PLAN.server(), PLAN.worker(), 4, false);
 
         loops.check(false, 2, false, MemoryPlan.Scripts.NONE, 3_400_000_000L, 4_200_000_000L);
 
@@ -112,7 +112,7 @@ class MemoryPlanTest {
     /** A worker needs 2.2 GB with its scratch arrays, and its share of the server's 1 GB. */
     @Test
     void aWorkerNeedsRoomForItsOwnSliceOnly() {
-        MemoryPlan sliced = new MemoryPlan(PLAN.dimension(), 4 / 3.0, 3, true, PLAN.server(), PLAN.worker(), 0);
+        MemoryPlan sliced = new MemoryPlan(PLAN.dimension(), 4 / 3.0, 3, true, PLAN.server(), PLAN.worker(), 0, false);
         SliceLayout layout = SliceLayout.of(List.of(3L, 1L, 0L));
         long[] needs = {2_950_000_000L, 2_450_000_000L, 2_200_000_000L};
 
@@ -123,5 +123,14 @@ class MemoryPlanTest {
             assertThatThrownBy(() -> here.check(false, 1, false, MemoryPlan.Scripts.NONE, need - 1000, 64 * GB))
                     .isInstanceOf(BadInputException.class);
         }
+    }
+
+    @Test
+    void aLoopsMachineWithoutAShareMustHaveRoomToServeAfterARestart() {
+        MemoryPlan plan = new MemoryPlan(1_000_000_000, Double.POSITIVE_INFINITY, 2, true, new MemoryPlan.Need(8, 8, 30), new MemoryPlan.Need(8, 8, 30), 4, true);
+
+        plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 17 * GB);
+
+        assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 12_000_000_000L)).hasMessageContainingAll("need 17.6 GB", "has 12.0 GB");
     }
 }
