@@ -1,5 +1,8 @@
 package laconic.app;
 
+import laconic.store.RunLogs;
+import java.util.Set;
+import laconic.cluster.host.PlannedReturn;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.NoSuchFileException;
@@ -72,14 +75,14 @@ final class ClusterProgram implements Program.Assembler {
     /** The program of this process's workers; null except in the server of {@code laconic join}. */
     private volatile ClusterProgram ownWorkers;
     /** Null except in the server of {@code laconic join}. */
-    private volatile OrderlyStop lastStop;
+    private volatile PlannedReturn lastStop;
     /** Null except in a member of {@code laconic join} that hosts workers. */
     private volatile KeptRun.Command command;
 
-    /** The folder of the last run with slices; null for none. */
+    /** The folder of the last run of {@code laconic join} with slices or a training loop; null for none. */
     private volatile Path checkpoints;
 
-    private volatile boolean keepsFolder;
+    private volatile boolean keepsFolder; private volatile boolean isSliced;
 
     /** Null except in the server of a run with a token and chosen shares. */
     private volatile ServingMachines machines;
@@ -137,7 +140,7 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** The server of {@code laconic join} refuses more than these members, and has workers in its process. */
-    ClusterProgram ofJoin(int members, ClusterProgram workers, OrderlyStop stop) {
+    ClusterProgram ofJoin(int members, ClusterProgram workers, PlannedReturn stop) {
         lastStop = stop;
         ownWorkers = workers;
         check = workers.check;
@@ -272,19 +275,22 @@ final class ClusterProgram implements Program.Assembler {
                 .flatMap(ModelProcesses::loops);
     }
 
-    /** Whether this machine has a checkpoint of the run that it has hosted last. */
-    boolean hasCheckpoint() {
-        return checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
+    /** Whether this machine has a checkpoint with which it could become the first. */
+boolean hasCheckpoint() { return isSliced && checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
     }
 
-    @Override
-    public boolean keepsFolder() {
-        return keepsFolder && hasCheckpoint();
-    }
+    private boolean keepsFolder() { return keepsFolder && WorkerFolders.hasTraining(checkpoints); }
+
+/** After the run's end: puts the last state of a single server or a coordinator beside that of this machine's workers. */
+void keepServer(RunLogs logs) throws IOException {
+for (long session : keepsFolder() && !isSliced ? logs.sessions().keySet() : Set.<Long>of()) {
+if (logs.hasLast(session)) { logs.moveLast(session, checkpoints.resolve(WorkerFolders.SERVER)); }
+}
+}
 
     /** As {@link KeptRun#markEnded}; empty if nothing stays. */
     Optional<String> markEnded() {
-        return keepsFolder() ? Optional.of(KeptRun.markEnded(checkpoints)) : Optional.empty();
+        return keepsFolder() ? Optional.of(KeptRun.markEnded(checkpoints, besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints)))) : Optional.empty();
     }
 
     void seat(ServingMachines serving) {
@@ -337,7 +343,7 @@ final class ClusterProgram implements Program.Assembler {
         if (site != null) {
             trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
-        checkpoints = command == null || trial.slices() == null ? null : folder.get();
+        isSliced = trial.slices() != null; checkpoints = command != null && (isSliced || trial.experiment().hasLoop()) ? folder.get() : null;
         keepsFolder = trial.keepsLastCheckpoint();
         if (machines != null && trial.slices() != null) {
             machines.setShares(trial.slices().layout().hosts());

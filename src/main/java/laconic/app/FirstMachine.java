@@ -1,5 +1,8 @@
 package laconic.app;
 
+import laconic.store.RunLogs;
+import java.io.IOException;
+import laconic.cluster.host.PlannedReturn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +89,7 @@ final class FirstMachine {
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
-                .ofJoin(members.max(), workers, new OrderlyStop(stateFolder));
+                .ofJoin(members.max(), workers, OrderlyStop.take(stateFolder));
         if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));
         }
@@ -158,6 +161,7 @@ final class FirstMachine {
                     + (checked.hasScript() && code != ExitCodes.UNFINISHED ? ", also with a corrected script" : ""));
         } else if (!isStopped) {
             ClusterRun.delete(state.folder());
+try { workers.keepServer(new RunLogs(state.server())); } catch (IOException e) { notices.accept("the server's last checkpoint cannot be kept: " + e); }
             workers.markEnded().ifPresent(notices);
         }
         return code;

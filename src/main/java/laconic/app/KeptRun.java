@@ -91,7 +91,7 @@ record KeptRun(Path folder, long session, Command command, String text) {
         if (all.isEmpty()) {
             throw new BadInputException("--continue has found no checkpoint of " + training
                     + (folders.root() == null ? ", because LACONIC_STATE is empty" : " in " + folders.root())
-                    + "; type it on a machine that has trained in the run");
+                    + "; type it on a machine that has trained in the run" + ", or without slices on the first machine of a run that has ended");
         }
         throw new BadInputException(
                 "--continue has found " + (fitting.isEmpty() ? "no checkpoint" : "several checkpoints") + " of "
@@ -137,18 +137,20 @@ record KeptRun(Path folder, long session, Command command, String text) {
         return Files.exists(folder.resolve(ENDED));
     }
 
-    /** Notes that the run in a folder has come to its end. Returns a sentence on what stays. */
-    static String markEnded(Path folder) {
-        write(folder.resolve(ENDED), "");
-        File[] files = folder.toFile().listFiles();
-        double megabytes =
-                files == null ? 0 : Arrays.stream(files).mapToLong(File::length).sum() / 1e6;
-        return String.format(
-                Locale.ROOT,
-                "the last checkpoint stays for %d days, so that --continue --from %s can train longer; to free its %.1f MB now, delete %s",
-                WorkerFolders.ABANDONED.toDays(),
-                name(folder),
-                Math.max(0.1, megabytes),
-                folder);
-    }
+    /**
+     * Notes that the run in a folder has come to its end. Returns a sentence on what stays.
+     *
+     * @param advises whether {@code --continue} is to be typed on this machine
+     */
+static String markEnded(Path folder, boolean advises) {
+write(folder.resolve(ENDED), "");
+return String.format(Locale.ROOT, "the last checkpoint stays for %d days%s; to free its %.1f MB now, delete %s",
+WorkerFolders.ABANDONED.toDays(), advises ? ", so that --continue --from " + name(folder) + " can train longer" : "",
+Math.max(0.1, bytes(folder.toFile()) / 1e6), folder);
+}
+
+private static long bytes(File file) {
+File[] inside = file.listFiles();
+return inside == null ? file.length() : Arrays.stream(inside).mapToLong(KeptRun::bytes).sum();
+}
 }

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.cluster.host.PlannedReturn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,11 +14,8 @@ import laconic.node.StoredText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Remembers that a signal has stopped {@code laconic join}, and corrects the continued run's warning of lost nodes. The nodes themselves
- * cannot tell a stop from a power cut.
- */
-final class OrderlyStop implements UnaryOperator<Report> {
+/** Remembers that a signal has stopped {@code laconic join}, for the {@link PlannedReturn} of the continued run. */
+final class OrderlyStop {
 
     /** The record's name, in the run's {@code checkpoint} on the first machine, and beside the workers' checkpoints on the others. */
     static final String FILE = "stopped";
@@ -27,18 +25,13 @@ final class OrderlyStop implements UnaryOperator<Report> {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
-    /** Null for a run that had ended. */
-    private final WentBack.After after;
-
-    /** The nodes that have returned since the stop. Their next loss is a real one. */
-    private final Set<Integer> returned = ConcurrentHashMap.newKeySet();
+    private OrderlyStop() {}
 
     /** Takes the record of the last stop out of the folder, so that it cannot explain a later crash. */
-    OrderlyStop(Path folder) throws IOException {
+    static PlannedReturn take(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         String said = Files.exists(file) ? Files.readString(file) : null;
-        after = said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said);
-        Files.deleteIfExists(file);
+        Files.deleteIfExists(file); return new PlannedReturn(said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said));
     }
 
     /** @param said the first machine's words on the stop; null forgets the last stop */
@@ -54,15 +47,4 @@ final class OrderlyStop implements UnaryOperator<Report> {
         }
     }
 
-    @Override
-    public Report apply(Report report) {
-        if (report instanceof Report.Script it && it.event() instanceof WentBack back && returned.add(back.who())) {
-            boolean lacksCheckpoint = back.round() < 0 && after != WentBack.After.LOSS;
-            RunEvent event = after == null && !lacksCheckpoint
-                    ? new RunEvent.Remark("The run had ended, and is trained longer.")
-                    : new WentBack(back.who(), back.round(), lacksCheckpoint ? WentBack.After.HASTY_STOP : after);
-            return new Report.Script(it.worker(), it.round(), event);
-        }
-        return report;
-    }
 }

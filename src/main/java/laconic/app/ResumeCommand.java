@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "resume",
         description =
-                "Continues an interrupted run, with the same result. A training loop's state= must name all that the loop changes.")
+                "Continues an interrupted run with the same result, or trains a finished one longer. A training loop's state= must name all that the loop changes.")
 final class ResumeCommand extends Subcommand {
 
     /** A moved script is searched in the run directory, its parent {@code runs}, and the parent of that. */

@@ -75,8 +75,8 @@ record RunFolder(Path path, boolean made, boolean fresh) {
         }
         if (StoredText.cause(reason).isByLeaving()) {
             throw new BadInputException(
-                    path + " cannot go on: " + reason
-                            + "; for more epochs start a new run, which can load its model; a run of laconic join goes on with --continue");
+                    path + " has no checkpoint: its scripts have ended; a run on several machines goes on with laconic join --continue"
++ " or laconic runs --continue, and a new run can load the model");
         }
         if (folder.hasEnded() && !longer) {
             throw new BadInputException(

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.cluster.protocol.Control;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -45,6 +46,9 @@ final class RunsCommand extends Subcommand {
                     "Cancels the run. Its rows can still be fetched, and a script's model if its round ends within a minute.")
     private boolean cancel;
 
+@Option(names = "--continue", description = "Continues a training loop that has ended from its last checkpoint, with a longer or corrected script.")
+private boolean isLonger;
+
     @Mixin
     private ClientOptions client;
 
@@ -53,6 +57,7 @@ final class RunsCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
+if (isLonger && (run == null || cancel)) { throw new BadInputException(cancel ? "--continue contradicts --cancel; give one of them" : "--continue needs the run that is to go on"); }
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         List<Run> runs = ClusterRuns.list(cluster, client.client(), notices);
         if (run == null) {
@@ -62,7 +67,7 @@ final class RunsCommand extends Subcommand {
             print(runs);
             return ExitCodes.DONE;
         }
-        Run chosen = chosen(runs);
+        Run chosen = chosen(runs); if (isLonger && chosen.active()) { throw new BadInputException("run " + chosen.number() + " has not ended; leave out --continue to follow it"); }
         return cancel ? cancelled(chosen) : followed(chosen.session(), notices);
     }
 
@@ -111,7 +116,7 @@ final class RunsCommand extends Subcommand {
     }
 
     private int followed(long session, Consumer<String> notices) throws Exception {
-        try (ClusterSubmission submission = ClusterSubmission.resume(cluster, client.client(), session, -1, notices)) {
+        try (ClusterSubmission submission = ClusterSubmission.resume(cluster, client.client(), session, isLonger ? Control.Resume.LONGER : -1, notices)) {
             Experiment experiment =
                     Experiment.parse(submission.experiment(), "the server's answer", Path.of(""), List.of());
             return new Training(experiment, output.folder(experiment.name()), output, this)

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.store.WorkerFolders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -56,7 +57,7 @@ record Takeover(KeptRun run) {
     }
 
     /** The run's experiment, with this command's quorum, script and arguments. */
-    private String adaptedTo(Experiment typed) {
+    private Experiment adaptedTo(Experiment typed) {
         List<String> overrides = new ArrayList<>(List.of(
                 "workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"),
                 "participation.quorum=" + Decimal.exact(typed.participation().quorum()),
@@ -66,19 +67,26 @@ record Takeover(KeptRun run) {
                                 .name()
                                 .toLowerCase(Locale.ROOT)
                                 .replace('_', '-')));
-        if (typed.hasScript()) {
+        if (typed.gossips()) { overrides.subList(1, overrides.size()).clear(); // Gossip has no quorum.
+}
+if (typed.hasScript()) {
             overrides.add(ExperimentOptions.scriptArguments(
                     typed.scriptIn(typed.scripts()).arguments()));
         }
         Experiment stored =
                 Experiment.parse(run.text(), run.folder().resolve(FILE).toString(), Path.of(""), overrides);
-        return (typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored).text();
+        return typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored;
     }
 
     /** Leaves the state of a run that was stopped. */
-    private void store(String experiment, MemberRange now, JoinState state, String cluster) throws Exception {
+    private void store(Experiment adapted, MemberRange now, JoinState state, String cluster) throws Exception {
+Path last = adapted.sliceLayout() == null ? run.folder().resolve(WorkerFolders.SERVER) : null;
+if (last != null && !WorkerFolders.hasServer(run.folder())) {
+throw new BadInputException("this run has no slices, so --continue works only after its end, and on its first machine");
+}
+String experiment = adapted.text();
         ClusterMember.storeContinued(
-                run.session(), experiment, now.min(), state.server(), new ClusterProgram(false, true, null));
+                run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
         Files.writeString(state.folder().file(FILE), experiment);
         RoundsCsv.create(state.folder().file("rounds.csv")).close();
         new ClusterRun(run.session(), cluster).writeTo(state.folder());

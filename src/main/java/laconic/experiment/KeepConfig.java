@@ -17,7 +17,7 @@ public final class KeepConfig {
             "state",
             Kind.flag(),
             "keeps the state of all nodes in end/, for resume --set stop.rounds=…; by default if nodes times "
-                    + "parameters are at most ten million. Not on a cluster. A training loop keeps its last checkpoint unless this is false, also with join");
+                    + "parameters are at most ten million, but not on a cluster. A training loop keeps its last checkpoint unless this is false, also on a cluster");
     static final List<Key<?>> KEYS = List.of(EVERY, BEST, STATE);
 
     /** By default the final state is retained up to this many coordinates of all nodes. Each costs several float64. */

@@ -9,8 +9,12 @@ import laconic.coding.SavedState;
  * @param isCheckpoint true for a checkpoint, which replaces everything stored before; false for a log entry
  * @param round the number of finished rounds or ticks
  * @param saved the bytes, in the node's own format
+ * @param isLast whether the workers have left for good. The host must not skip this checkpoint, and needs no state of theirs
  */
-public record Durable(boolean isCheckpoint, long round, SavedState saved) {
+public record Durable(boolean isCheckpoint, long round, SavedState saved, boolean isLast) {
+
+public Durable(boolean isCheckpoint, long round, SavedState saved) { this(isCheckpoint, round, saved, false); }
+
 
     /** When the server or coordinator stores its state. */
     public enum Mode {

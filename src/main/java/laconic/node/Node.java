@@ -64,7 +64,7 @@ public interface Node {
         return null;
     }
 
-    /** For a worker that has the {@link #heldModel}: writes a checkpoint of it. Returns whether that is on the disk. */
+    /** At the end of training loops: stores what this node needs to go on. Returns whether the final model is on its disk. */
     default boolean keepModel(long rounds, Outbox out) {
         return false;
     }

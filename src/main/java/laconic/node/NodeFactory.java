@@ -28,7 +28,10 @@ public interface NodeFactory extends AutoCloseable {
         return false;
     }
 
-    /** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
+    /** Whether the last checkpoint stays after the run's end. */
+default boolean keepsLastCheckpoint() { return false; }
+
+/** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
     default boolean cancelSoon() {
         return false;
     }

@@ -1,5 +1,6 @@
 package laconic.store;
 
+import java.nio.file.StandardCopyOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -60,7 +61,7 @@ public final class RunLog implements Closeable {
     /** The {@link LogRecord#done} of a report that belongs to no round. Every server passes it on. */
     public static final long ALWAYS = END - 1;
 
-    static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.REPORTS);
+    static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.LAST, RunRecords.REPORTS);
 
     /** Below this file size a state is appended, because a new file would cost more. */
     private static final int REWRITE_BYTES = 1 << 20;
@@ -106,14 +107,17 @@ public final class RunLog implements Closeable {
      *
      * @throws CheckpointException if there is none, another process has it, or a file is damaged
      */
-    public static RunLog open(Path states, long session) throws IOException {
+    public static RunLog open(Path states, long session) throws IOException { return open(states, session, false); }
+
+/** @param isLonger whether a run that has ended goes on from the state that {@link #finish} has kept */
+public static RunLog open(Path states, long session, boolean isLonger) throws IOException {
         Path path = new RunLogs(states).existing(session);
         OwnedDirectory directory = OwnedDirectory.open(path);
         boolean taken = false;
         try {
             int term = Math.addExact(RunHead.term(directory), 1);
             RunLog log = new RunLog(directory, RunHead.read(path), term);
-            log.recover();
+            log.recover(isLonger);
             RunHead.writeTerm(directory, term);
             taken = true;
             return log;
@@ -126,15 +130,20 @@ public final class RunLog implements Closeable {
         }
     }
 
-    private void recover() throws IOException, DecodeException {
+    private void recover(boolean isLonger) throws IOException, DecodeException {
         for (String name : FILES) {
             directory.deleteTemporary(name);
         }
-        RunRecords found = RunRecords.of(directory);
+        RunRecords found = RunRecords.of(directory, RunRecords.LOG);
+ended = found.logged().values().stream().anyMatch(each -> each.done == END);
+// Reports without an end are those of a server that has died at this point.
+if ((isLonger || !ended) && found.recovered() == null && Files.exists(directory.file(RunRecords.LAST))) {
+found = RunRecords.of(directory, RunRecords.LAST);
+ended = false;
+}
         logged.putAll(found.logged());
         reported = logged.isEmpty() ? 0 : logged.lastKey() + 1;
         repaired = found.repaired();
-        ended = logged.values().stream().anyMatch(each -> each.done == END);
         if (!ended) {
             recovered = found.recovered();
             // The reports of lost rounds will be sent again.
@@ -167,9 +176,23 @@ public final class RunLog implements Closeable {
         }
         log.force();
         directory.replace(RunRecords.LOG);
-    }
+Files.deleteIfExists(directory.file(RunRecords.LAST));
+}
 
-    public StoredModels models() {
+/** Makes a new log go on from what {@link RunLogs#moveLast} has left in a folder. The log must then be closed. */
+public void adopt(Path folder) throws IOException, DecodeException {
+try (OwnedDirectory kept = OwnedDirectory.open(folder)) {
+recovered = RunRecords.of(kept, RunRecords.LAST).recovered();
+RunHead.writeTerm(directory, RunHead.term(kept));
+}
+if (recovered == null || recovered.state.format() < SavedState.FORMAT) {
+throw new CheckpointException(folder + " has no state that this release can continue");
+}
+reports.close();
+compact();
+}
+
+public StoredModels models() {
         return new StoredModels(directory.path());
     }
 
@@ -266,10 +289,10 @@ public final class RunLog implements Closeable {
         SavedState record = RunRecords.record(part.isCheckpoint(), part.round(), nanos, wireBytes, part.saved());
         if (!part.isCheckpoint()) {
             tried(() -> append(record));
-        } else if (writing.compareAndSet(false, true)) {
+        } else if (writing.compareAndSet(false, true) || part.isLast()) {
             CompletableFuture<Void> written = CompletableFuture.runAsync(() -> tried(() -> replace(record)), disk)
                     .whenComplete((done, e) -> writing.set(false));
-            if (first || record.borrowed()) {
+            if (first || part.isLast() || record.borrowed()) {
                 written.join();
                 first = false;
             }
@@ -334,9 +357,10 @@ public final class RunLog implements Closeable {
     /**
      * Deletes the state of a run whose last report ended it. The reports stay. The log must still be closed.
      *
+     * @param keepsLast whether to set the state aside instead, so that the run can be trained longer
      * @throws IOException if that report could not be written: then the state stays, too
      */
-    public void finish() throws IOException {
+    public void finish(boolean keepsLast) throws IOException {
         settleBackground();
         if (failure != null) {
             throw failure;
@@ -346,6 +370,10 @@ public final class RunLog implements Closeable {
             log.close();
             log = null;
         }
+if (keepsLast && Files.exists(directory.file(RunRecords.LOG))) {
+Files.move(directory.file(RunRecords.LOG), directory.file(RunRecords.LAST), StandardCopyOption.ATOMIC_MOVE);
+new RunLogs(directory.path().getParent()).deleteOldLast();
+}
         Files.deleteIfExists(directory.file(RunRecords.LOG));
     }
 

@@ -18,6 +18,10 @@ final class RunRecords {
     static final String LOG = "log";
     static final String REPORTS = "reports";
 
+/** The {@link #LOG} of a training loop's run that has ended. */
+static final String LAST = "last";
+
+
     private static final int STATE = 0;
     private static final int ENTRY = 1;
     private static final int REPORT = 2;
@@ -33,10 +37,10 @@ final class RunRecords {
      *
      * @throws CheckpointException if a file is damaged before its end
      */
-    static RunRecords of(OwnedDirectory directory) throws IOException, DecodeException {
+    static RunRecords of(OwnedDirectory directory, String log) throws IOException, DecodeException {
         RunRecords found = new RunRecords();
         found.read(directory.file(REPORTS), "a report", found::takeReport);
-        found.read(directory.file(LOG), "a record", found::take);
+        found.read(directory.file(log), "a record", found::take);
         return found;
     }
 

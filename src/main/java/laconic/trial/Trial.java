@@ -178,11 +178,12 @@ public record Trial(
 
     /** Whether the final state is retained, if the host has a disk. */
     public boolean keepsEnd() {
-        return KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
+        return keepsLastCheckpoint() || KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
     }
 
-    /** Whether the last checkpoint stays after the run's end. A training loop's does, unless {@code keep.state} is off. */
-    public boolean keepsLastCheckpoint() {
+    /** A training loop's does, unless {@code keep.state} is off. */
+    @Override
+public boolean keepsLastCheckpoint() {
         return experiment.hasLoop()
                 && KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), 0);
     }

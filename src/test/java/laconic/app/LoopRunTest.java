@@ -120,7 +120,7 @@ class LoopRunTest {
         for (Cli resumed : List.of(Cli.run("resume", run), Cli.run("resume", run, "--set", "stop.rounds=100"))) {
             assertThat(resumed.code()).isEqualTo(2);
             assertThat(resumed.err())
-                    .contains("cannot go on: all workers have left: its training loop is over; for more epochs start")
+                    .contains("has no checkpoint: its scripts have ended; ")
                     .doesNotContain("--set");
         }
         assertThat(contents()).isEqualTo(before);

@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.cluster.host.PlannedReturn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -27,10 +28,10 @@ class OrderlyStopTest {
         Report lost = warning("lost. The run returns to");
         OrderlyStop.record(directory, said);
 
-        OrderlyStop continued = new OrderlyStop(directory);
+        PlannedReturn continued = OrderlyStop.take(directory);
 
         assertThat(continued.apply(lost)).isEqualTo(warning(words));
         assertThat(continued.apply(lost)).isEqualTo(lost);
-        assertThat(new OrderlyStop(directory).apply(lost)).isEqualTo(lost);
+        assertThat(OrderlyStop.take(directory).apply(lost)).isEqualTo(lost);
     }
 }

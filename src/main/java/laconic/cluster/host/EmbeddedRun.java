@@ -1,5 +1,6 @@
 package laconic.cluster.host;
 
+import java.util.Collections;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -64,12 +65,9 @@ public final class EmbeddedRun {
             InjectedFaults injectedFaults)
             throws InterruptedException, IOException {
         List<Node> nodes = new ArrayList<>();
-        for (int i = 0; i <= n; i++) {
-            nodes.add(processes.start(i, 0, false));
-        }
-        nodes.get(n).recall(past);
+        long nanos = start(nodes, n, processes, past, checkpoint == null ? Optional.empty() : checkpoint.newest());
         CompletableFuture<Void> end = new CompletableFuture<>();
-        Snapshots snapshots = new Snapshots(checkpoint, checkpoint == null ? 0 : restore(nodes, checkpoint.newest()));
+        Snapshots snapshots = new Snapshots(checkpoint, nanos);
         Consumer<Report> untilFinished = report -> {
             if (!end.isDone()) {
                 snapshots.onReport(report);
@@ -115,9 +113,16 @@ public final class EmbeddedRun {
         }
     }
 
-    /** Restores the nodes from a snapshot. Returns the snapshot's time in the run; 0 without one. */
-    private static long restore(List<Node> nodes, Optional<GlobalSnapshot> snapshot) throws CheckpointException {
-        for (int i = 0; snapshot.isPresent() && i < nodes.size(); i++) {
+    /**
+     * Adds the nodes, as a snapshot has them. Returns its time in the run; 0 without one. A {@linkplain Durable#isLast last} snapshot has
+     * only the server. That starts as a successor, so the workers join it.
+     */
+private static long start(List<Node> nodes, int n, NodeFactory processes, List<Row> past, Optional<GlobalSnapshot> snapshot) throws CheckpointException {
+boolean isLast = snapshot.isPresent() && snapshot.get().states().stream().limit(n).allMatch(each -> each.length() == 0);
+for (int i = 0; i < n; i++) { nodes.add(processes.start(i, isLast ? snapshot.get().nanos() : 0, false)); }
+nodes.add(processes.start(n, isLast ? 1 : 0, isLast));
+nodes.get(n).recall(past);
+for (int i = isLast ? n : 0; snapshot.isPresent() && i < nodes.size(); i++) {
             try {
                 nodes.get(i).restore(snapshot.get().states().get(i), List.of());
             } catch (DecodeException e) {
@@ -137,7 +142,7 @@ public final class EmbeddedRun {
         private final Checkpoint checkpoint;
         private final long nanos;
         private Row newest;
-        private boolean stopped;
+        private boolean stopped; private boolean hasLast;
         private Map<Integer, ActorRef<Commands.Node>> actors = Map.of();
 
         Snapshots(Checkpoint checkpoint, long nanos) {
@@ -147,18 +152,28 @@ public final class EmbeddedRun {
 
         @Override
         public void persist(Durable part, long now, long wireBytes) {
-            if (checkpoint != null && checkpoint.begin(part.round(), now)) {
+            if (checkpoint != null && part.isLast()) { keepLast(part, now); }
+else if (checkpoint != null && part.round() != checkpoint.round() && checkpoint.begin(part.round(), now)) {
 
                 actors.forEach((i, actor) -> {
                     if (i < actors.size() - 1) {
-                        actor.tell(new NodeActor.Save(state -> checkpoint.put(i, state)));
+                        actor.tell(new NodeActor.Save(state -> put(i, state)));
                     }
                 });
                 checkpoint.putHub(part.saved());
             }
         }
 
-        @Override
+        private synchronized void put(int node, SavedState state) { if (!hasLast) { checkpoint.put(node, state); } }
+
+private synchronized void keepLast(Durable part, long now) {
+hasLast = true;
+List<SavedState> states = new ArrayList<>(Collections.nCopies(actors.size() - 1, SavedState.NOTHING));
+states.add(part.saved());
+checkpoint.keep(new GlobalSnapshot(part.round(), now, states));
+}
+
+@Override
         public long nanos() {
             return nanos;
         }

@@ -61,10 +61,7 @@ public record Program(
             return Seating.ANY;
         }
 
-        /** For a member: whether the workers' folder stays when their run has ended for good. */
-        default boolean keepsFolder() {
-            return false;
-        }
+        
 
         /** For the server of a cluster for one run: the largest number of members; else 0. */
         default int membersMax() {

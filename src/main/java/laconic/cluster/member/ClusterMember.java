@@ -100,9 +100,9 @@ public final class ClusterMember {
 
     /** As {@link PersistentRun#storeContinued}, before the server with these states starts. */
     public static void storeContinued(
-            long session, String experiment, int membersMin, Path states, Program.Assembler assembler)
+            long session, String experiment, int membersMin, Path states, Path last, Program.Assembler assembler)
             throws Exception {
-        PersistentRun.storeContinued(session, experiment, membersMin, states, assembler);
+        PersistentRun.storeContinued(session, experiment, membersMin, states, last, assembler);
     }
 
     private void prepareStates() throws ClusterException {

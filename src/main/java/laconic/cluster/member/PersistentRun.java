@@ -39,7 +39,7 @@ final class PersistentRun implements NodeActor.StateStore {
     enum Retention {
         /** Everything, so that a server can resume the run. */
         STATE,
-        /** Only the reports, because the run has ended. */
+        /** The reports, because the run has ended, and a training loop's last state. */
         REPORTS,
         /** Nothing, because the run never started. */
         NOTHING
@@ -63,7 +63,7 @@ final class PersistentRun implements NodeActor.StateStore {
     private ServerModels models;
 
     private String firstMember = "";
-    private long forwarded;
+    private boolean isLonger; private long forwarded;
     private long rowReported = -1;
     private long newestRow = -1;
     private long roundReported = Long.MIN_VALUE;
@@ -98,8 +98,11 @@ final class PersistentRun implements NodeActor.StateStore {
      * @throws IOException if the run is missing or unreadable; the message is one sentence
      */
     static PersistentRun open(long session, Path states) throws IOException {
-        RunLog log = RunLog.open(states, session);
-        PersistentRun run = new PersistentRun(log.head(), log);
+        return open(session, states, false); }
+
+/** @param isLonger whether a run that has ended goes on from its last checkpoint */
+static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
+RunLog log = RunLog.open(states, session, isLonger); PersistentRun run = new PersistentRun(log.head(), log); run.isLonger = isLonger;
         run.recovered = log.takeRecovered();
         try {
             for (RunLog.LogRecord one : log.takeReports()) {
@@ -115,17 +118,18 @@ final class PersistentRun implements NodeActor.StateStore {
     /**
      * Stores a new run whose workers have a checkpoint already. A server opens it like a run that all workers have left.
      *
+     * @param last as {@link RunLog#adopt}; null for a hub of slices, which needs no state
      * @throws Exception as {@link #make}
      */
     static void storeContinued(
-            long session, String experiment, int membersMin, Path states, Program.Assembler assembler)
+            long session, String experiment, int membersMin, Path states, Path last, Program.Assembler assembler)
             throws Exception {
         new RunLogs(states).prepare();
         PersistentRun run = create(session, experiment, membersMin, states);
         try {
             run.make(assembler);
-            run.hub.expectCheckpoint();
-            run.persist(new Durable(true, 0, run.hub.save()), 0, 0);
+            if (last == null) { run.hub.expectCheckpoint();
+            run.persist(new Durable(true, 0, run.hub.save()), 0, 0); } else { run.log.adopt(last); }
         } finally {
             run.close(Retention.STATE);
         }
@@ -181,7 +185,7 @@ final class PersistentRun implements NodeActor.StateStore {
             } catch (DecodeException e) {
                 throw unusable(e);
             }
-            hub.recall(rows);
+            hub.recall(rows); if (isLonger) { hub.expectCheckpoint(); }
             recovered =
                     new RunLog.Recovered(null, List.of(), recovered.round(), recovered.nanos(), recovered.wireBytes());
         }
@@ -195,7 +199,10 @@ final class PersistentRun implements NodeActor.StateStore {
         return recovered != null;
     }
 
-    /** Whether the run had already ended when it was opened. */
+    /** Whether the run had ended, and is trained longer. */
+boolean isLonger() { return isLonger; }
+
+/** Whether the run had already ended when it was opened. */
     boolean ended() {
         return log != null && log.ended();
     }
@@ -400,7 +407,8 @@ final class PersistentRun implements NodeActor.StateStore {
             if (retention == Retention.NOTHING) {
                 log.discard();
             } else if (retention == Retention.REPORTS) {
-                log.finish();
+                // A run that is cancelled in the queue has no program. Only a loop's contract has the release.
+log.finish(program == null ? head.contract().containsKey(Program.RELEASE) : program.factory().keepsLastCheckpoint());
             }
         } catch (IOException e) {
             LOG.warn("the files of run {} could not be closed: {}", name(), e.toString());

@@ -1,5 +1,7 @@
 package laconic.cluster.member;
 
+import java.util.function.UnaryOperator;
+import laconic.cluster.host.PlannedReturn;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -357,8 +359,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         boolean keepsFailed = isOneRun() && run.holdsNodes();
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
-        return reported -> {
-            Report report = host.assembler().corrected(reported);
+        UnaryOperator<Report> corrected = run.isLonger() ? new PlannedReturn(null) : host.assembler()::corrected;
+return reported -> { Report report = corrected.apply(reported);
             if (report instanceof Report.Checkpointed) {
                 hasTraining[0] = true;
                 host.metrics().checkpointedByWorker();

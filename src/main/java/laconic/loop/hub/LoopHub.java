@@ -198,7 +198,8 @@ public final class LoopHub extends NodeWrapper {
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            endScripts(new LoopRequest.End(modelRound, evaluatedReplica));
+            boolean isKept = end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
+endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
         } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
             saveNewestModel(0);
         } else {

@@ -21,8 +21,12 @@ public sealed interface LoopRequest<R> {
     /** From the hub to a worker. */
     sealed interface OfHub<R> extends LoopRequest<R> {}
 
-    /** Gives the script the model after so many rounds, and waits for its exit. That model is the worker's replica, or else the hub's. */
-    record End(long rounds, boolean isReplica) implements OfHub<Ended> {}
+    /**
+     * Gives the script the model after so many rounds, and waits for its exit. That model is the worker's replica, or else the hub's.
+     *
+     * @param isKept whether the hub has stored that model
+     */
+record End(long rounds, boolean isReplica, boolean isKept) implements OfHub<Ended> {}
 
     /** Ends the script of a run without a result. */
     record Abort() implements OfHub<Ended> {}

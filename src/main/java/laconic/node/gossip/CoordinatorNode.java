@@ -79,7 +79,14 @@ public final class CoordinatorNode extends Coordinator {
         return state(true);
     }
 
-    @Override
+    /** The peers store the models. They will return at this tick. */
+@Override
+public boolean keepModel(long rounds, Outbox out) {
+hub.checkpointer().ifStrict(granted, () -> state(false), out);
+return false;
+}
+
+@Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         if (!entries.isEmpty()) {
             throw new DecodeException("a coordinator keeps whole states, and no entries");

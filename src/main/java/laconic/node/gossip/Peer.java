@@ -51,7 +51,7 @@ public abstract class Peer<E extends Edge> implements Node {
     private final Gradients data;
 
     /** Null if the peer stores nothing. */
-    private PeerCheckpoints checkpoints;
+    PeerCheckpoints checkpoints;
 
     private boolean retryArmed;
 

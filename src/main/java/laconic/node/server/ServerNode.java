@@ -48,6 +48,10 @@ public final class ServerNode implements Node {
     private final RoundHistory history;
     private final boolean ranged;
 
+/** Whether a round may be opened twice. Some methods take a step when it opens. */
+private final boolean canReopen;
+
+
     private int[] asked = {};
 
     private boolean retryArmed;
@@ -68,7 +72,7 @@ public final class ServerNode implements Node {
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
 
-        ranged = method instanceof RangedMethod;
+        ranged = method instanceof RangedMethod; canReopen = !method.modelStreams().isEmpty();
 
         round = new Round(plan.n(), method.firstRound() - 1);
         restarted = term > 0;
@@ -128,10 +132,18 @@ public final class ServerNode implements Node {
         return ends.shared(s, worker);
     }
 
-    /** The state between two rounds. */
-    @Override
-    public SavedState save() {
-        StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
+    /** The round in which the workers have left is open. The stored state opens it again. */
+@Override
+public boolean keepModel(long rounds, Outbox out) {
+return rounds == closedRounds && !policy.isAsynchronous() && (canReopen || !hub.checkpointer().losesRounds())
+&& hub.checkpointer().atEnd(rounds, () -> stateAfter(round.next() - 1), out);
+}
+
+/** The state between two rounds. */
+@Override
+public SavedState save() { return stateAfter(round.number()); }
+
+private SavedState stateAfter(long last) { StateWriter out = new StateWriter().borrowing(ranged).number(last);
         history.save(out);
         hub.save(out);
         uplinks.save(out);
