@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.report.directory.AtomicFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -226,9 +227,15 @@ final class Training {
         return interruptible(() -> {
             int code;
             try (Trial trial = trial(localScripts())) {
-                preparation.make();
+                boolean hadEnded = folder.hasEnded();
+String before = Files.readString(folder.file("experiment.conf"));
+preparation.make();
                 folder.migrateLoopStates();
                 code = resumed(trial);
+if (recorder.refusal() != null) {
+AtomicFile.write(folder.file("experiment.conf"), before);
+if (hadEnded) { folder.retainFinalState(); }
+}
             }
             folder.deleteLoopStates();
             return code;
@@ -264,7 +271,7 @@ final class Training {
                 assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
         activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
         int code = run(trial, openRecorder, host, false);
-        Report.Finished end = openRecorder.finished();
+        Report.Finished end = openRecorder.refusal() == null ? openRecorder.finished() : null;
         if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
             checkpoint.close();
             folder.retainFinalState();
@@ -330,8 +337,8 @@ final class Training {
         }
         Consumer<Report> shown =
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
-        if (script != null && resolved.hasLoop()) {
-            ScriptVersion.update(folder, script)
+        ScriptVersion version = new ScriptVersion(folder);
+if (script != null && resolved.hasLoop()) { version.update(script)
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";
@@ -361,7 +368,8 @@ final class Training {
                     folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
         }
-        text.conclude(recorder, progress.seconds(), virtual);
+        if (recorder.refusal() != null) { version.restore(); err.println("laconic: " + recorder.refusal()); err.flush(); return ExitCodes.BAD_INPUT; }
+text.conclude(recorder, progress.seconds(), virtual);
         int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();
         return code == ExitCodes.DONE && options.strict() && recorder.isDegraded() ? ExitCodes.FAILED : code;
     }

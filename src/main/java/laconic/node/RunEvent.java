@@ -6,7 +6,7 @@ import java.util.Locale;
 public sealed interface RunEvent
         permits RunEvent.Output,
                 RunEvent.Understood,
-                RunEvent.Exit,
+                RunEvent.Exit, RunEvent.Refused,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -27,7 +27,10 @@ public sealed interface RunEvent
     /** A script has failed. It may have been restarted. */
     record Exit(int code, String text) implements RunEvent {}
 
-    /** A line for the terminal and the log. */
+    /** The run ends because a script is refused, and no worker has taken a step under this hub. */
+record Refused(String text) implements RunEvent {}
+
+/** A line for the terminal and the log. */
     sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}
 
     /** A sentence on a worker's script, such as the step at which it goes on. */

@@ -41,7 +41,7 @@ import laconic.trial.Trial;
  */
 public final class Recorder implements Consumer<Report> {
 
-    private static final String INCIDENTS = "incidents.csv";
+    static final String INCIDENTS = "incidents.csv";
     private static final int INCIDENTS_LOGGED = 10_000;
     private static final int MARKS_MAX = 5_000;
 
@@ -72,6 +72,9 @@ public final class Recorder implements Consumer<Report> {
     private final SavedModels models;
     private final ScriptRecord script;
     private boolean closed;
+
+/** Null unless a training loop is continued. */
+private EarlierFiles earlier;
 
     /** Begins a run directory. The directory must exist and contain no run. */
     public Recorder(Path directory, Trial trial) throws IOException {
@@ -135,7 +138,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
-        Path file = directory.resolve("rounds.csv");
+        EarlierFiles earlier = trial.experiment().hasLoop() ? new EarlierFiles(directory) : null; Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
         rows(file).forEach(models::updateBest); // The models of dropped rows are still on disk.
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
@@ -143,7 +146,7 @@ public final class Recorder implements Consumer<Report> {
         if (rounds.lastRound() != due && rounds.lastRound() != newest) {
             throw new InvalidRunException(file + " has no row of round " + due + ", after which the run is to go on");
         }
-        Recorder recorder = new Recorder(directory, trial, rounds, models);
+        Recorder recorder = new Recorder(directory, trial, rounds, models); recorder.earlier = earlier;
         Path incidents = directory.resolve(INCIDENTS);
         if (Files.exists(incidents)) {
             // On a cluster, the loops of slices train on while their hub is at an earlier round. No hub repeats a
@@ -277,7 +280,10 @@ public final class Recorder implements Consumer<Report> {
         return script.exitCode();
     }
 
-    /** The round of a script's model file; -1 where there is none. */
+    /** Why a continued run has refused its scripts before their first step; else null. Closing then leaves the earlier results. */
+public synchronized String refusal() { return earlier == null ? null : script.refusal(); }
+
+/** The round of a script's model file; -1 where there is none. */
     public synchronized long modelRound() {
         return trial.experiment().hasScript() ? models.round() : -1;
     }
@@ -334,7 +340,8 @@ public final class Recorder implements Consumer<Report> {
         if (events != null) {
             events.close();
         }
-        String why = finished == null ? reason : finished.reason();
+        if (refusal() != null) { log("refused: " + refusal()); log.close(); earlier.restore(); return; }
+String why = finished == null ? reason : finished.reason();
         mean = last == null ? null : MeanModel.of(last, trial.problem());
         warn(why);
         log((last == null ? "" : at(last.nanos())) + "ended: " + why

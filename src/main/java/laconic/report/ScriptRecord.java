@@ -28,7 +28,7 @@ import laconic.trial.Trial;
 final class ScriptRecord {
 
     /** One warning per line, written at once, so that a resumed run still has them. */
-    private static final String WARNINGS = "warnings.txt";
+    static final String WARNINGS = "warnings.txt";
 
     private static final int WARNINGS_MAX = 100;
 
@@ -37,7 +37,7 @@ final class ScriptRecord {
     private final Set<RunEvent.Trouble> warnings = new LinkedHashSet<>();
     private final ValidationCsv validations;
     private String understood;
-    private String pace;
+    private String pace; private String refusal;
     private Tally tally;
     private int exitCode;
     private boolean progressBegun;
@@ -64,7 +64,7 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             String name = RunDirectory.SCRIPT_OUTPUT;
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
-        } else if (event instanceof RunEvent.PaceSetter) {
+        } else if (event instanceof RunEvent.Refused) { refusal = event.text(); } else if (event instanceof RunEvent.PaceSetter) {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
             understood = event.text();
@@ -113,7 +113,10 @@ final class ScriptRecord {
         return tally;
     }
 
-    int exitCode() {
+    /** As {@link RunEvent.Refused}; null for none. */
+String refusal() { return refusal; }
+
+int exitCode() {
         return exitCode;
     }
 

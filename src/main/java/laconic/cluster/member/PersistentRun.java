@@ -360,7 +360,7 @@ boolean isLonger() { return isLonger; }
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
-        if (report instanceof Report.Script script && script.event() instanceof RunEvent.Exit) {
+        if (report instanceof Report.Script script && (script.event() instanceof RunEvent.Exit || script.event() instanceof RunEvent.Refused)) {
             return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
         }
         if (report instanceof Report.Script script) {

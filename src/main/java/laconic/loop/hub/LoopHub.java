@@ -57,6 +57,10 @@ public final class LoopHub extends NodeWrapper {
     private long lowTurnoutRounds;
     private Report.RoundClosed firstLowTurnout;
     private Report.Finished end;
+
+/** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
+private Report.ModelFile unchanged;
+
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
 
@@ -219,7 +223,8 @@ endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
                     if (model == null) {
                         saveNewestModel(worker + 1);
                     } else {
-                        host().report(new Report.ModelFile(model.round(), file.chunks()));
+                        Report.ModelFile newest = new Report.ModelFile(model.round(), file.chunks());
+if (meter.hasSteps()) { host().report(newest); } else { unchanged = newest; }
                         endScripts(new LoopRequest.Abort());
                     }
                 });
@@ -235,7 +240,11 @@ endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
             for (int worker = 0; worker < plan.n(); worker++) {
                 conclude(worker, exits.get(worker).getNow(null), errors);
             }
-            if (end.isDeserted()) {
+            exits.stream().map(exit -> exit.getNow(null))
+.filter(it -> it != null && it.exit().code() == ScriptExit.REFUSED && end.hasFailed() && !meter.hasSteps())
+.findFirst()
+.ifPresentOrElse(it -> tell(new RunEvent.Refused(it.exit().error())), () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
+if (end.isDeserted()) {
                 board.onEnd();
             }
             board.report(ended);

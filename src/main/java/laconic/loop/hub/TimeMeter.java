@@ -86,7 +86,9 @@ final class TimeMeter {
         return arrivedRound;
     }
 
-    void onLost(int number) {
+    boolean hasSteps() { return workers.stream().anyMatch(each -> each.total.get(Figure.STEPS) > 0); }
+
+void onLost(int number) {
         Worker worker = workers.get(number);
         worker.round = -1;
         worker.isLost = true;
