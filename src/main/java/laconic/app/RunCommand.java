@@ -1,5 +1,9 @@
 package laconic.app;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -8,17 +12,26 @@ import laconic.experiment.Experiment;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic run}: runs an experiment with all nodes in this JVM. */
 @Command(name = "run", description = "Trains with all workers on this machine.")
 final class RunCommand extends Subcommand {
 
+    private static final String EXAMPLE = "laconic_example.py";
+
     @Mixin
     private ExperimentOptions experiment;
 
     @Mixin
     private OutputOptions output;
+
+    @Option(
+            names = "--example",
+            description = "Writes the small PyTorch script " + EXAMPLE
+                    + " into this folder, unless it is there, and trains it.")
+    private boolean example;
 
     @Parameters(
             index = "1..*",
@@ -45,6 +58,9 @@ final class RunCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
+        if (example) {
+            takeExample();
+        }
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();
         if (!arguments.isEmpty()) {
@@ -56,5 +72,20 @@ final class RunCommand extends Subcommand {
             checked = experiment.readForActors(ExperimentOptions.scriptArguments(given));
         }
         return new Training(checked, output.folder(checked.name()), output, this).run();
+    }
+
+    private void takeExample() {
+        if (experiment.named()) {
+            throw new BadInputException(
+                    "--example and " + experiment.typed() + " are both given; only one of them is allowed");
+        }
+        try (InputStream script = RunCommand.class.getResourceAsStream("/example/" + EXAMPLE)) {
+            if (!Files.exists(Path.of(EXAMPLE))) {
+                Files.copy(script, Path.of(EXAMPLE));
+            }
+        } catch (IOException e) {
+            throw new BadInputException("--example needs a folder that can be written to: " + e, e);
+        }
+        experiment = ExperimentOptions.of(EXAMPLE, experiment.overrides());
     }
 }

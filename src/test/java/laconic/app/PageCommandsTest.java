@@ -31,7 +31,7 @@ class PageCommandsTest {
     private static final Path SANDBOX = Path.of("src", "test", "resources", "pages", "sandbox.sh");
     private static final int LEFT_OUT = 77;
     private static final int FIRST_BLOCKS = 3;
-    private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.");
+    private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.|--example");
     private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
 
     /** The commands between two passages of a page. */
