@@ -8,7 +8,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.client.ClusterSubmission;
@@ -134,13 +133,12 @@ final class JoinMembers {
         try {
             return MemberConfig.parse(text, "the environment");
         } catch (BadInputException e) {
-            String message = e.getMessage();
-            Matcher variable = VARIABLE.matcher(VARIABLES);
-            while (variable.find()) {
-                message = message.replaceFirst(
-                        "^[^:]*: " + Pattern.quote(variable.group(1)) + " ", variable.group(2) + " ");
-            }
-            throw new BadInputException(message, e);
+            throw VARIABLE.matcher(VARIABLES)
+                    .results()
+                    .filter(variable -> e.place() != null && e.place().path().equals(variable.group(1)))
+                    .map(variable -> new BadInputException(variable.group(2) + " " + e.rest(), e))
+                    .findFirst()
+                    .orElse(e);
         }
     }
 

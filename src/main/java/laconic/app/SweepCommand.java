@@ -26,6 +26,7 @@ import laconic.batch.Sweep;
 import laconic.batch.SweepResult;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.experiment.Place;
 import laconic.report.JsonLine;
 import laconic.report.Units;
 import laconic.report.directory.Run;
@@ -128,16 +129,15 @@ final class SweepCommand extends Subcommand {
         try {
             return search();
         } catch (BadInputException e) {
-            throw new BadInputException(asGiven(asGiven(e.getMessage(), "--over", over), "--tune", tune), e);
+            throw asGiven(asGiven(e, "--over", over), "--tune", tune);
         }
     }
 
-    /** Replaces {@code --set} at the start of an error message with the option that really set the value. */
-    private static String asGiven(String sentence, String option, List<String> given) {
-        boolean set = given.stream()
-                .map(each -> each.split("=", 2)[0].strip() + "=")
-                .anyMatch(key -> sentence.startsWith("--set " + key));
-        return set ? option + sentence.substring("--set".length()) : sentence;
+    /** A sweep's values are overrides. A refusal of one names the option that has really set it. */
+    private static BadInputException asGiven(BadInputException e, String option, List<String> given) {
+        String override = e.place() == null ? "" : e.place().override();
+        boolean isOfOption = given.stream().anyMatch(each -> override.startsWith(each.split("=", 2)[0].strip() + "="));
+        return isOfOption ? new Place(e.place().path(), option + " " + override).refuse(e.rest(), e) : e;
     }
 
     /** A script's limit of rounds is known only when the script has started, because its epochs may end the run. */

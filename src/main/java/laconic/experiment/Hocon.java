@@ -71,7 +71,7 @@ public final class Hocon {
                     .root()
                     .get("value");
         } catch (ConfigException e) {
-            throw new BadInputException(source + ": " + lastPart(e), e);
+            throw new Place("", source).refuse(lastPart(e), e);
         }
     }
 
@@ -91,7 +91,7 @@ public final class Hocon {
             return parser.get();
         } catch (ConfigException.Parse e) {
             if (UNCLOSED.matcher(e.getMessage()).find()) {
-                throw new BadInputException(source + ", line " + unclosed(text) + ": this { has no closing }", e);
+                throw new Place("", source + ", line " + unclosed(text)).refuse("this { has no closing }", e);
             }
             throw e;
         }
@@ -123,8 +123,8 @@ public final class Hocon {
                 depth = outer.isEmpty() ? 0 : outer.pop();
             }
             if (depth + dots > DEPTH_MAX) {
-                throw new BadInputException(source + ", line " + line + ": more than " + DEPTH_MAX
-                        + " sections within each other, which is the most allowed");
+                throw new Place("", source + ", line " + line)
+                        .refuse("more than " + DEPTH_MAX + " sections within each other, which is the most allowed");
             }
             if (first != '.' && first != '"') {
                 dots = 0;
@@ -149,8 +149,7 @@ public final class Hocon {
             }
             return substituted(config);
         } catch (ConfigException e) {
-            String where = e.origin() == null ? "" : Place.source(e.origin()) + ": ";
-            throw new BadInputException(where + lastPart(e), e);
+            throw new BadInputException(e.origin() == null ? null : Place.of("", e.origin()), lastPart(e), e, null);
         }
     }
 
@@ -159,8 +158,7 @@ public final class Hocon {
             SubstitutionLimit.check(config);
             return config.resolve().root();
         } catch (StackOverflowError e) {
-            throw new BadInputException(
-                    Place.whole(config.root()).source() + ": one substitution leads to another too many times", e);
+            throw Place.whole(config.root()).refuse("one substitution leads to another too many times", e);
         }
     }
 
@@ -179,7 +177,7 @@ public final class Hocon {
     }
 
     private static Config overridden(Config config, String override) {
-        String source = "--set " + override;
+        String source = Place.SET + override;
         int equals = override.indexOf('=');
         if (equals < 1) {
             throw new BadInputException(source + " is not of the form path=value");
@@ -195,7 +193,7 @@ public final class Hocon {
             }
             return ((ConfigObject) value).toConfig().withFallback(config.withoutPath(path));
         } catch (ConfigException e) {
-            throw new BadInputException(source + ": " + lastPart(e), e);
+            throw new Place("", source).refuse(lastPart(e), e);
         }
     }
 

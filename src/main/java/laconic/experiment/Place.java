@@ -14,6 +14,10 @@ import com.typesafe.config.ConfigValueType;
 public record Place(String path, String source) {
 
     private static final int SHOWN = 60;
+
+    /** Begins the origin of an override. The config library has only a text for an origin. */
+    static final String SET = "--set ";
+
     /** The config library's prefix for the origin of a section that is merged from several sources. */
     private static final String MERGED = "merge of ";
 
@@ -34,11 +38,16 @@ public record Place(String path, String source) {
             return file.substring(MERGED.length());
         }
         // Nobody sees the lines of an override, or of the experiment that is made for a script.
-        return line > 0 && !file.startsWith("--set") && !file.endsWith(".py") ? file + ", line " + line : file;
+        return line > 0 && !file.startsWith(SET) && !file.endsWith(".py") ? file + ", line " + line : file;
     }
 
     Place inside(String key, ConfigOrigin origin) {
         return of(inside(key), origin);
+    }
+
+    /** The path=value that has set this value; empty if a file has. */
+    public String override() {
+        return source.startsWith(SET) ? source.substring(SET.length()) : "";
     }
 
     String inside(String key) {
@@ -51,7 +60,16 @@ public record Place(String path, String source) {
 
     /** An exception whose message is the source, the path and {@code rest}. */
     public BadInputException refuse(String rest) {
-        return new BadInputException(source + ": " + path + (path.isEmpty() ? "" : " ") + rest);
+        return refuse(rest, null);
+    }
+
+    public BadInputException refuse(String rest, Throwable cause) {
+        return new BadInputException(this, rest, cause, null);
+    }
+
+    /** The path, and then {@code rest}. */
+    public String before(String rest) {
+        return path.isEmpty() ? rest : path + " " + rest;
     }
 
     /** A value as written, truncated if it is long. */

@@ -100,8 +100,8 @@ public final class Settings {
         for (Key<?> key : keys) {
             if (!values.containsKey(key.name())) {
                 if (key.required()) {
-                    throw new BadInputException(place.source() + ": " + place.inside(key.name())
-                            + " is missing; it must be " + key.kind().allowed());
+                    throw new Place(place.inside(key.name()), place.source())
+                            .refuse("is missing; it must be " + key.kind().allowed());
                 }
                 values.put(key.name(), key.fallback());
             }

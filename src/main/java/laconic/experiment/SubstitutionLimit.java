@@ -72,8 +72,8 @@ final class SubstitutionLimit {
         }
         added += size * factor - text.length();
         if (added > MAX) {
-            throw new BadInputException(Place.source(value.origin()) + ": the substitutions may add more than " + MAX
-                    + " characters, which is the most allowed");
+            throw Place.of("", value.origin())
+                    .refuse("the substitutions may add more than " + MAX + " characters, which is the most allowed");
         }
         return size * factor;
     }

@@ -26,9 +26,9 @@ record StepCount(long asked, long trained, List<String> causes) {
         add(
                 causes,
                 isEarly ? 0 : tally.asked() - tally.reached(),
-                "were never taken, because the scripts have ended at step " + tally.reached());
-        add(causes, late, "were lost when all workers had left their loop");
-        add(causes, spoiled, "were not finite");
+                "never taken, because the scripts have ended at step " + tally.reached());
+        add(causes, late, "lost when all workers had left their loop");
+        add(causes, spoiled, "not finite");
         return new StepCount(
                 tally.asked(),
                 Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - spoiled),
@@ -37,7 +37,7 @@ record StepCount(long asked, long trained, List<String> causes) {
 
     private static void add(List<String> causes, long steps, String why) {
         if (steps > 0) {
-            causes.add(steps + " " + (steps == 1 ? why.replaceFirst("were", "was") : why));
+            causes.add(steps + (steps == 1 ? " was " : " were ") + why);
         }
     }
 
