@@ -180,11 +180,12 @@ final class RunText {
         if (!Double.isNaN(row.get(Column.ACCURACY))) {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
         }
+        String bits = Units.bits(row.totalBits()) + (experiment.hasLoop() ? " of updates" : "");
         // A run in slices that gives up has counted its bits only until the last evaluation.
         if (row.round() >= recorder.modelRound() && (row.round() > 0 || !experiment.hasLoop())) {
-            parts.add(Units.bits(row.totalBits()));
+            parts.add(bits);
         } else if (row.round() > 0) {
-            parts.add(Units.bits(row.totalBits()) + " until round " + row.round());
+            parts.add(bits + " until round " + row.round());
         }
         if (!recorder.digest().isEmpty()) {
             parts.add("digest " + recorder.digest());

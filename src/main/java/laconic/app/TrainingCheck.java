@@ -8,6 +8,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.cluster.host.Program;
+import laconic.cluster.rules.Roster;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.ScriptQuestion;
@@ -109,7 +110,8 @@ final class TrainingCheck implements Program.Survey {
     public void onAnswer(String member, String answer) {
         if (!answer.isEmpty()) {
             String line = answer.substring(0, Math.min(answer.length(), ANSWER_MAX));
-            warn("member " + member + ": " + line.replaceAll("\\p{Cc}", " "));
+            String name = Roster.readable(member);
+            warn((name.equals(member) ? "member " + member : name) + ": " + line.replaceAll("\\p{Cc}", " "));
         }
     }
 

@@ -29,6 +29,12 @@ public final class AggregationConfig {
         return of(experiment.method().settings()) == Rule.SPLIT;
     }
 
+    /** Whether the method could split, and takes the mean only because no rule is named. */
+    public static boolean isLeftOut(Experiment experiment) {
+        Settings method = experiment.method().settings();
+        return method.has(KEY) && method.get(KEY) == null && !experiment.isAutomatic();
+    }
+
     /** Replaces {@code auto}. */
     public static Experiment resolved(Experiment experiment, boolean ownPace) {
         Part<MethodMaker> method = experiment.method();

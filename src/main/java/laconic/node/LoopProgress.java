@@ -288,11 +288,16 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
     /** The estimated time until the run's {@link #position} is at its end; NaN if the script does not report its length. */
     public double secondsLeft() {
         int behind = isDealt() ? -1 : 1;
-        return byWorker().values().stream()
-                .min(Comparator.comparingDouble(
-                        own -> behind * own.get(own.size() - 1).get(Field.DONE)))
-                .map(LoopProgress::secondsLeft)
-                .orElse(Double.NaN);
+        // A worker that has just come, or has no position, has no pace. The next one in line then gives the time.
+        return new LoopProgress(
+                        lines.stream().filter(line -> line.get(Field.DONE) >= 0).toList())
+                .byWorker().values().stream()
+                        .sorted(Comparator.comparingDouble(
+                                own -> behind * own.get(own.size() - 1).get(Field.DONE)))
+                        .map(LoopProgress::secondsLeft)
+                        .filter(Double::isFinite)
+                        .findFirst()
+                        .orElse(Double.NaN);
     }
 
     private static double secondsLeft(List<Line> own) {

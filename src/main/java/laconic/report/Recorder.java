@@ -73,8 +73,8 @@ public final class Recorder implements Consumer<Report> {
     private final ScriptRecord script;
     private boolean closed;
 
-/** Null unless a training loop is continued. */
-private EarlierFiles earlier;
+    /** Null unless a training loop is continued. */
+    private EarlierFiles earlier;
 
     /** Begins a run directory. The directory must exist and contain no run. */
     public Recorder(Path directory, Trial trial) throws IOException {
@@ -138,7 +138,8 @@ private EarlierFiles earlier;
     }
 
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
-        EarlierFiles earlier = trial.experiment().hasLoop() ? new EarlierFiles(directory) : null; Path file = directory.resolve("rounds.csv");
+        EarlierFiles earlier = trial.experiment().hasLoop() ? new EarlierFiles(directory) : null;
+        Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
         rows(file).forEach(models::updateBest); // The models of dropped rows are still on disk.
         RoundsCsv rounds = RoundsCsv.continueAfter(file, newest);
@@ -146,7 +147,8 @@ private EarlierFiles earlier;
         if (rounds.lastRound() != due && rounds.lastRound() != newest) {
             throw new InvalidRunException(file + " has no row of round " + due + ", after which the run is to go on");
         }
-        Recorder recorder = new Recorder(directory, trial, rounds, models); recorder.earlier = earlier;
+        Recorder recorder = new Recorder(directory, trial, rounds, models);
+        recorder.earlier = earlier;
         Path incidents = directory.resolve(INCIDENTS);
         if (Files.exists(incidents)) {
             // On a cluster, the loops of slices train on while their hub is at an earlier round. No hub repeats a
@@ -281,9 +283,11 @@ private EarlierFiles earlier;
     }
 
     /** Why a continued run has refused its scripts before their first step; else null. Closing then leaves the earlier results. */
-public synchronized String refusal() { return earlier == null ? null : script.refusal(); }
+    public synchronized String refusal() {
+        return earlier == null ? null : script.refusal();
+    }
 
-/** The round of a script's model file; -1 where there is none. */
+    /** The round of a script's model file; -1 where there is none. */
     public synchronized long modelRound() {
         return trial.experiment().hasScript() ? models.round() : -1;
     }
@@ -340,8 +344,13 @@ public synchronized String refusal() { return earlier == null ? null : script.re
         if (events != null) {
             events.close();
         }
-        if (refusal() != null) { log("refused: " + refusal()); log.close(); earlier.restore(); return; }
-String why = finished == null ? reason : finished.reason();
+        if (refusal() != null) {
+            log("refused: " + refusal());
+            log.close();
+            earlier.restore();
+            return;
+        }
+        String why = finished == null ? reason : finished.reason();
         mean = last == null ? null : MeanModel.of(last, trial.problem());
         warn(why);
         log((last == null ? "" : at(last.nanos())) + "ended: " + why
@@ -362,6 +371,9 @@ String why = finished == null ? reason : finished.reason();
         Report.Outcome outcome = finished == null ? Report.Outcome.FAILED : finished.outcome();
         Map<String, Object> summary =
                 SummaryJson.fields(last, experiment.name(), experiment.methodName(), experiment.seed());
+        if (experiment.hasLoop() && Double.isNaN(last.loss()) && outcome != Report.Outcome.DIVERGED) {
+            summary.put(Column.LOSS.key(), null); // The script has told no loss.
+        }
         summary.put("digest", digest());
         summary.put("version", Version.text());
         summary.put("outcome", outcome.name().toLowerCase(Locale.ROOT));
@@ -476,6 +488,7 @@ String why = finished == null ? reason : finished.reason();
             setbacks = setbacks.and(steps.shortfall());
         }
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
+        setbacks = setbacks.withBatches(script.troubles());
         if (!absent.isEmpty()) {
             warnings.add(Warning.absent(trial, absent, isDealt));
         }

@@ -50,9 +50,15 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                         .map(each -> "worker " + each.getKey() + " for " + each.getValue()
                                 + (each.getValue() == 1 ? " round" : " rounds"))
                         .toList());
-        add(suffered, "Batches were trained twice, because workers were lost", unlessZero(batches(events, false)));
-        add(suffered, "Batches may be missing, because workers were lost", unlessZero(batches(events, true)));
         return new Setbacks(suffered, rowsTrained);
+    }
+
+    /** With the sums of repeated and missed batches. They need no warning, because each event has given one. */
+    Setbacks withBatches(Collection<RunEvent.Trouble> events) {
+        List<String> sums = new ArrayList<>();
+        add(sums, "Batches were trained twice, because workers were lost", unlessZero(batches(events, false)));
+        add(sums, "Batches may be missing, because workers were lost", unlessZero(batches(events, true)));
+        return and(sums);
     }
 
     /** With further sentences. */

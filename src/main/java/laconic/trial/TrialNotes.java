@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
 import laconic.compress.Sparsifier;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
@@ -41,6 +42,10 @@ final class TrialNotes {
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
             settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
+        }
+        if (script != null && script.description().ownPace() && AggregationConfig.isLeftOut(experiment)) {
+            notes.add(
+                    "aggregation = mean (the method's default; with method.aggregation = split the workers' steps add up)");
         }
         String mode = experiment.settings().notes().get(ExperimentKeys.MODE.name());
         if (mode != null) {

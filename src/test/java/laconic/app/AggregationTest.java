@@ -115,7 +115,7 @@ class AggregationTest {
 
     @Tag("long")
     @ParameterizedTest
-    @CsvSource({"own, seed=1, true", "own, method.aggregation=mean, false", "common, seed=1, false"})
+    @CsvSource({"own, seed=1, true", "own, method.step=1, false", "common, seed=1, false"})
     void runSplitsAScriptWithItsOwnPace(String pace, String key, boolean splits) throws Exception {
         PythonScripts.assumePython("torch");
         Path script = Files.writeString(directory.resolve("train.py"), """
@@ -135,5 +135,7 @@ class AggregationTest {
         String stored = Files.readString(lastRun().resolve("experiment.conf"));
         assertThat(stored).contains("\"experts 60x40\", \"kernel 20x60\"");
         assertThat(stored.contains("aggregation = split")).isEqualTo(splits);
+        assertThat(ran.out().contains("aggregation = mean")).isEqualTo(pace.equals("own") && !splits);
+        assertThat(lastRun().resolve("summary.json")).content().contains("\"loss\" : null");
     }
 }

@@ -60,4 +60,16 @@ class LoopProgressTest {
         assertThat(progress.merged().sum(Field.TOKENS_PER_S)).isNaN();
         assertThat(progress.secondsLeft()).as("80 % at 15 % in 30 s").isCloseTo(160, within(1e-9));
     }
+
+    @Test
+    void aNewWorkerOrALineWithoutAPositionDoesNotHideWhatIsLeft() {
+        LoopProgress lines = LoopProgress.parse("""
+                10,0,,,0.1,,,,,,,,,,10
+                20,0,,,0.2,,,,,,,,,,10
+                30,0,,,,,,,,,,,,,10
+                30,1,,,0.19,,,,,,,,,,10
+                """);
+
+        assertThat(lines.secondsLeft()).isCloseTo(80, within(1e-9));
+    }
 }

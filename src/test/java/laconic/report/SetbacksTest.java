@@ -8,6 +8,7 @@ import java.util.OptionalDouble;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 import laconic.report.directory.IncidentMark;
 import org.junit.jupiter.api.Test;
 
@@ -79,5 +80,15 @@ class SetbacksTest {
                 .hasValue(0.5);
         assertThat(Setbacks.rowsTrained(new LoopProgress(List.of(fifty.set(Field.STEP, 550))), 2))
                 .isEmpty();
+    }
+
+    @Test
+    void repeatedBatchesAreSummedApartFromWhatIsWarnedOf() {
+        List<RunEvent.Trouble> events = List.of(new RunEvent.Batches(false, 1, 1), new RunEvent.Batches(false, 2, 3));
+        Setbacks warned = Setbacks.of(events, Map.of(), OptionalDouble.empty());
+
+        assertThat(warned.suffered()).isEmpty();
+        assertThat(warned.withBatches(events).suffered())
+                .containsExactly("Batches were trained twice, because workers were lost: 3.");
     }
 }

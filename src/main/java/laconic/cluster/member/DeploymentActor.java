@@ -239,7 +239,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 .exists(each -> each.address().equals(member.path().address())
                         && !each.appVersion().equals(cluster.selfMember().appVersion()));
         if (isOther && ofOtherRelease.add(member)) {
-            notice(Addresses.name(member) + " is left out, because " + Program.OTHER_RELEASE);
+            notice(Roster.readable(Addresses.name(member)) + " is left out, because " + Program.OTHER_RELEASE);
         }
         if (isOther && givesUp) {
             refuse(member, Program.OTHER_RELEASE);

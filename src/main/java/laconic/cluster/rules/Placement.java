@@ -397,7 +397,7 @@ public final class Placement<M, N> {
         nodes.putAll(there);
         narrow(member, theirs);
         if (phase == Phase.RUNNING) {
-            effects.notice(name.apply(member) + " runs " + Roster.workers(there.keySet())
+            effects.notice(Roster.readable(name.apply(member)) + " runs " + Roster.workers(there.keySet())
                     + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
@@ -420,7 +420,8 @@ public final class Placement<M, N> {
     private void narrow(M member, FrameVersions theirs) {
         FrameVersions all = wires.and(theirs);
         if (all.newest() < wires.newest()) {
-            effects.notice("the run speaks wire version " + all.newest() + ", the newest of " + name.apply(member));
+            effects.notice("the run speaks wire version " + all.newest() + ", the newest of "
+                    + Roster.readable(name.apply(member)));
         }
         wires = all;
     }
@@ -462,7 +463,7 @@ public final class Placement<M, N> {
             return;
         }
         open.remove(member);
-        String reason = name.apply(member) + " declined: " + why;
+        String reason = Roster.readable(name.apply(member)) + " declined: " + why;
         if (phase != Phase.RUNNING && recalling.slots() == 0) {
             end(ClusterException.BAD_INPUT, reason);
             return;
@@ -513,8 +514,8 @@ public final class Placement<M, N> {
         return byMember.isEmpty()
                 ? null
                 : byMember.entrySet().stream()
-                        .map(each ->
-                                "workers " + each.getValue() + (each.getKey().isEmpty() ? "" : " of " + each.getKey()))
+                        .map(each -> "workers " + each.getValue()
+                                + (each.getKey().isEmpty() ? "" : " of " + Roster.readable(each.getKey())))
                         .collect(Collectors.joining(", or "));
     }
 
@@ -560,7 +561,7 @@ public final class Placement<M, N> {
             roster.confirmedHosts().forEach(this::begin);
         } else if (open.isEmpty()) {
             for (M member : extra) {
-                effects.notice(name.apply(member) + " is refused: the run has its " + terms.most
+                effects.notice(Roster.readable(name.apply(member)) + " is refused: the run has its " + terms.most
                         + (terms.most == 1 ? " member" : " members"));
                 roster.decline(member);
                 refused.add(member);
@@ -580,7 +581,7 @@ public final class Placement<M, N> {
             open.remove(task.member());
             processes.remove(task.member());
             task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
-            String reason = name.apply(task.member()) + ", which ran " + Roster.workers(task.slots())
+            String reason = Roster.readable(name.apply(task.member())) + ", which ran " + Roster.workers(task.slots())
                     + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
             if (phase != Phase.HOSTING && !terms.survives) {
                 end(ClusterException.NOT_FINISHED, reason);

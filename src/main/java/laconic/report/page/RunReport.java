@@ -121,12 +121,22 @@ public final class RunReport {
                 + result(run, loops.isEmpty())
                 + accuracy
                 + loops.tiles()
-                + Tables.tile("Rounds", NumberText.number(run.last(Column.ROUND), 15))
-                + Tables.tile("Total bits", NumberText.quantity(run.totalBits(run.rows() - 1), "bit"))
-                + Tables.tile("Time", NumberText.duration(run.last(Column.TIME_S)))
-                + Tables.tile("Rounds per second", NumberText.number(run.number("rounds_per_second"), 4))
+                + totals(run)
                 + Tables.tile("Digest", run.text("digest"))
                 + "</dl>\n</header>\n";
+    }
+
+    /** These come from the last evaluation. A script's run that has not ended may have trained far beyond that. */
+    private static String totals(Run run) {
+        boolean isBehind = run.hasScript() && !run.text("outcome").equals("stopped");
+        return isBehind && run.last(Column.ROUND) == 0
+                ? ""
+                : Tables.tile(
+                                isBehind ? "Rounds at the last evaluation" : "Rounds",
+                                NumberText.number(run.last(Column.ROUND), 15))
+                        + Tables.tile("Total bits", NumberText.quantity(run.totalBits(run.rows() - 1), "bit"))
+                        + Tables.tile("Time", NumberText.duration(run.last(Column.TIME_S)))
+                        + Tables.tile("Rounds per second", NumberText.number(run.number("rounds_per_second"), 4));
     }
 
     private static String result(Run run, boolean withoutLoops) {

@@ -92,4 +92,11 @@ class RosterTest {
         present("a", "c", "d");
         assertThat(roster.assignUnhosted((member, slot) -> true)).containsExactly(task("d", 2, 3));
     }
+
+    @Test
+    void aSiteIsNamedByItsAddress() {
+        assertThat(Roster.readable("at-10-0-0-2-a36a4967a94fff9d:47968")).isEqualTo("the machine at 10.0.0.2");
+        assertThat(Roster.readable("server-f193f1ec161b47d9:34570")).isEqualTo("the first machine");
+        assertThat(Roster.readable("server-0:2551")).isEqualTo("server-0:2551");
+    }
 }
