@@ -1,8 +1,5 @@
 package laconic.app;
 
-import laconic.store.RunLogs;
-import java.util.Set;
-import laconic.cluster.host.PlannedReturn;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.nio.file.NoSuchFileException;
@@ -10,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.LocalClient;
+import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.host.Program;
 import laconic.cluster.rules.Seating;
 import laconic.cluster.site.FirstSite;
@@ -35,6 +34,7 @@ import laconic.process.ModelProcesses;
 import laconic.process.Scripts;
 import laconic.process.TrainingLoop;
 import laconic.report.Recorder;
+import laconic.store.RunLogs;
 import laconic.store.WorkerFolders;
 import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
@@ -82,7 +82,8 @@ final class ClusterProgram implements Program.Assembler {
     /** The folder of the last run of {@code laconic join} with slices or a training loop; null for none. */
     private volatile Path checkpoints;
 
-    private volatile boolean keepsFolder; private volatile boolean isSliced;
+    private volatile boolean keepsFolder;
+    private volatile boolean isSliced;
 
     /** Null except in the server of a run with a token and chosen shares. */
     private volatile ServingMachines machines;
@@ -176,7 +177,7 @@ final class ClusterProgram implements Program.Assembler {
                             : Experiment.parse(question.ifServed(), SUBMITTED, here, List.of()),
                     nodes);
         } catch (BadInputException e) {
-            String reason = e.getMessage().replaceFirst("^" + SUBMITTED + "(, line \\d+)?: ", "");
+            String reason = e.place() == null ? e.getMessage() : e.place().before(e.rest());
             throw new BadInputException(
                     Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
                                     .anyMatch(NoSuchFileException.class::isInstance)
@@ -276,21 +277,34 @@ final class ClusterProgram implements Program.Assembler {
     }
 
     /** Whether this machine has a checkpoint with which it could become the first. */
-boolean hasCheckpoint() { return isSliced && checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
+    boolean hasCheckpoint() {
+        return isSliced && checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);
     }
 
-    private boolean keepsFolder() { return keepsFolder && WorkerFolders.hasTraining(checkpoints); }
+    @Override
+    public boolean isPermanent() {
+        return command == null;
+    }
 
-/** After the run's end: puts the last state of a single server or a coordinator beside that of this machine's workers. */
-void keepServer(RunLogs logs) throws IOException {
-for (long session : keepsFolder() && !isSliced ? logs.sessions().keySet() : Set.<Long>of()) {
-if (logs.hasLast(session)) { logs.moveLast(session, checkpoints.resolve(WorkerFolders.SERVER)); }
-}
-}
+    private boolean keepsFolder() {
+        return keepsFolder && WorkerFolders.hasTraining(checkpoints);
+    }
+
+    /** After the run's end: puts the last state of a single server or a coordinator beside that of this machine's workers. */
+    void keepServer(RunLogs logs) throws IOException {
+        for (long session : keepsFolder() && !isSliced ? logs.sessions().keySet() : Set.<Long>of()) {
+            if (logs.hasLast(session)) {
+                logs.moveLast(session, checkpoints.resolve(WorkerFolders.SERVER));
+            }
+        }
+    }
 
     /** As {@link KeptRun#markEnded}; empty if nothing stays. */
     Optional<String> markEnded() {
-        return keepsFolder() ? Optional.of(KeptRun.markEnded(checkpoints, besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints)))) : Optional.empty();
+        return keepsFolder()
+                ? Optional.of(KeptRun.markEnded(
+                        checkpoints, besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints))))
+                : Optional.empty();
     }
 
     void seat(ServingMachines serving) {
@@ -343,7 +357,8 @@ if (logs.hasLast(session)) { logs.moveLast(session, checkpoints.resolve(WorkerFo
         if (site != null) {
             trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
-        isSliced = trial.slices() != null; checkpoints = command != null && (isSliced || trial.experiment().hasLoop()) ? folder.get() : null;
+        isSliced = trial.slices() != null;
+        checkpoints = command != null && (isSliced || trial.experiment().hasLoop()) ? folder.get() : null;
         keepsFolder = trial.keepsLastCheckpoint();
         if (machines != null && trial.slices() != null) {
             machines.setShares(trial.slices().layout().hosts());

@@ -1,8 +1,6 @@
 package laconic.app;
 
-import laconic.store.RunLogs;
 import java.io.IOException;
-import laconic.cluster.host.PlannedReturn;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,6 +23,7 @@ import laconic.experiment.ExperimentKeys;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.report.Version;
+import laconic.store.RunLogs;
 
 /** Runs {@code laconic join} on the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
 final class FirstMachine {
@@ -161,7 +160,11 @@ final class FirstMachine {
                     + (checked.hasScript() && code != ExitCodes.UNFINISHED ? ", also with a corrected script" : ""));
         } else if (!isStopped) {
             ClusterRun.delete(state.folder());
-try { workers.keepServer(new RunLogs(state.server())); } catch (IOException e) { notices.accept("the server's last checkpoint cannot be kept: " + e); }
+            try {
+                workers.keepServer(new RunLogs(state.server()));
+            } catch (IOException e) {
+                notices.accept("the server's last checkpoint cannot be kept: " + e);
+            }
             workers.markEnded().ifPresent(notices);
         }
         return code;

@@ -91,7 +91,8 @@ record KeptRun(Path folder, long session, Command command, String text) {
         if (all.isEmpty()) {
             throw new BadInputException("--continue has found no checkpoint of " + training
                     + (folders.root() == null ? ", because LACONIC_STATE is empty" : " in " + folders.root())
-                    + "; type it on a machine that has trained in the run" + ", or without slices on the first machine of a run that has ended");
+                    + "; type it on a machine that has trained in the run"
+                    + ", or without slices on the first machine of a run that has ended");
         }
         throw new BadInputException(
                 "--continue has found " + (fitting.isEmpty() ? "no checkpoint" : "several checkpoints") + " of "
@@ -142,15 +143,21 @@ record KeptRun(Path folder, long session, Command command, String text) {
      *
      * @param advises whether {@code --continue} is to be typed on this machine
      */
-static String markEnded(Path folder, boolean advises) {
-write(folder.resolve(ENDED), "");
-return String.format(Locale.ROOT, "the last checkpoint stays for %d days%s; to free its %.1f MB now, delete %s",
-WorkerFolders.ABANDONED.toDays(), advises ? ", so that --continue --from " + name(folder) + " can train longer" : "",
-Math.max(0.1, bytes(folder.toFile()) / 1e6), folder);
-}
+    static String markEnded(Path folder, boolean advises) {
+        write(folder.resolve(ENDED), "");
+        return String.format(
+                Locale.ROOT,
+                "the last checkpoint stays for %d days%s; to free its %.1f MB now, delete %s",
+                WorkerFolders.ABANDONED.toDays(),
+                advises ? ", so that --continue --from " + name(folder) + " can train longer" : "",
+                Math.max(0.1, bytes(folder.toFile()) / 1e6),
+                folder);
+    }
 
-private static long bytes(File file) {
-File[] inside = file.listFiles();
-return inside == null ? file.length() : Arrays.stream(inside).mapToLong(KeptRun::bytes).sum();
-}
+    private static long bytes(File file) {
+        File[] inside = file.listFiles();
+        return inside == null
+                ? file.length()
+                : Arrays.stream(inside).mapToLong(KeptRun::bytes).sum();
+    }
 }

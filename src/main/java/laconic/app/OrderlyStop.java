@@ -1,14 +1,9 @@
 package laconic.app;
 
-import laconic.cluster.host.PlannedReturn;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
-import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.cluster.host.PlannedReturn;
 import laconic.node.RunEvent.WentBack;
 import laconic.node.StoredText;
 import org.slf4j.Logger;
@@ -31,7 +26,9 @@ final class OrderlyStop {
     static PlannedReturn take(Path folder) throws IOException {
         Path file = folder.resolve(FILE);
         String said = Files.exists(file) ? Files.readString(file) : null;
-        Files.deleteIfExists(file); return new PlannedReturn(said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said));
+        Files.deleteIfExists(file);
+        return new PlannedReturn(
+                said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said));
     }
 
     /** @param said the first machine's words on the stop; null forgets the last stop */
@@ -46,5 +43,4 @@ final class OrderlyStop {
             LOG.info("{} cannot be written: {}", folder.resolve(FILE), e.toString());
         }
     }
-
 }

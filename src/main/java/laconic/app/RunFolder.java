@@ -74,9 +74,9 @@ record RunFolder(Path path, boolean made, boolean fresh) {
             return folder;
         }
         if (StoredText.cause(reason).isByLeaving()) {
-            throw new BadInputException(
-                    path + " has no checkpoint: its scripts have ended; a run on several machines goes on with laconic join --continue"
-+ " or laconic runs --continue, and a new run can load the model");
+            throw new BadInputException(path
+                    + " has no checkpoint: its scripts have ended; a run on several machines goes on with laconic join --continue"
+                    + " or laconic runs --continue, and a new run can load the model");
         }
         if (folder.hasEnded() && !longer) {
             throw new BadInputException(

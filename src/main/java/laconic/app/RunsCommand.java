@@ -1,6 +1,5 @@
 package laconic.app;
 
-import laconic.cluster.protocol.Control;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -11,6 +10,7 @@ import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterRuns;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -46,8 +46,11 @@ final class RunsCommand extends Subcommand {
                     "Cancels the run. Its rows can still be fetched, and a script's model if its round ends within a minute.")
     private boolean cancel;
 
-@Option(names = "--continue", description = "Continues a training loop that has ended from its last checkpoint, with a longer or corrected script.")
-private boolean isLonger;
+    @Option(
+            names = "--continue",
+            description =
+                    "Continues a training loop that has ended from its last checkpoint, with a longer or corrected script.")
+    private boolean isLonger;
 
     @Mixin
     private ClientOptions client;
@@ -57,7 +60,12 @@ private boolean isLonger;
 
     @Override
     public Integer call() throws Exception {
-if (isLonger && (run == null || cancel)) { throw new BadInputException(cancel ? "--continue contradicts --cancel; give one of them" : "--continue needs the run that is to go on"); }
+        if (isLonger && (run == null || cancel)) {
+            throw new BadInputException(
+                    cancel
+                            ? "--continue contradicts --cancel; give one of them"
+                            : "--continue needs the run that is to go on");
+        }
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         List<Run> runs = ClusterRuns.list(cluster, client.client(), notices);
         if (run == null) {
@@ -67,7 +75,10 @@ if (isLonger && (run == null || cancel)) { throw new BadInputException(cancel ? 
             print(runs);
             return ExitCodes.DONE;
         }
-        Run chosen = chosen(runs); if (isLonger && chosen.active()) { throw new BadInputException("run " + chosen.number() + " has not ended; leave out --continue to follow it"); }
+        Run chosen = chosen(runs);
+        if (isLonger && chosen.active()) {
+            throw new BadInputException("run " + chosen.number() + " has not ended; leave out --continue to follow it");
+        }
         return cancel ? cancelled(chosen) : followed(chosen.session(), notices);
     }
 
@@ -116,7 +127,8 @@ if (isLonger && (run == null || cancel)) { throw new BadInputException(cancel ? 
     }
 
     private int followed(long session, Consumer<String> notices) throws Exception {
-        try (ClusterSubmission submission = ClusterSubmission.resume(cluster, client.client(), session, isLonger ? Control.Resume.LONGER : -1, notices)) {
+        try (ClusterSubmission submission = ClusterSubmission.resume(
+                cluster, client.client(), session, isLonger ? Control.Resume.LONGER : -1, notices)) {
             Experiment experiment =
                     Experiment.parse(submission.experiment(), "the server's answer", Path.of(""), List.of());
             return new Training(experiment, output.folder(experiment.name()), output, this)

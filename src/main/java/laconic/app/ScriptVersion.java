@@ -13,9 +13,13 @@ import laconic.report.directory.AtomicFile;
 /** Keeps a hash of a run's script and its modules with the run's state, so that a continued run can say that the script has changed. */
 final class ScriptVersion {
 
-    private final RunFolder folder; private Path file; private String before;
+    private final RunFolder folder;
+    private Path file;
+    private String before;
 
-ScriptVersion(RunFolder folder) { this.folder = folder; }
+    ScriptVersion(RunFolder folder) {
+        this.folder = folder;
+    }
 
     /** Stores the script's present hash. Returns a sentence if the run has had another one. */
     Optional<String> update(Path script) throws IOException {
@@ -34,6 +38,10 @@ ScriptVersion(RunFolder folder) { this.folder = folder; }
                         + " now).");
     }
 
-/** Undoes {@link #update}, for a script that is refused. */
-void restore() throws IOException { if (file != null) { AtomicFile.write(file, before); } }
+    /** Undoes {@link #update}, for a script that is refused. */
+    void restore() throws IOException {
+        if (file != null) {
+            AtomicFile.write(file, before);
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package laconic.app;
 
-import laconic.store.WorkerFolders;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,6 +10,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.report.directory.RoundsCsv;
+import laconic.store.WorkerFolders;
 
 /**
  * {@code laconic join --continue}: makes this machine the first machine of a run of which it has a checkpoint. The run gets a new token, so
@@ -67,9 +67,10 @@ record Takeover(KeptRun run) {
                                 .name()
                                 .toLowerCase(Locale.ROOT)
                                 .replace('_', '-')));
-        if (typed.gossips()) { overrides.subList(1, overrides.size()).clear(); // Gossip has no quorum.
-}
-if (typed.hasScript()) {
+        if (typed.gossips()) {
+            overrides.subList(1, overrides.size()).clear(); // Gossip has no quorum.
+        }
+        if (typed.hasScript()) {
             overrides.add(ExperimentOptions.scriptArguments(
                     typed.scriptIn(typed.scripts()).arguments()));
         }
@@ -80,11 +81,12 @@ if (typed.hasScript()) {
 
     /** Leaves the state of a run that was stopped. */
     private void store(Experiment adapted, MemberRange now, JoinState state, String cluster) throws Exception {
-Path last = adapted.sliceLayout() == null ? run.folder().resolve(WorkerFolders.SERVER) : null;
-if (last != null && !WorkerFolders.hasServer(run.folder())) {
-throw new BadInputException("this run has no slices, so --continue works only after its end, and on its first machine");
-}
-String experiment = adapted.text();
+        Path last = adapted.slices() == 0 ? run.folder().resolve(WorkerFolders.SERVER) : null;
+        if (last != null && !WorkerFolders.hasServer(run.folder())) {
+            throw new BadInputException(
+                    "this run has no slices, so --continue works only after its end, and on its first machine");
+        }
+        String experiment = adapted.text();
         ClusterMember.storeContinued(
                 run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
         Files.writeString(state.folder().file(FILE), experiment);

@@ -1,6 +1,5 @@
 package laconic.app;
 
-import laconic.report.directory.AtomicFile;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -30,6 +29,7 @@ import laconic.node.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
+import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
 import laconic.trial.Trial;
@@ -228,14 +228,16 @@ final class Training {
             int code;
             try (Trial trial = trial(localScripts())) {
                 boolean hadEnded = folder.hasEnded();
-String before = Files.readString(folder.file("experiment.conf"));
-preparation.make();
+                String before = Files.readString(folder.file("experiment.conf"));
+                preparation.make();
                 folder.migrateLoopStates();
                 code = resumed(trial);
-if (recorder.refusal() != null) {
-AtomicFile.write(folder.file("experiment.conf"), before);
-if (hadEnded) { folder.retainFinalState(); }
-}
+                if (recorder.refusal() != null) {
+                    AtomicFile.write(folder.file("experiment.conf"), before);
+                    if (hadEnded) {
+                        folder.retainFinalState();
+                    }
+                }
             }
             folder.deleteLoopStates();
             return code;
@@ -338,7 +340,8 @@ if (hadEnded) { folder.retainFinalState(); }
         Consumer<Report> shown =
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
         ScriptVersion version = new ScriptVersion(folder);
-if (script != null && resolved.hasLoop()) { version.update(script)
+        if (script != null && resolved.hasLoop()) {
+            version.update(script)
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";
@@ -368,8 +371,13 @@ if (script != null && resolved.hasLoop()) { version.update(script)
                     folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
         }
-        if (recorder.refusal() != null) { version.restore(); err.println("laconic: " + recorder.refusal()); err.flush(); return ExitCodes.BAD_INPUT; }
-text.conclude(recorder, progress.seconds(), virtual);
+        if (recorder.refusal() != null) {
+            version.restore();
+            err.println("laconic: " + recorder.refusal());
+            err.flush();
+            return ExitCodes.BAD_INPUT;
+        }
+        text.conclude(recorder, progress.seconds(), virtual);
         int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();
         return code == ExitCodes.DONE && options.strict() && recorder.isDegraded() ? ExitCodes.FAILED : code;
     }

@@ -61,12 +61,14 @@ public final class Checkpointer {
     }
 
     /** For a server whose workers have left. Returns whether the state of this round is stored. A strict log has it already. */
-public boolean atEnd(long rounds, Supplier<SavedState> state, Outbox out) {
-if (losesRounds()) { out.persist(new Durable(true, rounds, state.get(), true)); }
-return policy.keeps();
-}
+    public boolean atEnd(long rounds, Supplier<SavedState> state, Outbox out) {
+        if (losesRounds()) {
+            out.persist(new Durable(true, rounds, state.get(), true));
+        }
+        return policy.keeps();
+    }
 
-/** Whether a crash of the hub loses the rounds after the last checkpoint. */
+    /** Whether a crash of the hub loses the rounds after the last checkpoint. */
     public boolean losesRounds() {
         return policy.mode() == Durable.Mode.RELAXED;
     }

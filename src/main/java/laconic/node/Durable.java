@@ -13,8 +13,9 @@ import laconic.coding.SavedState;
  */
 public record Durable(boolean isCheckpoint, long round, SavedState saved, boolean isLast) {
 
-public Durable(boolean isCheckpoint, long round, SavedState saved) { this(isCheckpoint, round, saved, false); }
-
+    public Durable(boolean isCheckpoint, long round, SavedState saved) {
+        this(isCheckpoint, round, saved, false);
+    }
 
     /** When the server or coordinator stores its state. */
     public enum Mode {

@@ -59,8 +59,8 @@ public final class Hub {
 
     public void save(StateWriter out) {
         // A run that goes on drops a last row outside the schedule. It needs that row again if its scripts end at once.
-boolean isDropped = finished && cause.isByLeaving() && evaluated % schedule.evaluateEvery() != 0;
-out.number(isDropped ? -1 : evaluated);
+        boolean isDropped = finished && cause.isByLeaving() && evaluated % schedule.evaluateEvery() != 0;
+        out.number(isDropped ? -1 : evaluated);
     }
 
     public void load(StateReader in, long rounds) throws DecodeException {

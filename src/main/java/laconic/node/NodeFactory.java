@@ -29,9 +29,11 @@ public interface NodeFactory extends AutoCloseable {
     }
 
     /** Whether the last checkpoint stays after the run's end. */
-default boolean keepsLastCheckpoint() { return false; }
+    default boolean keepsLastCheckpoint() {
+        return false;
+    }
 
-/** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
+    /** Asks the hub to cancel the run after the current round, with a last model file. Returns false if the run needs no such end. */
     default boolean cancelSoon() {
         return false;
     }

@@ -6,7 +6,8 @@ import java.util.Locale;
 public sealed interface RunEvent
         permits RunEvent.Output,
                 RunEvent.Understood,
-                RunEvent.Exit, RunEvent.Refused,
+                RunEvent.Exit,
+                RunEvent.Refused,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -28,9 +29,9 @@ public sealed interface RunEvent
     record Exit(int code, String text) implements RunEvent {}
 
     /** The run ends because a script is refused, and no worker has taken a step under this hub. */
-record Refused(String text) implements RunEvent {}
+    record Refused(String text) implements RunEvent {}
 
-/** A line for the terminal and the log. */
+    /** A line for the terminal and the log. */
     sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}
 
     /** A sentence on a worker's script, such as the step at which it goes on. */

@@ -64,7 +64,8 @@ public final class TrainingLoop implements Loop {
     private final Peers peers;
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
-    private volatile boolean leaving; private volatile boolean hasLastState;
+    private volatile boolean leaving;
+    private volatile boolean hasLastState;
     private volatile LoopSettings settings;
 
     // When the last request for steps was sent and answered, and how long the round before it took.
@@ -339,7 +340,8 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public void saveLastState(long rounds) {
-        hasLastState = true; process.saveState(rounds);
+        hasLastState = true;
+        process.saveState(rounds);
     }
 
     @Override

@@ -14,21 +14,34 @@ import laconic.report.directory.RunDirectory;
 /** Remembers the tables and warnings of a run that is continued. Only its first round shows whether its scripts are refused. */
 final class EarlierFiles {
 
-private static final List<String> NAMES = List.of("experiment.conf", "rounds.csv", Recorder.INCIDENTS, ParticipationCsv.NAME, RunDirectory.PROGRESS, ScriptRecord.WARNINGS);
+    private static final List<String> NAMES = List.of(
+            "experiment.conf",
+            "rounds.csv",
+            Recorder.INCIDENTS,
+            ParticipationCsv.NAME,
+            RunDirectory.PROGRESS,
+            ScriptRecord.WARNINGS);
 
-/** Null for a missing file. */
-private final Map<Path, byte[]> contents = new HashMap<>();
+    /** Null for a missing file. */
+    private final Map<Path, byte[]> contents = new HashMap<>();
 
-EarlierFiles(Path directory) throws IOException {
-for (String name : NAMES) { contents.put(directory.resolve(name), read(directory.resolve(name))); }
-}
+    EarlierFiles(Path directory) throws IOException {
+        for (String name : NAMES) {
+            contents.put(directory.resolve(name), read(directory.resolve(name)));
+        }
+    }
 
-private static byte[] read(Path file) throws IOException { return Files.exists(file) ? Files.readAllBytes(file) : null; }
+    private static byte[] read(Path file) throws IOException {
+        return Files.exists(file) ? Files.readAllBytes(file) : null;
+    }
 
-void restore() throws IOException {
-for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
-if (file.getValue() == null) { Files.deleteIfExists(file.getKey()); }
-else if (!Arrays.equals(file.getValue(), read(file.getKey()))) { AtomicFile.write(file.getKey(), out -> out.write(file.getValue())); }
-}
-}
+    void restore() throws IOException {
+        for (Map.Entry<Path, byte[]> file : contents.entrySet()) {
+            if (file.getValue() == null) {
+                Files.deleteIfExists(file.getKey());
+            } else if (!Arrays.equals(file.getValue(), read(file.getKey()))) {
+                AtomicFile.write(file.getKey(), out -> out.write(file.getValue()));
+            }
+        }
+    }
 }

@@ -37,7 +37,8 @@ final class ScriptRecord {
     private final Set<RunEvent.Trouble> warnings = new LinkedHashSet<>();
     private final ValidationCsv validations;
     private String understood;
-    private String pace; private String refusal;
+    private String pace;
+    private String refusal;
     private Tally tally;
     private int exitCode;
     private boolean progressBegun;
@@ -64,7 +65,9 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             String name = RunDirectory.SCRIPT_OUTPUT;
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
-        } else if (event instanceof RunEvent.Refused) { refusal = event.text(); } else if (event instanceof RunEvent.PaceSetter) {
+        } else if (event instanceof RunEvent.Refused) {
+            refusal = event.text();
+        } else if (event instanceof RunEvent.PaceSetter) {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
             understood = event.text();
@@ -114,9 +117,11 @@ final class ScriptRecord {
     }
 
     /** As {@link RunEvent.Refused}; null for none. */
-String refusal() { return refusal; }
+    String refusal() {
+        return refusal;
+    }
 
-int exitCode() {
+    int exitCode() {
         return exitCode;
     }
 

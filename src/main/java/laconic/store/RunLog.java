@@ -1,11 +1,11 @@
 package laconic.store;
 
-import java.nio.file.StandardCopyOption;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +61,8 @@ public final class RunLog implements Closeable {
     /** The {@link LogRecord#done} of a report that belongs to no round. Every server passes it on. */
     public static final long ALWAYS = END - 1;
 
-    static final List<String> FILES = List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.LAST, RunRecords.REPORTS);
+    static final List<String> FILES =
+            List.of(RunHead.RUN, RunHead.TERM, RunRecords.LOG, RunRecords.LAST, RunRecords.REPORTS);
 
     /** Below this file size a state is appended, because a new file would cost more. */
     private static final int REWRITE_BYTES = 1 << 20;
@@ -107,10 +108,12 @@ public final class RunLog implements Closeable {
      *
      * @throws CheckpointException if there is none, another process has it, or a file is damaged
      */
-    public static RunLog open(Path states, long session) throws IOException { return open(states, session, false); }
+    public static RunLog open(Path states, long session) throws IOException {
+        return open(states, session, false);
+    }
 
-/** @param isLonger whether a run that has ended goes on from the state that {@link #finish} has kept */
-public static RunLog open(Path states, long session, boolean isLonger) throws IOException {
+    /** @param isLonger whether a run that has ended goes on from the state that {@link #finish} has kept */
+    public static RunLog open(Path states, long session, boolean isLonger) throws IOException {
         Path path = new RunLogs(states).existing(session);
         OwnedDirectory directory = OwnedDirectory.open(path);
         boolean taken = false;
@@ -135,12 +138,12 @@ public static RunLog open(Path states, long session, boolean isLonger) throws IO
             directory.deleteTemporary(name);
         }
         RunRecords found = RunRecords.of(directory, RunRecords.LOG);
-ended = found.logged().values().stream().anyMatch(each -> each.done == END);
-// Reports without an end are those of a server that has died at this point.
-if ((isLonger || !ended) && found.recovered() == null && Files.exists(directory.file(RunRecords.LAST))) {
-found = RunRecords.of(directory, RunRecords.LAST);
-ended = false;
-}
+        ended = found.logged().values().stream().anyMatch(each -> each.done == END);
+        // Reports without an end are those of a server that has died at this point.
+        if ((isLonger || !ended) && found.recovered() == null && Files.exists(directory.file(RunRecords.LAST))) {
+            found = RunRecords.of(directory, RunRecords.LAST);
+            ended = false;
+        }
         logged.putAll(found.logged());
         reported = logged.isEmpty() ? 0 : logged.lastKey() + 1;
         repaired = found.repaired();
@@ -176,23 +179,23 @@ ended = false;
         }
         log.force();
         directory.replace(RunRecords.LOG);
-Files.deleteIfExists(directory.file(RunRecords.LAST));
-}
+        Files.deleteIfExists(directory.file(RunRecords.LAST));
+    }
 
-/** Makes a new log go on from what {@link RunLogs#moveLast} has left in a folder. The log must then be closed. */
-public void adopt(Path folder) throws IOException, DecodeException {
-try (OwnedDirectory kept = OwnedDirectory.open(folder)) {
-recovered = RunRecords.of(kept, RunRecords.LAST).recovered();
-RunHead.writeTerm(directory, RunHead.term(kept));
-}
-if (recovered == null || recovered.state.format() < SavedState.FORMAT) {
-throw new CheckpointException(folder + " has no state that this release can continue");
-}
-reports.close();
-compact();
-}
+    /** Makes a new log go on from what {@link RunLogs#moveLast} has left in a folder. The log must then be closed. */
+    public void adopt(Path folder) throws IOException, DecodeException {
+        try (OwnedDirectory kept = OwnedDirectory.open(folder)) {
+            recovered = RunRecords.of(kept, RunRecords.LAST).recovered();
+            RunHead.writeTerm(directory, RunHead.term(kept));
+        }
+        if (recovered == null || recovered.state.format() < SavedState.FORMAT) {
+            throw new CheckpointException(folder + " has no state that this release can continue");
+        }
+        reports.close();
+        compact();
+    }
 
-public StoredModels models() {
+    public StoredModels models() {
         return new StoredModels(directory.path());
     }
 
@@ -370,10 +373,10 @@ public StoredModels models() {
             log.close();
             log = null;
         }
-if (keepsLast && Files.exists(directory.file(RunRecords.LOG))) {
-Files.move(directory.file(RunRecords.LOG), directory.file(RunRecords.LAST), StandardCopyOption.ATOMIC_MOVE);
-new RunLogs(directory.path().getParent()).deleteOldLast();
-}
+        if (keepsLast && Files.exists(directory.file(RunRecords.LOG))) {
+            Files.move(directory.file(RunRecords.LOG), directory.file(RunRecords.LAST), StandardCopyOption.ATOMIC_MOVE);
+            new RunLogs(directory.path().getParent()).deleteOldLast();
+        }
         Files.deleteIfExists(directory.file(RunRecords.LOG));
     }
 

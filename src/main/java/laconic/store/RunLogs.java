@@ -1,10 +1,10 @@
 package laconic.store;
 
-import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,18 +125,22 @@ public record RunLogs(Path directory) {
         return Files.exists(directory.resolve(name(session)).resolve(RunRecords.LOG));
     }
 
-/** Whether this run has ended, and has kept its last state. */
-public boolean hasLast(long session) { return Files.exists(directory.resolve(name(session)).resolve(RunRecords.LAST)); }
+    /** Whether this run has ended, and has kept its last state. */
+    public boolean hasLast(long session) {
+        return Files.exists(directory.resolve(name(session)).resolve(RunRecords.LAST));
+    }
 
-/** Moves that state into a folder, for {@link RunLog#adopt}. */
-public void moveLast(long session, Path folder) throws IOException {
-OwnedDirectory.make(folder);
-for (String name : List.of(RunHead.TERM, RunRecords.LAST)) {
-Files.move(existing(session).resolve(name), folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
-}
-}
+    /** Moves that state into a folder, for {@link RunLog#adopt}. */
+    public void moveLast(long session, Path folder) throws IOException {
+        OwnedDirectory.make(folder);
+        for (String name : List.of(RunHead.TERM, RunRecords.LAST)) {
+            Files.move(existing(session).resolve(name), folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+        }
+    }
 
-void deleteOldLast() throws IOException {
-for (Path old : WorkerFolders.beyondKept(directory, RunRecords.LAST)) { Files.deleteIfExists(old.resolve(RunRecords.LAST)); }
-}
+    void deleteOldLast() throws IOException {
+        for (Path old : WorkerFolders.beyondKept(directory, RunRecords.LAST)) {
+            Files.deleteIfExists(old.resolve(RunRecords.LAST));
+        }
+    }
 }

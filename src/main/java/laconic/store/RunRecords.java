@@ -18,9 +18,8 @@ final class RunRecords {
     static final String LOG = "log";
     static final String REPORTS = "reports";
 
-/** The {@link #LOG} of a training loop's run that has ended. */
-static final String LAST = "last";
-
+    /** The {@link #LOG} of a training loop's run that has ended. */
+    static final String LAST = "last";
 
     private static final int STATE = 0;
     private static final int ENTRY = 1;

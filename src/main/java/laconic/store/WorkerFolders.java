@@ -1,6 +1,5 @@
 package laconic.store;
 
-import java.util.stream.Stream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
@@ -13,6 +12,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import laconic.node.WorkerDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,15 +31,15 @@ public record WorkerFolders(Path root) {
     public static final Duration ABANDONED = Duration.ofDays(30);
 
     /** A member of a permanent cluster keeps the last checkpoints of so many runs that have ended. */
-public static final int ENDED_MAX = 3;
+    public static final int ENDED_MAX = 3;
 
-/** The folder in a run's folder that has the last state of a single server, or of a coordinator. */
-public static final String SERVER = "server";
+    /** The folder in a run's folder that has the last state of a single server, or of a coordinator. */
+    public static final String SERVER = "server";
 
-/** Marks the folders that count for {@link #ENDED_MAX}. */
-private static final String RETIRED = "retired";
+    /** Marks the folders that count for {@link #ENDED_MAX}. */
+    private static final String RETIRED = "retired";
 
-private static final String SESSION = "[0-9a-f]".repeat(16);
+    private static final String SESSION = "[0-9a-f]".repeat(16);
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.store");
 
@@ -67,7 +67,8 @@ private static final String SESSION = "[0-9a-f]".repeat(16);
                 Files.createDirectories(
                         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
                 removeAbandoned();
-            } Files.deleteIfExists(folder.resolve(RETIRED));
+            }
+            Files.deleteIfExists(folder.resolve(RETIRED));
         } catch (IOException e) {
             LOG.warn(
                     "{} cannot be written to, so the workers' state ends with this process; LACONIC_STATE can name another folder: {}",
@@ -89,26 +90,30 @@ private static final String SESSION = "[0-9a-f]".repeat(16);
     }
 
     /** Keeps the folder of a permanent cluster's run that has ended, and removes the oldest such folders. */
-public void retire(long session) {
-try {
-Files.writeString(path(session).resolve(RETIRED), "");
-beyondKept(root, RETIRED).forEach(WorkerFolders::remove);
-} catch (IOException e) {
-LOG.warn("old checkpoints in {} cannot be removed: {}", root, e.toString());
-}
-}
+    public void retire(long session) {
+        try {
+            Files.writeString(path(session).resolve(RETIRED), "");
+            beyondKept(root, RETIRED).forEach(WorkerFolders::remove);
+        } catch (IOException e) {
+            LOG.warn("old checkpoints in {} cannot be removed: {}", root, e.toString());
+        }
+    }
 
-/** The runs' folders that have this file, but for the {@link #ENDED_MAX} in which it is newest. */
-static List<Path> beyondKept(Path parent, String file) throws IOException {
-Map<Path, Long> written = new HashMap<>();
-try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, SESSION)) {
-folders.forEach(each -> written.put(each, each.resolve(file).toFile().lastModified()));
-}
-return written.keySet().stream().filter(each -> written.get(each) > 0)
-.sorted(Comparator.<Path, Long>comparing(written::get).reversed()).skip(ENDED_MAX).toList();
-}
+    /** The runs' folders that have this file, but for the {@link #ENDED_MAX} in which it is newest. */
+    static List<Path> beyondKept(Path parent, String file) throws IOException {
+        Map<Path, Long> written = new HashMap<>();
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, SESSION)) {
+            folders.forEach(
+                    each -> written.put(each, each.resolve(file).toFile().lastModified()));
+        }
+        return written.keySet().stream()
+                .filter(each -> written.get(each) > 0)
+                .sorted(Comparator.<Path, Long>comparing(written::get).reversed())
+                .skip(ENDED_MAX)
+                .toList();
+    }
 
-public void remove(long session) {
+    public void remove(long session) {
         if (root != null) {
             remove(path(session));
         }
@@ -135,7 +140,10 @@ public void remove(long session) {
         Map<Long, Long> written = new HashMap<>();
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, SESSION)) {
             for (Path each : folders) {
-                Stream.concat(CheckpointFiles.in(each).stream(), Stream.of(ofServer(each)).filter(Files::exists)).findFirst()
+                Stream.concat(
+                                CheckpointFiles.in(each).stream(),
+                                Stream.of(ofServer(each)).filter(Files::exists))
+                        .findFirst()
                         .ifPresent(file -> written.put(
                                 HexFormat.fromHexDigitsToLong(each.getFileName().toString()),
                                 file.toFile().lastModified()));
@@ -151,21 +159,25 @@ public void remove(long session) {
         return !CheckpointFiles.in(folder).isEmpty();
     }
 
-    private static Path ofServer(Path folder) { return folder.resolve(SERVER).resolve(RunRecords.LAST); }
+    private static Path ofServer(Path folder) {
+        return folder.resolve(SERVER).resolve(RunRecords.LAST);
+    }
 
-/** Whether a run's folder has a {@link #SERVER}'s state, and no peer has trained since. */
-public static boolean hasServer(Path folder) {
-long moved = folder.resolve(SERVER).toFile().lastModified();
-return Files.exists(ofServer(folder)) && CheckpointFiles.in(folder).stream().allMatch(each -> each.toFile().lastModified() <= moved);
-}
+    /** Whether a run's folder has a {@link #SERVER}'s state, and no peer has trained since. */
+    public static boolean hasServer(Path folder) {
+        long moved = folder.resolve(SERVER).toFile().lastModified();
+        return Files.exists(ofServer(folder))
+                && CheckpointFiles.in(folder).stream()
+                        .allMatch(each -> each.toFile().lastModified() <= moved);
+    }
 
-/** Whether a run's folder has a checkpoint, or a training loop's state. The folder may be null. */
-public static boolean hasTraining(Path folder) {
-String[] names = folder == null ? null : folder.toFile().list();
-return names != null && Stream.of(names).anyMatch(name -> name.matches("worker-\\d+\\.(model|state(-\\d+)?)"));
-}
+    /** Whether a run's folder has a checkpoint, or a training loop's state. The folder may be null. */
+    public static boolean hasTraining(Path folder) {
+        String[] names = folder == null ? null : folder.toFile().list();
+        return names != null && Stream.of(names).anyMatch(name -> name.matches("worker-\\d+\\.(model|state(-\\d+)?)"));
+    }
 
-/** @param folder of a run; null for none */
+    /** @param folder of a run; null for none */
     public static WorkerDisk disk(Path folder, int worker) {
         return folder == null ? WorkerDisk.NONE : new CheckpointFiles(folder, worker);
     }

@@ -178,12 +178,14 @@ public record Trial(
 
     /** Whether the final state is retained, if the host has a disk. */
     public boolean keepsEnd() {
-        return keepsLastCheckpoint() || KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
+        return keepsLastCheckpoint()
+                || KeepConfig.retainsFinalState(
+                        experiment.settings().get(ExperimentKeys.KEEP), (n() + 1L) * dimension());
     }
 
     /** A training loop's does, unless {@code keep.state} is off. */
     @Override
-public boolean keepsLastCheckpoint() {
+    public boolean keepsLastCheckpoint() {
         return experiment.hasLoop()
                 && KeepConfig.retainsFinalState(experiment.settings().get(ExperimentKeys.KEEP), 0);
     }

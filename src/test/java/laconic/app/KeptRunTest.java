@@ -32,8 +32,8 @@ class KeptRunTest {
     @Test
     void aRunIsFoundByItsProjectOrByItsName() throws IOException {
         Path ended = keep(1, "train.py", "/a/train.py");
-assertThat(KeptRun.markEnded(ended, true)).contains("--continue --from 00000001");
-assertThat(KeptRun.markEnded(ended, false)).doesNotContain("--continue").endsWith("delete " + ended);
+        assertThat(KeptRun.markEnded(ended, true)).contains("--continue --from 00000001");
+        assertThat(KeptRun.markEnded(ended, false)).doesNotContain("--continue").endsWith("delete " + ended);
         keep(2, "train.py", "/a/train.py");
         keep(3, "train.py", "/b/train.py");
 

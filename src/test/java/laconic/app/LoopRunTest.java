@@ -111,26 +111,30 @@ class LoopRunTest {
     }
 
     @Test
-@Tag("long")
-void aFinishedLoopGoesOnFromItsLastStepAndARefusalChangesNoResult() throws Exception {
-assertThat(run(LOOP.replace("range(3)", "range(2)"), TEXT + "evaluate.every = 3\n").code()).isZero();
-Map<Path, String> before = contents();
-before.keySet().removeIf(file -> file.getFileName().toString().matches("(log|script.*)\\.txt"));
+    @Tag("long")
+    void aFinishedLoopGoesOnFromItsLastStepAndARefusalChangesNoResult() throws Exception {
+        assertThat(run(LOOP.replace("range(3)", "range(2)"), TEXT + "evaluate.every = 3\n")
+                        .code())
+                .isZero();
+        Map<Path, String> before = contents();
+        before.keySet().removeIf(file -> file.getFileName().toString().matches("(log|script.*)\\.txt"));
 
-Files.writeString(directory.resolve("train.py"), LOOP.replace("optimizer.step()", "raise laconic.UsageError('other data')"));
-Cli refused = Cli.run("resume", run);
-assertThat(refused.code()).as(refused.err()).isEqualTo(2);
-assertThat(refused.err()).endsWith("other data\n");
-assertThat(before.keySet()).allMatch(file -> bytes(file).equals(before.get(file)));
+        Files.writeString(
+                directory.resolve("train.py"),
+                LOOP.replace("optimizer.step()", "raise laconic.UsageError('other data')"));
+        Cli refused = Cli.run("resume", run);
+        assertThat(refused.code()).as(refused.err()).isEqualTo(2);
+        assertThat(refused.err()).endsWith("other data\n");
+        assertThat(before.keySet()).allMatch(file -> bytes(file).equals(before.get(file)));
 
-Files.writeString(directory.resolve("train.py"), LOOP);
-Cli resumed = Cli.run("resume", run);
-assertThat(resumed.code()).as(resumed.err()).isZero();
-assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.", "bit of updates");
-assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
-}
+        Files.writeString(directory.resolve("train.py"), LOOP);
+        Cli resumed = Cli.run("resume", run);
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.", "bit of updates");
+        assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
+    }
 
-/** There is no state to resume from, and the recorded rows stay. */
+    /** There is no state to resume from, and the recorded rows stay. */
     @Test
     @Tag("long")
     void aLoopThatIsOverAndKeepsNoStateGetsNoMoreRounds() throws IOException {
@@ -155,6 +159,7 @@ assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6))
         Cli failed = run(LOOP.replace("optimizer.step()", mistake), TEXT + "durability.every = 2\n");
         assertThat(failed.code()).as(failed.err()).isEqualTo(1);
         assertThat(failed.err()).contains("laconic resume " + run + " continues the run after round 4");
+        assertThat(run.resolve("report.html")).content().contains("Rounds at the last evaluation");
 
         Files.writeString(directory.resolve("train.py"), LOOP.replace("Linear(6, 1)", "Linear(6, 2)"));
         Cli refused = Cli.run("resume", run);

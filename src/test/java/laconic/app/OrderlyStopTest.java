@@ -1,10 +1,10 @@
 package laconic.app;
 
-import laconic.cluster.host.PlannedReturn;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import laconic.cluster.host.PlannedReturn;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import org.junit.jupiter.api.io.TempDir;

@@ -361,7 +361,7 @@ class RunLogTest {
             report(log, RunLog.END);
             reported.complete(null);
 
-            assertThatThrownBy(log::finish).hasMessageContaining("the disk is full");
+            assertThatThrownBy(() -> log.finish(false)).hasMessageContaining("the disk is full");
         }
         try (RunLog log = open()) {
             assertThat(log.ended()).isFalse();
@@ -420,5 +420,32 @@ class RunLogTest {
             threads.shutdownNow();
         }
         assertThat(logs.sessions()).hasSize(400);
+    }
+
+    @Test
+    void aRunThatHasEndedGoesOnOnlyIfAskedAlsoInAnotherLog() throws Exception {
+        storeFourRounds();
+        for (int time = 0; time < 2; time++) {
+            try (RunLog log = RunLog.open(states(), SESSION, true)) {
+                assertThat(log.takeRecovered().round()).isEqualTo(4);
+                assertThat(reported(log)).doesNotContain(RunLog.END);
+                report(log, RunLog.END);
+                log.finish(true);
+            }
+            try (RunLog log = open()) {
+                assertThat(log.ended()).isTrue();
+                log.finish(true);
+            }
+        }
+
+        new RunLogs(states()).moveLast(SESSION, temporary.resolve("kept"));
+        try (RunLog log = create()) {
+            log.adopt(temporary.resolve("kept"));
+        }
+
+        try (RunLog log = open()) {
+            assertThat(log.takeRecovered().entries()).hasSize(3);
+            assertThat(log.term()).isEqualTo(5);
+        }
     }
 }

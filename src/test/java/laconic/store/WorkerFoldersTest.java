@@ -63,4 +63,19 @@ class WorkerFoldersTest {
         assertThat(old).doesNotExist();
         assertThat(recent).isDirectory();
     }
+
+    @Test
+    void onlyTheNewestRetiredFoldersStay() throws IOException {
+        WorkerFolders folders = WorkerFolders.in(directory);
+        for (int session = 0; session <= WorkerFolders.ENDED_MAX + 1; session++) {
+            Path folder = folders.of(session);
+            folders.retire(session);
+            Files.setLastModifiedTime(folder.resolve("retired"), FileTime.fromMillis(1000 + 1000 * session));
+            Files.writeString(folders.of(0).resolve("continued-" + session), "");
+        }
+
+        assertThat(folders.path(0).resolve("continued-0")).exists();
+        assertThat(folders.path(1)).doesNotExist();
+        assertThat(folders.path(2)).exists();
+    }
 }

@@ -1,6 +1,5 @@
 package laconic.cluster.host;
 
-import java.util.Collections;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -117,12 +117,17 @@ public final class EmbeddedRun {
      * Adds the nodes, as a snapshot has them. Returns its time in the run; 0 without one. A {@linkplain Durable#isLast last} snapshot has
      * only the server. That starts as a successor, so the workers join it.
      */
-private static long start(List<Node> nodes, int n, NodeFactory processes, List<Row> past, Optional<GlobalSnapshot> snapshot) throws CheckpointException {
-boolean isLast = snapshot.isPresent() && snapshot.get().states().stream().limit(n).allMatch(each -> each.length() == 0);
-for (int i = 0; i < n; i++) { nodes.add(processes.start(i, isLast ? snapshot.get().nanos() : 0, false)); }
-nodes.add(processes.start(n, isLast ? 1 : 0, isLast));
-nodes.get(n).recall(past);
-for (int i = isLast ? n : 0; snapshot.isPresent() && i < nodes.size(); i++) {
+    private static long start(
+            List<Node> nodes, int n, NodeFactory processes, List<Row> past, Optional<GlobalSnapshot> snapshot)
+            throws CheckpointException {
+        boolean isLast = snapshot.isPresent()
+                && snapshot.get().states().stream().limit(n).allMatch(each -> each.length() == 0);
+        for (int i = 0; i < n; i++) {
+            nodes.add(processes.start(i, isLast ? snapshot.get().nanos() : 0, false));
+        }
+        nodes.add(processes.start(n, isLast ? 1 : 0, isLast));
+        nodes.get(n).recall(past);
+        for (int i = isLast ? n : 0; snapshot.isPresent() && i < nodes.size(); i++) {
             try {
                 nodes.get(i).restore(snapshot.get().states().get(i), List.of());
             } catch (DecodeException e) {
@@ -142,7 +147,8 @@ for (int i = isLast ? n : 0; snapshot.isPresent() && i < nodes.size(); i++) {
         private final Checkpoint checkpoint;
         private final long nanos;
         private Row newest;
-        private boolean stopped; private boolean hasLast;
+        private boolean stopped;
+        private boolean hasLast;
         private Map<Integer, ActorRef<Commands.Node>> actors = Map.of();
 
         Snapshots(Checkpoint checkpoint, long nanos) {
@@ -152,8 +158,11 @@ for (int i = isLast ? n : 0; snapshot.isPresent() && i < nodes.size(); i++) {
 
         @Override
         public void persist(Durable part, long now, long wireBytes) {
-            if (checkpoint != null && part.isLast()) { keepLast(part, now); }
-else if (checkpoint != null && part.round() != checkpoint.round() && checkpoint.begin(part.round(), now)) {
+            if (checkpoint != null && part.isLast()) {
+                keepLast(part, now);
+            } else if (checkpoint != null
+                    && part.round() != checkpoint.round()
+                    && checkpoint.begin(part.round(), now)) {
 
                 actors.forEach((i, actor) -> {
                     if (i < actors.size() - 1) {
@@ -164,16 +173,20 @@ else if (checkpoint != null && part.round() != checkpoint.round() && checkpoint.
             }
         }
 
-        private synchronized void put(int node, SavedState state) { if (!hasLast) { checkpoint.put(node, state); } }
+        private synchronized void put(int node, SavedState state) {
+            if (!hasLast) {
+                checkpoint.put(node, state);
+            }
+        }
 
-private synchronized void keepLast(Durable part, long now) {
-hasLast = true;
-List<SavedState> states = new ArrayList<>(Collections.nCopies(actors.size() - 1, SavedState.NOTHING));
-states.add(part.saved());
-checkpoint.keep(new GlobalSnapshot(part.round(), now, states));
-}
+        private synchronized void keepLast(Durable part, long now) {
+            hasLast = true;
+            List<SavedState> states = new ArrayList<>(Collections.nCopies(actors.size() - 1, SavedState.NOTHING));
+            states.add(part.saved());
+            checkpoint.keep(new GlobalSnapshot(part.round(), now, states));
+        }
 
-@Override
+        @Override
         public long nanos() {
             return nanos;
         }

@@ -10,13 +10,15 @@ import laconic.node.RunEvent.WentBack;
 /** Corrects a continued run's warning of lost nodes. The nodes themselves cannot tell a stop or an end from a power cut. */
 public final class PlannedReturn implements UnaryOperator<Report> {
 
-private final WentBack.After after;
+    private final WentBack.After after;
 
-/** The nodes that have returned since the stop. Their next loss is a real one. */
-private final Set<Integer> returned = ConcurrentHashMap.newKeySet();
+    /** The nodes that have returned since the stop. Their next loss is a real one. */
+    private final Set<Integer> returned = ConcurrentHashMap.newKeySet();
 
-/** @param after null for a run that had ended */
-public PlannedReturn(WentBack.After after) { this.after = after; }
+    /** @param after null for a run that had ended */
+    public PlannedReturn(WentBack.After after) {
+        this.after = after;
+    }
 
     @Override
     public Report apply(Report report) {

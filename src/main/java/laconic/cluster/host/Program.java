@@ -61,7 +61,10 @@ public record Program(
             return Seating.ANY;
         }
 
-        
+        /** For a member with workers: whether it outlives its runs, and so must remove their old checkpoints. */
+        default boolean isPermanent() {
+            return true;
+        }
 
         /** For the server of a cluster for one run: the largest number of members; else 0. */
         default int membersMax() {

@@ -111,7 +111,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private final LivePage page;
     private final FrameVersions wires;
     private final Duration serverTimeout;
-    private final WorkerFolders folders; private final boolean isOfJoin;
+    private final WorkerFolders folders;
     private final Hosting<ActorRef<Commands.Deployment>, Hosted> hosting;
     private final Set<ActorRef<Commands.Resolve>> resolving = new HashSet<>();
     /** Completes when the scripts of all released nodes have ended. */
@@ -130,7 +130,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         this.page = page;
         this.wires = wires;
         serverTimeout = recovery.serverTimeout();
-        folders = recovery.workers(); isOfJoin = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
+        folders = recovery.workers();
         hosting = new Hosting<>(!serverTimeout.isZero(), this);
     }
 
@@ -179,15 +179,21 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     private Behavior<Commands.Member> end(Control.End end) {
         Hosted hosted = hosting.nodes().get(end.session());
-boolean keeps = hosted == null || hosted.program.factory().keepsLastCheckpoint();
-hosting.end(end.session());
-if (end.over()) { closed = closed.whenCompleteAsync((done, e) -> tidy(end.session(), keeps), blocking()); }
-return this; }
+        boolean keeps = hosted == null || hosted.program.factory().keepsLastCheckpoint();
+        hosting.end(end.session());
+        if (end.over()) {
+            closed = closed.whenCompleteAsync((done, e) -> tidy(end.session(), keeps), blocking());
+        }
+        return this;
+    }
 
-private void tidy(long session, boolean keeps) {
-if (!keeps || !WorkerFolders.hasTraining(folders.path(session))) { folders.remove(session); }
-else if (!isOfJoin) { folders.retire(session); }
-}
+    private void tidy(long session, boolean keeps) {
+        if (!keeps || !WorkerFolders.hasTraining(folders.path(session))) {
+            folders.remove(session);
+        } else if (assembler.isPermanent()) {
+            folders.retire(session);
+        }
+    }
 
     /** Ends all scripts, so that a member that leaves or rejoins frees its machine. */
     private Behavior<Commands.Member> endScripts() {
@@ -274,6 +280,7 @@ else if (!isOfJoin) { folders.retire(session); }
             return Prepared.declined(host, e.getMessage() == null ? e.toString() : e.getMessage());
         }
         String difference = program.difference(host.contract());
+        boolean isOfJoin = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
         if (isOfJoin && program.hasOtherRelease(host.contract())) { // An earlier server would let this member idle.
             getContext().getSelf().tell(new Control.Dismiss(ClusterException.BAD_INPUT, difference));
         }

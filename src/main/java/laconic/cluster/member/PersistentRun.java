@@ -63,7 +63,8 @@ final class PersistentRun implements NodeActor.StateStore {
     private ServerModels models;
 
     private String firstMember = "";
-    private boolean isLonger; private long forwarded;
+    private boolean isLonger;
+    private long forwarded;
     private long rowReported = -1;
     private long newestRow = -1;
     private long roundReported = Long.MIN_VALUE;
@@ -98,11 +99,14 @@ final class PersistentRun implements NodeActor.StateStore {
      * @throws IOException if the run is missing or unreadable; the message is one sentence
      */
     static PersistentRun open(long session, Path states) throws IOException {
-        return open(session, states, false); }
+        return open(session, states, false);
+    }
 
-/** @param isLonger whether a run that has ended goes on from its last checkpoint */
-static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
-RunLog log = RunLog.open(states, session, isLonger); PersistentRun run = new PersistentRun(log.head(), log); run.isLonger = isLonger;
+    /** @param isLonger whether a run that has ended goes on from its last checkpoint */
+    static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
+        RunLog log = RunLog.open(states, session, isLonger);
+        PersistentRun run = new PersistentRun(log.head(), log);
+        run.isLonger = isLonger;
         run.recovered = log.takeRecovered();
         try {
             for (RunLog.LogRecord one : log.takeReports()) {
@@ -128,8 +132,12 @@ RunLog log = RunLog.open(states, session, isLonger); PersistentRun run = new Per
         PersistentRun run = create(session, experiment, membersMin, states);
         try {
             run.make(assembler);
-            if (last == null) { run.hub.expectCheckpoint();
-            run.persist(new Durable(true, 0, run.hub.save()), 0, 0); } else { run.log.adopt(last); }
+            if (last == null) {
+                run.hub.expectCheckpoint();
+                run.persist(new Durable(true, 0, run.hub.save()), 0, 0);
+            } else {
+                run.log.adopt(last);
+            }
         } finally {
             run.close(Retention.STATE);
         }
@@ -185,7 +193,10 @@ RunLog log = RunLog.open(states, session, isLonger); PersistentRun run = new Per
             } catch (DecodeException e) {
                 throw unusable(e);
             }
-            hub.recall(rows); if (isLonger) { hub.expectCheckpoint(); }
+            hub.recall(rows);
+            if (isLonger) {
+                hub.expectCheckpoint();
+            }
             recovered =
                     new RunLog.Recovered(null, List.of(), recovered.round(), recovered.nanos(), recovered.wireBytes());
         }
@@ -200,9 +211,11 @@ RunLog log = RunLog.open(states, session, isLonger); PersistentRun run = new Per
     }
 
     /** Whether the run had ended, and is trained longer. */
-boolean isLonger() { return isLonger; }
+    boolean isLonger() {
+        return isLonger;
+    }
 
-/** Whether the run had already ended when it was opened. */
+    /** Whether the run had already ended when it was opened. */
     boolean ended() {
         return log != null && log.ended();
     }
@@ -360,7 +373,8 @@ boolean isLonger() { return isLonger; }
         if (report instanceof Report.Evaluated evaluated) {
             return evaluated.row().round();
         }
-        if (report instanceof Report.Script script && (script.event() instanceof RunEvent.Exit || script.event() instanceof RunEvent.Refused)) {
+        if (report instanceof Report.Script script
+                && (script.event() instanceof RunEvent.Exit || script.event() instanceof RunEvent.Refused)) {
             return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
         }
         if (report instanceof Report.Script script) {
@@ -408,7 +422,10 @@ boolean isLonger() { return isLonger; }
                 log.discard();
             } else if (retention == Retention.REPORTS) {
                 // A run that is cancelled in the queue has no program. Only a loop's contract has the release.
-log.finish(program == null ? head.contract().containsKey(Program.RELEASE) : program.factory().keepsLastCheckpoint());
+                log.finish(
+                        program == null
+                                ? head.contract().containsKey(Program.RELEASE)
+                                : program.factory().keepsLastCheckpoint());
             }
         } catch (IOException e) {
             LOG.warn("the files of run {} could not be closed: {}", name(), e.toString());

@@ -1,7 +1,5 @@
 package laconic.cluster.member;
 
-import java.util.function.UnaryOperator;
-import laconic.cluster.host.PlannedReturn;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.PostStop;
@@ -16,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import laconic.cluster.host.NodeActor;
+import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Router;
 import laconic.cluster.protocol.Addresses;
@@ -360,7 +360,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
         UnaryOperator<Report> corrected = run.isLonger() ? new PlannedReturn(null) : host.assembler()::corrected;
-return reported -> { Report report = corrected.apply(reported);
+        return reported -> {
+            Report report = corrected.apply(reported);
             if (report instanceof Report.Checkpointed) {
                 hasTraining[0] = true;
                 host.metrics().checkpointedByWorker();

@@ -1,6 +1,5 @@
 package laconic.cluster.member;
 
-import laconic.store.WorkerFolders;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.ChildFailed;
@@ -36,6 +35,7 @@ import laconic.cluster.wire.SiteTransport;
 import laconic.metrics.LiveRun;
 import laconic.metrics.Traffic;
 import laconic.store.RunLogs;
+import laconic.store.WorkerFolders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,14 +169,16 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 return this;
             }
             RunLogs logs = new RunLogs(host.states());
-boolean isLonger = resume.round() == Control.Resume.LONGER && !logs.hasState(resume.session());
-if (isLonger && !logs.hasLast(resume.session())) {
-String reason = "the server has no checkpoint of this run; it keeps those of the last " + WorkerFolders.ENDED_MAX + " training loops that have ended";
-resume.client().tell(new Control.Rejected(ClusterException.BAD_INPUT, reason, true));
-return this;
-}
-Instant since = known == null ? Instant.now() : known.since;
-            known = enqueue(resume.session(), since, () -> PersistentRun.open(resume.session(), host.states(), isLonger));
+            boolean isLonger = resume.round() == Control.Resume.LONGER && !logs.hasState(resume.session());
+            if (isLonger && !logs.hasLast(resume.session())) {
+                String reason = "the server has no checkpoint of this run; it keeps those of the last "
+                        + WorkerFolders.ENDED_MAX + " training loops that have ended";
+                resume.client().tell(new Control.Rejected(ClusterException.BAD_INPUT, reason, true));
+                return this;
+            }
+            Instant since = known == null ? Instant.now() : known.since;
+            known = enqueue(
+                    resume.session(), since, () -> PersistentRun.open(resume.session(), host.states(), isLonger));
         }
         known.run.tell(new RunActor.Follow(resume.client(), Math.max(-1, resume.round()), resume.wires()));
         return placing == null ? next() : this;

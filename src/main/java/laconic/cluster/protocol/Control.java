@@ -93,12 +93,12 @@ public sealed interface Control {
      * @param session the run's number
      * @param round the newest round for which the client has a row; -1 for none, or {@link #LONGER}
      */
-record Resume(long session, long round, FrameVersions wires, ActorRef<Commands.Submit> client)
-implements Control, Commands.Server {
+    record Resume(long session, long round, FrameVersions wires, ActorRef<Commands.Submit> client)
+            implements Control, Commands.Server {
 
-/** As -1, and a run that has ended goes on. An earlier release only sends the reports. */
-public static final long LONGER = -2;
-}
+        /** As -1, and a run that has ended goes on. An earlier release only sends the reports. */
+        public static final long LONGER = -2;
+    }
 
     /** Client to server: list the runs. */
     record ListRuns(ActorRef<Commands.Runs> client) implements Control, Commands.Server {}

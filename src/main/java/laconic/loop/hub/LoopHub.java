@@ -58,8 +58,8 @@ public final class LoopHub extends NodeWrapper {
     private Report.RoundClosed firstLowTurnout;
     private Report.Finished end;
 
-/** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
-private Report.ModelFile unchanged;
+    /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
+    private Report.ModelFile unchanged;
 
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
@@ -202,8 +202,9 @@ private Report.ModelFile unchanged;
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            boolean isKept = end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
-endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
+            boolean isKept =
+                    end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
+            endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
         } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
             saveNewestModel(0);
         } else {
@@ -224,7 +225,11 @@ endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
                         saveNewestModel(worker + 1);
                     } else {
                         Report.ModelFile newest = new Report.ModelFile(model.round(), file.chunks());
-if (meter.hasSteps()) { host().report(newest); } else { unchanged = newest; }
+                        if (meter.hasSteps()) {
+                            host().report(newest);
+                        } else {
+                            unchanged = newest;
+                        }
                         endScripts(new LoopRequest.Abort());
                     }
                 });
@@ -240,11 +245,17 @@ if (meter.hasSteps()) { host().report(newest); } else { unchanged = newest; }
             for (int worker = 0; worker < plan.n(); worker++) {
                 conclude(worker, exits.get(worker).getNow(null), errors);
             }
-            exits.stream().map(exit -> exit.getNow(null))
-.filter(it -> it != null && it.exit().code() == ScriptExit.REFUSED && end.hasFailed() && !meter.hasSteps())
-.findFirst()
-.ifPresentOrElse(it -> tell(new RunEvent.Refused(it.exit().error())), () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
-if (end.isDeserted()) {
+            exits.stream()
+                    .map(exit -> exit.getNow(null))
+                    .filter(it -> it != null
+                            && it.exit().code() == ScriptExit.REFUSED
+                            && end.hasFailed()
+                            && !meter.hasSteps())
+                    .findFirst()
+                    .ifPresentOrElse(
+                            it -> tell(new RunEvent.Refused(it.exit().error())),
+                            () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
+            if (end.isDeserted()) {
                 board.onEnd();
             }
             board.report(ended);

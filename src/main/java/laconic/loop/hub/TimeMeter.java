@@ -86,9 +86,11 @@ final class TimeMeter {
         return arrivedRound;
     }
 
-    boolean hasSteps() { return workers.stream().anyMatch(each -> each.total.get(Figure.STEPS) > 0); }
+    boolean hasSteps() {
+        return workers.stream().anyMatch(each -> each.total.get(Figure.STEPS) > 0);
+    }
 
-void onLost(int number) {
+    void onLost(int number) {
         Worker worker = workers.get(number);
         worker.round = -1;
         worker.isLost = true;

@@ -26,7 +26,7 @@ public sealed interface LoopRequest<R> {
      *
      * @param isKept whether the hub has stored that model
      */
-record End(long rounds, boolean isReplica, boolean isKept) implements OfHub<Ended> {}
+    record End(long rounds, boolean isReplica, boolean isKept) implements OfHub<Ended> {}
 
     /** Ends the script of a run without a result. */
     record Abort() implements OfHub<Ended> {}

@@ -109,7 +109,9 @@ public final class LoopNode extends NodeWrapper {
 
     private void lookForFinalModel() {
         Ranges replica = ending.isReplica() ? node.heldModel(ending.rounds()) : null;
-        if ((replica != null || !isSliced) && loop.hasTrained() && (ending.isKept() || node.keepModel(ending.rounds(), this))) {
+        if ((replica != null || !isSliced)
+                && loop.hasTrained()
+                && (ending.isKept() || node.keepModel(ending.rounds(), this))) {
             loop.saveLastState(ending.rounds());
         }
         if (replica != null || !(ending.isReplica() && isSliced && knownToSlices)) {

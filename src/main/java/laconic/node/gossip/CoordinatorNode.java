@@ -80,13 +80,13 @@ public final class CoordinatorNode extends Coordinator {
     }
 
     /** The peers store the models. They will return at this tick. */
-@Override
-public boolean keepModel(long rounds, Outbox out) {
-hub.checkpointer().ifStrict(granted, () -> state(false), out);
-return false;
-}
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        hub.checkpointer().ifStrict(granted, () -> state(false), out);
+        return false;
+    }
 
-@Override
+    @Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         if (!entries.isEmpty()) {
             throw new DecodeException("a coordinator keeps whole states, and no entries");

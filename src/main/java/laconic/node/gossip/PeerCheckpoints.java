@@ -41,19 +41,23 @@ final class PeerCheckpoints {
         }
         boolean due = next != tick && tick >= 0 && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
         tick = next;
-        if (due && write(next, model, out)) { data.checkpointed(); }
-}
+        if (due && write(next, model, out)) {
+            data.checkpointed();
+        }
+    }
 
-/** Returns whether the checkpoint is on the disk. */
-boolean write(long next, double[] model, Outbox out) {
-long began = out.nanos();
-try {
+    /** Returns whether the checkpoint is on the disk. */
+    boolean write(long next, double[] model, Outbox out) {
+        long began = out.nanos();
+        try {
             disk.write(
                     new StateWriter().borrowing(true).number(next).vector(model).saved());
             schedule.written(began, out.nanos());
-            return true; } catch (WorkerDisk.Failure e) {
+            return true;
+        } catch (WorkerDisk.Failure e) {
             warn("write a checkpoint: " + e.getMessage(), out);
-            schedule.restart(out.nanos()); return false;
+            schedule.restart(out.nanos());
+            return false;
         }
     }
 

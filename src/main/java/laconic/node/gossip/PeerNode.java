@@ -89,11 +89,11 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     @Override
-public boolean keepModel(long rounds, Outbox out) {
-return checkpoints != null && !lacksModel && checkpoints.write(tick, half.model(), out);
-}
+    public boolean keepModel(long rounds, Outbox out) {
+        return checkpoints != null && !lacksModel && checkpoints.write(tick, half.model(), out);
+    }
 
-@Override
+    @Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         StateReader in = new StateReader(snapshot);
         if (in.isBefore(3) && sum != null) {

@@ -48,9 +48,8 @@ public final class ServerNode implements Node {
     private final RoundHistory history;
     private final boolean ranged;
 
-/** Whether a round may be opened twice. Some methods take a step when it opens. */
-private final boolean canReopen;
-
+    /** Whether the method has opened the next round under an earlier server. Some methods take their step then. */
+    private boolean wasOpened;
 
     private int[] asked = {};
 
@@ -72,7 +71,7 @@ private final boolean canReopen;
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
 
-        ranged = method instanceof RangedMethod; canReopen = !method.modelStreams().isEmpty();
+        ranged = method instanceof RangedMethod;
 
         round = new Round(plan.n(), method.firstRound() - 1);
         restarted = term > 0;
@@ -132,22 +131,29 @@ private final boolean canReopen;
         return ends.shared(s, worker);
     }
 
-    /** The round in which the workers have left is open. The stored state opens it again. */
-@Override
-public boolean keepModel(long rounds, Outbox out) {
-return rounds == closedRounds && !policy.isAsynchronous() && (canReopen || !hub.checkpointer().losesRounds())
-&& hub.checkpointer().atEnd(rounds, () -> stateAfter(round.next() - 1), out);
-}
+    /** The round in which the workers have left is open. A longer run asks for that round again. */
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        return rounds == closedRounds
+                && !policy.isAsynchronous()
+                && hub.checkpointer().atEnd(rounds, () -> stateAfter(round.next() - 1), out);
+    }
 
-/** The state between two rounds. */
-@Override
-public SavedState save() { return stateAfter(round.number()); }
+    /** The state between two rounds. */
+    @Override
+    public SavedState save() {
+        return stateAfter(round.number());
+    }
 
-private SavedState stateAfter(long last) { StateWriter out = new StateWriter().borrowing(ranged).number(last);
+    private SavedState stateAfter(long last) {
+        StateWriter out = new StateWriter().borrowing(ranged).number(last);
         history.save(out);
         hub.save(out);
         uplinks.save(out);
         ends.save(out);
+        if (wasOpened || last < round.number()) {
+            out.flag(true);
+        }
         return out.saved();
     }
 
@@ -164,6 +170,7 @@ private SavedState stateAfter(long last) { StateWriter out = new StateWriter().b
         hub.load(in, last + 1);
         uplinks.load(in);
         ends.load(in);
+        wasOpened = in.hasMore() && in.flag();
         in.end();
         BitSet since = new BitSet();
         since.set(0, policy.isAsynchronous() ? plan.n() : 0);
@@ -282,7 +289,10 @@ private SavedState stateAfter(long last) { StateWriter out = new StateWriter().b
         lastFailure = null;
         ends.clearCoins();
         asked = policy.next(round.number(), history.answered(), half);
-        half.open(round.number(), asked);
+        if (!wasOpened) {
+            half.open(round.number(), asked);
+        }
+        wasOpened = false;
         round.needsEveryone(half.needsEveryone(round.number()));
         for (int i : asked) {
             uplinks.forget(i);
