@@ -1,5 +1,6 @@
 package laconic.app;
 
+import laconic.report.directory.ParticipationCsv;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -90,7 +91,7 @@ record Takeover(KeptRun run) {
         ClusterMember.storeContinued(
                 run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
         Files.writeString(state.folder().file(FILE), experiment);
-        RoundsCsv.create(state.folder().file("rounds.csv")).close();
+        RoundsCsv.create(state.folder().file("rounds.csv")).close(); if (last != null && !adapted.gossips()) { ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close(); }
         new ClusterRun(run.session(), cluster).writeTo(state.folder());
         Path stop = run.folder().resolve(OrderlyStop.FILE);
         OrderlyStop.record(

@@ -113,7 +113,14 @@ class LoopRunTest {
     @Test
     @Tag("long")
     void aFinishedLoopGoesOnFromItsLastStepAndARefusalChangesNoResult() throws Exception {
-        assertThat(run(LOOP.replace("range(3)", "range(2)"), TEXT + "evaluate.every = 3\n")
+        String script = MODEL + """
+                import laconic
+
+                with laconic.sync(model, optimizer, evaluate=evaluate) as run:
+                    for epoch in run.epochs(3):
+                        train(run.shard(DataLoader(data, 4)))
+                """;
+assertThat(run(script.replace("epochs(3)", "epochs(2)"), TEXT + "evaluate.every = 3\n")
                         .code())
                 .isZero();
         Map<Path, String> before = contents();
@@ -121,13 +128,13 @@ class LoopRunTest {
 
         Files.writeString(
                 directory.resolve("train.py"),
-                LOOP.replace("optimizer.step()", "raise laconic.UsageError('other data')"));
+                script.replace("randn(80, 6)", "randn(80, 6) + int(sys.argv[1])"));
         Cli refused = Cli.run("resume", run);
         assertThat(refused.code()).as(refused.err()).isEqualTo(2);
-        assertThat(refused.err()).endsWith("other data\n");
+        assertThat(refused.err()).containsPattern("laconic: train.py: .*row").doesNotContain("failed");
         assertThat(before.keySet()).allMatch(file -> bytes(file).equals(before.get(file)));
 
-        Files.writeString(directory.resolve("train.py"), LOOP);
+Files.writeString(directory.resolve("train.py"), script);
         Cli resumed = Cli.run("resume", run);
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.", "bit of updates");

@@ -72,13 +72,13 @@ class TrainLongerTest {
     }
 
     private static void assertGoesOn(String first, String longer) {
-        String end = Pattern.compile("after (20 tensor.*)")
+        String end = Pattern.compile("after (20 20.0 .*)")
                 .matcher(first)
                 .results()
                 .findFirst()
                 .orElseThrow()
                 .group(1);
-        assertThat(longer).contains("before " + end, "after 30 tensor(30.)").doesNotContain("were lost");
+        assertThat(longer).contains("before " + end, "after 30 30.0 ").doesNotContain("were lost");
     }
 
     private void joinTwice(String method) throws Exception {
