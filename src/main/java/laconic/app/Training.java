@@ -29,6 +29,7 @@ import laconic.node.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
+import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
 import laconic.trial.Trial;
@@ -226,9 +227,17 @@ final class Training {
         return interruptible(() -> {
             int code;
             try (Trial trial = trial(localScripts())) {
+                boolean hadEnded = folder.hasEnded();
+                String before = Files.readString(folder.file("experiment.conf"));
                 preparation.make();
                 folder.migrateLoopStates();
                 code = resumed(trial);
+                if (recorder.refusal() != null) {
+                    AtomicFile.write(folder.file("experiment.conf"), before);
+                    if (hadEnded) {
+                        folder.retainFinalState();
+                    }
+                }
             }
             folder.deleteLoopStates();
             return code;
@@ -264,7 +273,7 @@ final class Training {
                 assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
         activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
         int code = run(trial, openRecorder, host, false);
-        Report.Finished end = openRecorder.finished();
+        Report.Finished end = openRecorder.refusal() == null ? openRecorder.finished() : null;
         if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
             checkpoint.close();
             folder.retainFinalState();
@@ -330,8 +339,9 @@ final class Training {
         }
         Consumer<Report> shown =
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
+        ScriptVersion version = new ScriptVersion(folder);
         if (script != null && resolved.hasLoop()) {
-            ScriptVersion.update(folder, script)
+            version.update(script)
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";
@@ -360,6 +370,12 @@ final class Training {
             throw new IOException(
                     folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
+        }
+        if (recorder.refusal() != null) {
+            version.restore();
+            err.println("laconic: " + recorder.refusal());
+            err.flush();
+            return ExitCodes.BAD_INPUT;
         }
         text.conclude(recorder, progress.seconds(), virtual);
         int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();

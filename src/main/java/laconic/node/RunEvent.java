@@ -7,6 +7,7 @@ public sealed interface RunEvent
         permits RunEvent.Output,
                 RunEvent.Understood,
                 RunEvent.Exit,
+                RunEvent.Refused,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -26,6 +27,9 @@ public sealed interface RunEvent
 
     /** A script has failed. It may have been restarted. */
     record Exit(int code, String text) implements RunEvent {}
+
+    /** The run ends because a script is refused, and no worker has taken a step under this hub. */
+    record Refused(String text) implements RunEvent {}
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}

@@ -79,6 +79,7 @@ public final class TrainingLoop implements Loop {
     private final AtomicReference<FetchProgress> fetchProgress = new AtomicReference<>();
     private boolean isHopeless;
     private volatile boolean leaving;
+    private volatile boolean hasLastState;
     private volatile LoopSettings settings;
 
     // When the last request for steps was sent and answered, and how long the round before it took.
@@ -380,9 +381,8 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public void saveLastState(long rounds) {
-        if (folder() != null) {
-            process.saveState(rounds);
-        }
+        hasLastState = true;
+        process.saveState(rounds);
     }
 
     @Override
@@ -392,7 +392,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<ScriptExit> end(long rounds) {
-        if (settings.checkpointsAtEnd()) {
+        if (settings.checkpointsAtEnd() && !hasLastState) {
             process.saveState(null);
         }
         return models.release(rounds)

@@ -28,7 +28,7 @@ import laconic.trial.Trial;
 final class ScriptRecord {
 
     /** One warning per line, written at once, so that a resumed run still has them. */
-    private static final String WARNINGS = "warnings.txt";
+    static final String WARNINGS = "warnings.txt";
 
     private static final int WARNINGS_MAX = 100;
 
@@ -38,6 +38,7 @@ final class ScriptRecord {
     private final ValidationCsv validations;
     private String understood;
     private String pace;
+    private String refusal;
     private Tally tally;
     private int exitCode;
     private boolean progressBegun;
@@ -64,6 +65,8 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             String name = RunDirectory.SCRIPT_OUTPUT;
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
+        } else if (event instanceof RunEvent.Refused) {
+            refusal = event.text();
         } else if (event instanceof RunEvent.PaceSetter) {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
@@ -111,6 +114,11 @@ final class ScriptRecord {
     /** Null unless the scripts have ended the run. */
     Tally tally() {
         return tally;
+    }
+
+    /** As {@link RunEvent.Refused}; null for none. */
+    String refusal() {
+        return refusal;
     }
 
     int exitCode() {

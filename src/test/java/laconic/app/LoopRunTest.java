@@ -110,6 +110,37 @@ class LoopRunTest {
         }
     }
 
+    @Test
+    @Tag("long")
+    void aFinishedLoopGoesOnFromItsLastStepAndARefusalChangesNoResult() throws Exception {
+        String script = MODEL + """
+                import laconic
+
+                with laconic.sync(model, optimizer, evaluate=evaluate) as run:
+                    for epoch in run.epochs(3):
+                        train(run.shard(DataLoader(data, 4)))
+                """;
+assertThat(run(script.replace("epochs(3)", "epochs(2)"), TEXT + "evaluate.every = 3\n")
+                        .code())
+                .isZero();
+        Map<Path, String> before = contents();
+        before.keySet().removeIf(file -> file.getFileName().toString().matches("(log|script.*)\\.txt"));
+
+        Files.writeString(
+                directory.resolve("train.py"),
+                script.replace("randn(80, 6)", "randn(80, 6) + int(sys.argv[1])"));
+        Cli refused = Cli.run("resume", run);
+        assertThat(refused.code()).as(refused.err()).isEqualTo(2);
+        assertThat(refused.err()).containsPattern("laconic: train.py: .*row").doesNotContain("failed");
+        assertThat(before.keySet()).allMatch(file -> bytes(file).equals(before.get(file)));
+
+Files.writeString(directory.resolve("train.py"), script);
+        Cli resumed = Cli.run("resume", run);
+        assertThat(resumed.code()).as(resumed.err()).isZero();
+        assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.", "bit of updates");
+        assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
+    }
+
     /** There is no state to resume from, and the recorded rows stay. */
     @Test
     @Tag("long")
@@ -120,7 +151,7 @@ class LoopRunTest {
         for (Cli resumed : List.of(Cli.run("resume", run), Cli.run("resume", run, "--set", "stop.rounds=100"))) {
             assertThat(resumed.code()).isEqualTo(2);
             assertThat(resumed.err())
-                    .contains("cannot go on: all workers have left: its training loop is over; for more epochs start")
+                    .contains("has no checkpoint: its scripts have ended; ")
                     .doesNotContain("--set");
         }
         assertThat(contents()).isEqualTo(before);
@@ -135,6 +166,7 @@ class LoopRunTest {
         Cli failed = run(LOOP.replace("optimizer.step()", mistake), TEXT + "durability.every = 2\n");
         assertThat(failed.code()).as(failed.err()).isEqualTo(1);
         assertThat(failed.err()).contains("laconic resume " + run + " continues the run after round 4");
+        assertThat(run.resolve("report.html")).content().contains("Rounds at the last evaluation");
 
         Files.writeString(directory.resolve("train.py"), LOOP.replace("Linear(6, 1)", "Linear(6, 2)"));
         Cli refused = Cli.run("resume", run);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import laconic.cluster.host.PlannedReturn;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,10 +28,10 @@ class OrderlyStopTest {
         Report lost = warning("lost. The run returns to");
         OrderlyStop.record(directory, said);
 
-        OrderlyStop continued = new OrderlyStop(directory);
+        PlannedReturn continued = OrderlyStop.take(directory);
 
         assertThat(continued.apply(lost)).isEqualTo(warning(words));
         assertThat(continued.apply(lost)).isEqualTo(lost);
-        assertThat(new OrderlyStop(directory).apply(lost)).isEqualTo(lost);
+        assertThat(OrderlyStop.take(directory).apply(lost)).isEqualTo(lost);
     }
 }

@@ -61,9 +61,9 @@ public record Program(
             return Seating.ANY;
         }
 
-        /** For a member: whether the workers' folder stays when their run has ended for good. */
-        default boolean keepsFolder() {
-            return false;
+        /** For a member with workers: whether it outlives its runs, and so must remove their old checkpoints. */
+        default boolean isPermanent() {
+            return true;
         }
 
         /** For the server of a cluster for one run: the largest number of members; else 0. */

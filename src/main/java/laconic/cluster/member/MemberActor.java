@@ -178,11 +178,21 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     private Behavior<Commands.Member> end(Control.End end) {
+        Hosted hosted = hosting.nodes().get(end.session());
+        boolean keeps = hosted == null || hosted.program.factory().keepsLastCheckpoint();
         hosting.end(end.session());
-        if (end.over() && !assembler.keepsFolder()) {
-            closed = closed.whenCompleteAsync((done, e) -> folders.remove(end.session()), blocking());
+        if (end.over()) {
+            closed = closed.whenCompleteAsync((done, e) -> tidy(end.session(), keeps), blocking());
         }
         return this;
+    }
+
+    private void tidy(long session, boolean keeps) {
+        if (!keeps || !WorkerFolders.hasTraining(folders.path(session))) {
+            folders.remove(session);
+        } else if (assembler.isPermanent()) {
+            folders.retire(session);
+        }
     }
 
     /** Ends all scripts, so that a member that leaves or rejoins frees its machine. */

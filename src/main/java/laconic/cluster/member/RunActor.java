@@ -14,7 +14,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import laconic.cluster.host.NodeActor;
+import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Router;
 import laconic.cluster.protocol.Addresses;
@@ -357,8 +359,9 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         boolean keepsFailed = isOneRun() && run.holdsNodes();
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
+        UnaryOperator<Report> corrected = run.isLonger() ? new PlannedReturn(null) : host.assembler()::corrected;
         return reported -> {
-            Report report = host.assembler().corrected(reported);
+            Report report = corrected.apply(reported);
             if (report instanceof Report.Checkpointed) {
                 hasTraining[0] = true;
                 host.metrics().checkpointedByWorker();

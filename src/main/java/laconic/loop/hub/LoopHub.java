@@ -57,6 +57,10 @@ public final class LoopHub extends NodeWrapper {
     private long lowTurnoutRounds;
     private Report.RoundClosed firstLowTurnout;
     private Report.Finished end;
+
+    /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
+    private Report.ModelFile unchanged;
+
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
 
@@ -198,7 +202,9 @@ public final class LoopHub extends NodeWrapper {
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
-            endScripts(new LoopRequest.End(modelRound, evaluatedReplica));
+            boolean isKept =
+                    end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
+            endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
         } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
             saveNewestModel(0);
         } else {
@@ -218,7 +224,12 @@ public final class LoopHub extends NodeWrapper {
                     if (model == null) {
                         saveNewestModel(worker + 1);
                     } else {
-                        host().report(new Report.ModelFile(model.round(), file.chunks()));
+                        Report.ModelFile newest = new Report.ModelFile(model.round(), file.chunks());
+                        if (meter.hasSteps()) {
+                            host().report(newest);
+                        } else {
+                            unchanged = newest;
+                        }
                         endScripts(new LoopRequest.Abort());
                     }
                 });
@@ -234,6 +245,16 @@ public final class LoopHub extends NodeWrapper {
             for (int worker = 0; worker < plan.n(); worker++) {
                 conclude(worker, exits.get(worker).getNow(null), errors);
             }
+            exits.stream()
+                    .map(exit -> exit.getNow(null))
+                    .filter(it -> it != null
+                            && it.exit().code() == ScriptExit.REFUSED
+                            && end.hasFailed()
+                            && !meter.hasSteps())
+                    .findFirst()
+                    .ifPresentOrElse(
+                            it -> tell(new RunEvent.Refused(it.exit().error())),
+                            () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
             if (end.isDeserted()) {
                 board.onEnd();
             }

@@ -50,6 +50,9 @@ public final class ServerNode implements Node {
     private final RoundHistory history;
     private final boolean ranged;
 
+    /** Whether the method has opened the next round under an earlier server. Some methods take their step then. */
+    private boolean wasOpened;
+
     private int[] asked = {};
 
     private boolean retryArmed;
@@ -141,14 +144,29 @@ public final class ServerNode implements Node {
         return ends.shared(s, worker);
     }
 
+    /** The round in which the workers have left is open. A longer run asks for that round again. */
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        return rounds == closedRounds
+                && !policy.isAsynchronous()
+                && hub.checkpointer().atEnd(rounds, () -> stateAfter(round.next() - 1), out);
+    }
+
     /** The state between two rounds. */
     @Override
     public SavedState save() {
-        StateWriter out = new StateWriter().borrowing(ranged).number(round.number());
+        return stateAfter(round.number());
+    }
+
+    private SavedState stateAfter(long last) {
+        StateWriter out = new StateWriter().borrowing(ranged).number(last);
         history.save(out);
         hub.save(out);
         uplinks.save(out);
         ends.save(out);
+        if (wasOpened || last < round.number()) {
+            out.flag(true);
+        }
         return out.saved();
     }
 
@@ -165,6 +183,7 @@ public final class ServerNode implements Node {
         hub.load(in, last + 1);
         uplinks.load(in);
         ends.load(in);
+        wasOpened = in.hasMore() && in.flag();
         in.end();
         BitSet since = new BitSet();
         since.set(0, policy.isAsynchronous() ? plan.n() : 0);
@@ -283,7 +302,10 @@ public final class ServerNode implements Node {
         lastFailure = null;
         ends.clearCoins();
         asked = policy.next(round.number(), history.answered(), half);
-        half.open(round.number(), asked);
+        if (!wasOpened) {
+            half.open(round.number(), asked);
+        }
+        wasOpened = false;
         round.needsEveryone(half.needsEveryone(round.number()));
         for (int i : asked) {
             uplinks.forget(i);
