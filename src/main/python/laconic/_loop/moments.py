@@ -6,24 +6,28 @@ A thread of the training worker reads each piece from the live tensors, so the p
 from __future__ import annotations
 
 import json
+import time
 from collections.abc import Iterator, Mapping
 from typing import Any, Callable
 
-import numpy as np
 import torch
 from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._exchange import transfer
+from laconic._loop import moment_codes
 from laconic._loop.optimizers import parameters
 
 PIECE_BYTES = 4 << 20
 
+FIRST_NEWS_SECONDS, NEWS_SECONDS = 5, 30
+"""When a copy first tells its progress, and how often from then on."""
+
 Moments = dict[str, dict[str, Any]]
 """By the name of an optimizer, a `state_dict` that has only its `state`."""
 
-Part = tuple[str, int, str, int, int]
-"""An optimizer's name, a parameter's index, a key of its state, and the bounds of a range in that tensor."""
+Part = tuple[str, int, str, str, int, int]
+"""An optimizer's name, a parameter's index, a key of its state, a code, and the bounds of a range in that tensor."""
 
 
 def answer(optimizers: Mapping[str, Optimizer], request: bytes) -> bytes:
@@ -33,16 +37,10 @@ def answer(optimizers: Mapping[str, Optimizer], request: bytes) -> bytes:
     if not parts:
         return _layout(optimizers, held)
     values = []
-    for name, index, key, start, stop in parts:
-        p = held[name][index]
-        tensor = optimizers[name].state.get(p, {})[key].detach()
-        values.append(_device.to_host(tensor.reshape(-1)[start:stop].to(_sent_type(tensor, p))).view(torch.uint8).numpy().data)
+    for name, index, key, code, start, stop in parts:
+        tensor = optimizers[name].state.get(held[name][index], {})[key].detach()
+        values.append(moment_codes.encode(code, _device.to_host(tensor.reshape(-1)[start:stop])))
     return b"".join(values)
-
-
-def _sent_type(tensor: torch.Tensor, p: torch.Tensor) -> torch.dtype:
-    is_moment = tensor.is_floating_point() and tensor.element_size() > 2 and tensor.shape == p.shape
-    return torch.bfloat16 if is_moment else tensor.dtype
 
 
 def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.Tensor]]) -> bytes:
@@ -53,12 +51,12 @@ def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.T
         if type(optimizer).state_dict is not Optimizer.state_dict:
             return b""
         for index, p in enumerate(held[name]):
-            for key, value in list(optimizer.state.get(p, {}).items()):
+            state = dict(optimizer.state.get(p, {}))
+            for key, value in state.items():
                 own = scalars[name]["state"].setdefault(index, {})
                 is_plain = type(value) is torch.Tensor and value.layout == torch.strided
                 if is_plain and value.numel() > 1:
-                    types = [str(each).partition(".")[2] for each in (value.dtype, _sent_type(value, p))]
-                    tensors.append([name, index, key, list(value.shape), *types, not _device.is_on_host(value)])
+                    tensors.append([name, index, key, moment_codes.choose(state, key, p), list(value.shape), str(value.dtype).partition(".")[2]])
                 elif is_plain or value is None or isinstance(value, (int, float, str)):
                     own[key] = value
                 else:
@@ -66,43 +64,63 @@ def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.T
     return transfer.encode({"scalars": scalars, "tensors": tensors})
 
 
-def copy(call: Callable[[bytes], bytes]) -> Moments | None:
-    """Fetches another worker's moments to the host. None if that worker has none to give, or is lost meanwhile. call: reaches its `answer`."""
+def copy(call: Callable[[bytes], bytes], old: Mapping[str, Any], tell: Callable[[str], None]) -> Moments | None:
+    """Fetches another worker's moments. None if that worker has none to give, or is lost meanwhile.
+
+    call: reaches its `answer`. old: this worker's stale moments, which are overwritten to save memory. tell: gets the progress.
+    """
     reply = call(b"[]")
     if not reply:
         return None
     layout = transfer.decode(reply)
     moments: Moments = layout["scalars"]
-    sent: dict[tuple[str, int, str], tuple[int, torch.dtype]] = {}
-    for name, index, key, shape, kind, sent_kind, _ in layout["tensors"]:
-        tensor = torch.empty(shape, dtype=getattr(torch, kind), device="cpu")
-        moments[name]["state"][index][key] = tensor
-        sent[name, index, key] = tensor.numel(), getattr(torch, sent_kind)
-    for parts, size in _pieces(sent):
-        data, at = call(json.dumps(parts).encode()), 0
+    wanted: list[Part] = []
+    for name, index, key, code, shape, kind in layout["tensors"]:
+        stale = old.get(name, {}).get("state", {}).get(index, {}).get(key)
+        moments[name]["state"][index][key] = tensor = _room(stale, torch.Size(shape), getattr(torch, kind))
+        if code == moment_codes.ZERO:
+            tensor.zero_()
+        else:
+            wanted.append((name, index, key, code, 0, tensor.numel()))
+    for parts, size in _with_progress(list(_pieces(wanted)), tell):
+        data, end = call(json.dumps(parts).encode()), 0
         if len(data) != size:
             return None
-        for name, index, key, start, stop in parts:
-            values = torch.empty(stop - start, dtype=sent[name, index, key][1], device="cpu")
-            raw = values.view(torch.uint8).numpy()
-            raw[:] = np.frombuffer(data, np.uint8, len(raw), at)
-            at += len(raw)
-            moments[name]["state"][index][key].view(-1)[start:stop].copy_(values)
+        for name, index, key, code, start, stop in parts:
+            at, end = end, end + moment_codes.size(code, stop - start)
+            moments[name]["state"][index][key].view(-1)[start:stop].copy_(moment_codes.decode(code, data[at:end], stop - start))
     return moments
 
 
-def _pieces(sent: Mapping[tuple[str, int, str], tuple[int, torch.dtype]]) -> Iterator[tuple[list[Part], int]]:
-    """The parts of each piece, and its bytes. sent: each tensor's length, and its type on the link."""
+def _room(stale: Any, shape: torch.Size, dtype: torch.dtype) -> torch.Tensor:
+    if isinstance(stale, torch.Tensor) and (stale.shape, stale.dtype) == (shape, dtype) and stale.is_contiguous():
+        return stale
+    return torch.empty(shape, dtype=dtype, device="cpu")
+
+
+def _pieces(tensors: list[Part]) -> Iterator[tuple[list[Part], int]]:
+    """The parts of each piece, and its bytes."""
     parts: list[Part] = []
     size = 0
-    for (name, index, key), (length, kind) in sent.items():
-        start, width = 0, torch.empty(0, dtype=kind).element_size()
+    for name, index, key, code, start, length in tensors:
+        width = moment_codes.size(code, moment_codes.BLOCK) / moment_codes.BLOCK
         while start < length:
-            stop = min(length, start + max(1, (PIECE_BYTES - size) // width))
-            parts.append((name, index, key, start, stop))
-            size, start = size + (stop - start) * width, stop
+            stop = min(length, start + max(1, int((PIECE_BYTES - size) / width)))
+            parts.append((name, index, key, code, start, stop))
+            size, start = size + moment_codes.size(code, stop - start), stop
             if size >= PIECE_BYTES:
                 yield parts, size
                 parts, size = [], 0
     if parts:
         yield parts, size
+
+
+def _with_progress(pieces: list[tuple[list[Part], int]], tell: Callable[[str], None]) -> Iterator[tuple[list[Part], int]]:
+    began, done, total = time.monotonic(), 0, sum(size for _, size in pieces)
+    due: float = FIRST_NEWS_SECONDS
+    for parts, size in pieces:
+        yield parts, size
+        done, seconds = done + size, time.monotonic() - began
+        if seconds >= due and done < total:
+            due = seconds + NEWS_SECONDS
+            tell(f"{done / total:.0%} of {total / 1e6:.0f} MB, about {seconds * (total - done) / done:.0f} s left")

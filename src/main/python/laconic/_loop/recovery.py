@@ -205,11 +205,15 @@ class Recovery:
             self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
         self._prepared = (own["states"], "its own") if own and is_recent else None
         for peer in () if is_recent or self._objects.sharded else self._peers.others:
-            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}))
+            old = own["states"] if own else checkpoint.states_of(self._objects.optimizers)
+            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}), old, self._tell_progress)
             if copied:
                 self._prepared = copied, f"worker {peer}'s"
                 break
         return {}
+
+    def _tell_progress(self, progress: str) -> None:
+        self._connection.tell({"remark": f"Worker {self._connection.sharing.worker} copies the optimizer's moments: {progress}."})
 
     def _check_return(self, round: int) -> None:
         if self.why_no_return and round > self._connection.first_round:
