@@ -84,15 +84,19 @@ class Downloads:
             use(to_host(values))
 
 
-def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]]) -> Any:
-    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that `on_host` finds."""
+def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]], maps: bool = False) -> Any:
+    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that `on_host` finds.
+
+    maps: whether to read only the bytes that are used. It needs PyTorch 2.1.
+    """
     homes: dict[int, torch.device] = {}
 
     def note(storage: Any, location: str) -> Any:
         homes[storage.data_ptr()] = home(torch.device(location), devices)
         return storage
 
-    loaded = torch.load(path, note, weights_only=False)
+    options: dict[str, Any] = {"mmap": True} if maps else {}
+    loaded = torch.load(path, note, weights_only=False, **options)
     placed = {id(each): each for each in on_host(loaded)}
 
     def place(value: Any) -> Any:

@@ -10,11 +10,13 @@ import glob
 import json
 import os
 import platform
+import subprocess
 import sys
 import tempfile
 import time
 import tokenize
 from collections.abc import Iterator
+from contextlib import suppress
 from importlib import metadata, util
 from importlib.machinery import PathFinder
 from typing import TYPE_CHECKING, Callable, NamedTuple
@@ -33,6 +35,7 @@ if TYPE_CHECKING:
 OK, NOTE, FAILED = "ok", "note", "failed"
 PREFIX = "laconic-check "
 INTERFACES = "laconic.sync", "laconic.steps", "laconic.prepare", "laconic.serve"
+FSDP_SECONDS = 90
 SHAPES = (2000, 2000), (2000,)
 """The parameters of the model that a device reports and merges."""
 
@@ -61,6 +64,7 @@ def checks(folder: str, script: str | None) -> Iterator[Check]:
     yield from check_libraries(used if "laconic.prepare" in used else frozenset())
     if pytorch.verdict == OK:
         yield from check_devices(folder)
+        yield from check_fsdp(needed=any(map(_names_fsdp, source.files_of(script) if script else ())))
     if script:
         yield from check_script(script, interfaces)
 
@@ -103,6 +107,34 @@ def check_devices(folder: str) -> Iterator[Check]:
     for device in ["cpu", *gpus]:
         for dtype in torch.float32, torch.bfloat16:
             yield check_exchange(device, dtype, folder)
+
+
+def _names_fsdp(path: str) -> bool:
+    with suppress(OSError), open(path, "rb") as file:
+        return b"fsdp" in file.read()
+    return False
+
+
+def check_fsdp(needed: bool) -> Iterator[Check]:
+    """Starts a group on all GPUs, or two processes on the CPU. That takes seconds, so it needs several GPUs or a script with FSDP."""
+    from laconic import _device
+    from laconic._channel import group
+    from laconic._exchange import sharded_check
+
+    gpus = sum(each.startswith("cuda") for each in _device.accelerators())
+    if not needed and gpus < 2:
+        return
+    device, count = ("cuda", gpus) if gpus > 1 else ("cpu", 2)
+    command = [sys.executable, "-c", group.FOLLOWER, sharded_check.__file__, device]
+    variables = {**os.environ, "LACONIC_PROCESSES": str(count), "LACONIC_SEED": "0"}
+    try:
+        subprocess.run(command, env=variables, capture_output=True, text=True, timeout=FSDP_SECONDS, check=True)
+    except subprocess.SubprocessError as error:
+        lines = error.stderr.splitlines() if isinstance(error, subprocess.CalledProcessError) else []
+        cause = next((line.strip() for line in lines if "Error: " in line), str(error).rpartition("' ")[2])
+        yield Check("FSDP2", FAILED if needed else NOTE, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
+    else:
+        yield Check("FSDP2", OK, f"{count} processes on {device} step, report, merge and save their shards")
 
 
 def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:

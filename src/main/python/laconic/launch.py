@@ -32,7 +32,7 @@ def main() -> None:
     for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
         del os.environ[name]
     group.start()
-    if group.current.size == 1:
+    if type(group.current) is group.Group:
         _set_ranks(script)
     _prepare_libraries(int(os.environ.pop("LACONIC_SEED")))
     module = sys.modules["__main__"] = ModuleType("__main__")

@@ -12,6 +12,8 @@ import pytest
 collect_ignore = ["test_accelerate.py", "test_trainers.py"] if sys.version_info < (3, 10) and not find_spec("accelerate") else []
 """The trainers need a newer PyTorch than the oldest environment has."""
 
+collect_ignore += ["test_sharded.py"] if sys.version_info < (3, 10) else []  # Those environments have no public `fully_shard`.
+
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:
     if os.environ.get("REQUIRE_PYTHON") == "1" and report.skipped and not hasattr(report, "wasxfail"):

@@ -49,7 +49,8 @@ class Worker:
             "WORKERS": run.count,
             "SEED": run.begin["seed"],
             "RANGE": run.range,
-            "PROCESSES": run.processes,
+            "PROCESSES": run.groups.get(rank, run.processes),
+            "USUAL_PROCESSES": run.processes * (rank in run.groups),
             "LOOP_STATE": run.folder / f"worker-{rank}.state",
         }
         self._listener = socket.socket(socket.AF_UNIX)
@@ -96,10 +97,13 @@ class Worker:
         """Writes the change that the loop must merge, and returns the fields of a request for steps."""
         run, merges = self.run, self.base is not None
         spans = sorted({run.span(round) for round in range(self.round, len(run.rounds))}) if merges else []
-        for start, stop in spans:
-            self.vector[start:stop] = run.x[start:stop] - self.base[start:stop]
+        spans = [(start, stop, sum(b - a for a, b in spans[:index])) for index, (start, stop) in enumerate(spans)]
+        if run.merges:
+            self.vector[:] = np.nan
+        for start, stop, at in spans:
+            self.vector[at : at + stop - start] = run.x[start:stop] - self.base[start:stop]
         self.base, self.round = run.x.copy() if run.merges else None, len(run.rounds)
-        fields = {"changed": spans, "report": [run.span(self.round)], "fragments": run.fragments or 1}
+        fields = {"changed": spans, "report": [(*run.span(self.round), 0)], "fragments": run.fragments or 1}
         fields["count"] = run.local_steps * run.speeds[self.rank]
         return {"vector": self.vector.filename, "delay": run.delay, "merge": merges, "residual": run.fragments > 0, **fields}
 
@@ -108,9 +112,9 @@ class Worker:
         if not self.run.merges:
             return np.array(self.vector)
         span, x = slice(*self.run.span(self.round)), self.run.x
-        counted = np.zeros_like(x)
-        counted[span] = (x[span] - self.vector[span]) * (SENT if self.run.fragments else 1)
-        self.base[span] = x[span] - counted[span] if self.run.fragments else self.vector[span]
+        counted, reported = np.zeros_like(x), self.vector[: len(x[span])]
+        counted[span] = (x[span] - reported) * (SENT if self.run.fragments else 1)
+        self.base[span] = x[span] - counted[span] if self.run.fragments else reported
         return counted
 
     def ask_side(self, data):
@@ -151,6 +155,7 @@ class Run:
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
         self.x, self.dealer, self.tallies = None, Dealer(), {}
         self.speeds = [1] * workers
+        self.groups = {}  # the processes of the workers that have another number than the run
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}

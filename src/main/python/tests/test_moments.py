@@ -31,7 +31,7 @@ def copied(optimizer, old=None, tell=print):
         replies.append(moments.answer({"it": optimizer}, request))
         return replies[-1]
 
-    return moments.copy(call, old or {}, tell)["it"]["state"], sum(map(len, replies))
+    return moments.copy(call, {}, old or {}, tell)["it"]["state"], sum(map(len, replies))
 
 
 @pytest.mark.parametrize("kind, key, most", [("AdamW", "exp_avg_sq", 1.04), ("RAdam", "exp_avg_sq", 1.04), ("RMSprop", "square_avg", 2.01)])

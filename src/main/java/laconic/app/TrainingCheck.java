@@ -68,7 +68,11 @@ final class TrainingCheck implements Program.Survey {
 
     /** The scripts of this member; null for none. */
     Scripts scripts() {
-        return script == null ? allowed : allowed.replacing(this::chosen);
+        return script == null ? allowed : allowed.replacing(named -> inOwnGroups(chosen(named)));
+    }
+
+    private Script inOwnGroups(Script chosen) {
+        return own.groupSize().map(chosen::inOwnGroupsOf).orElse(chosen);
     }
 
     /** The script to start when the server's experiment names {@code named}. */

@@ -28,6 +28,8 @@ record TrainingDescription(
     /** The keys that are not compared. The experiment's name is among them, because it follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
 
+    private static final String GROUP = "problem.processes-per-worker";
+
     /** Keys whose value may be a path. A member also finds such a file by its name. */
     private static final Pattern PATHS = Pattern.compile("problem\\.(data|test|start|split-file)|.*\\.file");
 
@@ -61,6 +63,11 @@ record TrainingDescription(
         } catch (JsonProcessingException e) {
             throw new IllegalStateException("texts and numbers can be written", e);
         }
+    }
+
+    /** The processes of each of this machine's workers, if its command names them. They may differ from the server's. */
+    Optional<Integer> groupSize() {
+        return Optional.ofNullable(settings.get(GROUP)).map(Integer::valueOf);
     }
 
     /** Whether both have a script, with the same content. */
@@ -122,6 +129,7 @@ record TrainingDescription(
     private Optional<String> inSettings(TrainingDescription server) {
         // A key that both have is the cause; a key that one lacks often follows from it.
         Set<String> keys = union(settings, server.settings);
+        groupSize().ifPresent(own -> keys.remove(GROUP));
         return keys.stream()
                 .filter(key -> settings.containsKey(key) && server.settings.containsKey(key))
                 .flatMap(key -> inSetting(key, server).stream())

@@ -39,6 +39,9 @@ public record Script(
     /** The environment variable with the number of processes in a worker's group. */
     private static final String GROUP = "LACONIC_PROCESSES";
 
+    /** The environment variable with the experiment's number of processes, on a machine that has another. */
+    private static final String USUAL_GROUP = "LACONIC_USUAL_PROCESSES";
+
     /** The file beside the socket that starts a training loop's script. */
     static final String LAUNCHER = "laconic_launch.py";
 
@@ -63,9 +66,17 @@ public record Script(
         return new Script(python, other, otherArguments, other.getParent(), environment, output);
     }
 
-    /** A copy that runs this many processes for each worker. */
+    /** A copy that runs this many processes for each worker, whatever the experiment says. */
+    public Script inOwnGroupsOf(int processes) {
+        return with(Map.of(GROUP, Integer.toString(processes)));
+    }
+
+    /** A copy that runs this many processes for each worker, unless it has its own number. */
     public Script inGroupsOf(int processes) {
-        return processes == 1 ? this : with(Map.of(GROUP, Integer.toString(processes)));
+        if (environment.containsKey(GROUP) && groupSize() != processes) {
+            return with(Map.of(USUAL_GROUP, Integer.toString(processes)));
+        }
+        return processes == 1 ? this : inOwnGroupsOf(processes);
     }
 
     /**

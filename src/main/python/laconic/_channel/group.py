@@ -1,7 +1,7 @@
-"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. DistributedDataParallel keeps their models equal.
+"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. They have equal models, or shards of one.
 
 Only the first process, the leader, is connected to the JVM. The followers run the same code, and get the leader's results: each
-message from the JVM, and the parameters whenever an exchange has changed them. So all processes take the same decisions.
+message from the JVM, and unsharded parameters whenever an exchange has changed them. So all processes take the same decisions.
 """
 
 from __future__ import annotations
@@ -65,6 +65,21 @@ class Group:
         """The leader gets the values of all processes, and a follower its own."""
         return [value]
 
+    def all_gather(self, value: T) -> list[T]:
+        """All processes get the values of all."""
+        values = self.gather(value)
+        return self.from_leader(lambda: values)
+
+    def barrier(self) -> None:
+        self.all_gather(None)
+
+    def answer_leader(self, answer: Callable[[Any], Any]) -> None:
+        """Starts a follower's thread for `ask_followers`."""
+
+    def ask_followers(self, question: Any) -> list[Any]:
+        """For one thread of the leader, while all processes train. An answer is None after an error."""
+        return []
+
     def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
         """Copies the leader's tensors to the followers."""
 
@@ -87,6 +102,7 @@ class Leader(Group):
         self.size = size
         self._leader_only = self._released = self._aborted = False
         self._followers: list[tuple[subprocess.Popen[bytes], Connection, SimpleQueue[Any]]] = []
+        self._sides: list[Connection] = []
         self._error: BaseException | None = None
         self._failed = threading.Event()
         os.environ.update(_torchrun_variables(size))
@@ -98,12 +114,13 @@ class Leader(Group):
             self._start(process)
 
     def _start(self, process: int) -> None:
-        own, other = Pipe()
+        (own, other), (side, other_side) = Pipe(), Pipe()
+        self._sides.append(side)
         variables = {name: value for name, value in os.environ.items() if name != "LACONIC_SOCKET"}
-        variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=str(other.fileno()))
+        variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=f"{other.fileno()} {other_side.fileno()}")
         command = [sys.executable, "-c", FOLLOWER, *sys.argv]
-        with other:
-            follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno()])
+        with other, other_side:
+            follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno(), other_side.fileno()])
         values: SimpleQueue[Any] = SimpleQueue()
         self._followers.append((follower, own, values))
         threading.Thread(target=self._listen, args=[process, own, values], daemon=True).start()
@@ -154,6 +171,11 @@ class Leader(Group):
         if self._is_followed():
             _broadcast(tensors)
 
+    def ask_followers(self, question: Any) -> list[Any]:
+        for side in self._sides:
+            side.send(question)
+        return [side.recv() for side in self._sides]
+
     def _is_followed(self) -> bool:
         return not self._leader_only and not self._aborted
 
@@ -182,10 +204,11 @@ class Leader(Group):
 class Follower(Group):
     """Any process of a worker but the first. It exits when its leader does."""
 
-    def __init__(self, descriptor: int) -> None:
+    def __init__(self, descriptor: int, side: int) -> None:
         self.process, self.size = int(os.environ["RANK"]), int(os.environ["WORLD_SIZE"])
         os.set_inheritable(descriptor, False)
-        self._leader = Connection(descriptor)
+        os.set_inheritable(side, False)
+        self._leader, self._side = Connection(descriptor), Connection(side)
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends SIGINT to all processes.
         threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
 
@@ -209,6 +232,17 @@ class Follower(Group):
     def broadcast(self, tensors: Iterable[torch.Tensor]) -> None:
         _broadcast(tensors)
 
+    def answer_leader(self, answer: Callable[[Any], Any]) -> None:
+        def serve() -> None:
+            with suppress(EOFError, OSError):
+                while True:
+                    question, reply = self._side.recv(), None
+                    with suppress(Exception):  # The script may change any object meanwhile.
+                        reply = answer(question)
+                    self._side.send(reply)
+
+        threading.Thread(target=serve, daemon=True).start()
+
     def abort(self, error: BaseException) -> NoReturn:
         with suppress(ConnectionError):
             self._leader.send(Failure(describe_error(error), isinstance(error, UsageError)))
@@ -222,7 +256,12 @@ def start() -> None:
     """Makes this process a leader, a follower or a single process, as the environment says. `sys.argv` must be the script's."""
     global current
     size, leader = int(os.environ.pop("LACONIC_PROCESSES", "1")), os.environ.pop("LACONIC_LEADER", None)
-    current = Follower(int(leader)) if leader else Leader(size) if size > 1 else Group()
+    current = Follower(*map(int, leader.split())) if leader else Leader(size) if max(size, usual_size()) > 1 else Group()
+
+
+def usual_size() -> int:
+    """The processes of a worker in the experiment, if this machine has another number; else 0."""
+    return int(os.environ.get("LACONIC_USUAL_PROCESSES", "0"))
 
 
 def keep_store_private(torch: Any) -> None:

@@ -9,7 +9,6 @@ from laconic._data.shard import Shard, Whole
 from laconic.errors import UsageError
 
 LOADERS = 8
-SHAPE = "count", "batches", "batch_size", "accumulation"
 
 
 class Admission:
@@ -77,4 +76,4 @@ def of_verdicts(verdicts: list[Verdict], is_in_pass: bool) -> list[Facts]:
 
 
 def _alike(facts: Facts, among: list[Facts]) -> Facts | None:
-    return next((each for each in among if all(each.get(key, facts[key]) == facts[key] for key in SHAPE)), None)
+    return next((each for each in among if not difference({**facts, "rows": {}}, each, "", "")), None)

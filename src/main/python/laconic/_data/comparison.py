@@ -34,11 +34,14 @@ OWN = "set problem.split = own if each worker has data of its own"
 Verdict = dict[str, Any]
 """`signatures` of all workers' loaders, whether each has its `own` batches, the `longest` of these, and sample `rows`.
 
-`repeats` is that of `Shard`. Earlier releases do not write it.
+`repeats` is that of `Shard`. `of_group` is a signature that groups of any size have. Earlier releases write neither.
 """
 
 Facts = dict[str, Any]
-"""A loader's `count` of rows, its `batches`, its `batch_size`, and sample `rows`. An unknown value is None."""
+"""A loader's `count` of rows, its `batches`, its `batch_size`, and sample `rows`. An unknown value is None.
+
+With `pace="own"` also the worker's `processes`, and what they take together: `group_batches` of `group_batch_size` rows.
+"""
 
 Opening = tuple[Any, int]
 """A summary of a loader's first batches, and how often in a row the loader gives each batch."""
@@ -75,7 +78,8 @@ class DataComparison:
 
     def _verdict(self, shard: Shard, verdicts: list[Verdict], opening: Callable[[], Opening]) -> Verdict:
         signature = f"{type(shard).__name__} {length(shard.loader)} {length(_rows_of(shard))}"
-        known = next((verdict for verdict in verdicts if signature in verdict["signatures"]), None)
+        of_group = f"{type(shard).__name__} {shard.count()} {length(_rows_of(shard))}" if shard.sharing.dealt_to else ""
+        known = next((verdict for verdict in verdicts if signature in verdict["signatures"] or of_group == verdict.get("of_group")), None)
         if known:
             return known
         if len(verdicts) == LOADERS:
@@ -85,7 +89,7 @@ class DataComparison:
         first, repeats = self._from_leader(lambda: found) if shard.sharing.processes > 1 else found
         mine = {"signature": signature, **facts_of(shard), "first": first, "repeats": repeats}
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
-        verdicts.append(self._decide(shard, mine, facts or {shard.sharing.worker: mine}))
+        verdicts.append({**self._decide(shard, mine, facts or {shard.sharing.worker: mine}), "of_group": of_group or None})
         return verdicts[-1]
 
     def _decide(self, shard: Shard, mine: dict[str, Any], facts: dict[int, dict[str, Any]]) -> Verdict:
@@ -94,7 +98,7 @@ class DataComparison:
         if not own:
             for worker, each in {**facts, shard.sharing.worker: mine}.items():
                 _check_rows(lowest, reference, worker, each, bool(shard.sharing.dealt_to))
-            own = not all(_close(reference["first"], each["first"]) for each in facts.values())
+            own = not all(_begin_alike(reference, each) for each in facts.values())
             if own and shard.sharing.dealt_to:
                 raise UsageError('the workers\' loaders begin with different batches, so pace="own" cannot deal them: seed what orders them')
             if own:
@@ -103,7 +107,7 @@ class DataComparison:
                     " Laconic does not share them: each worker trains on all that its loader gives. If the script shares"
                     " the data itself, say so with problem.split = own. If not, seed what orders them."
                 )
-            elif not _close(reference["first"], mine["first"]):
+            elif not _begin_alike(reference, mine):
                 raise UsageError(f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}")
         lengths = [each["batches"] for each in facts.values() if each["batches"]]
         if own and not isinstance(shard, Stream) and lengths and max(lengths) > 1.1 * min(lengths) + 1:
@@ -119,12 +123,25 @@ class DataComparison:
 
 def facts_of(shard: Shard, with_rows: bool = True) -> Facts:
     count = length(shard.inner.dataset) if isinstance(shard, Whole) and shard.inner is not None else length(_rows_of(shard))
-    return {"batches": length(shard.loader), "count": count, "batch_size": shard.batch_size(), "rows": _sample(shard) if with_rows else {}}
+    size, processes = shard.batch_size(), shard.sharing.dealt_to * shard.sharing.processes
+    of_group = {"processes": processes, "group_batches": shard.count(), "group_batch_size": size and size * processes} if processes else {}
+    return {"batches": length(shard.loader), "count": count, "batch_size": size, "rows": _sample(shard) if with_rows else {}, **of_group}
+
+
+def _groups_differ(one: Facts, other: Facts) -> bool:
+    return "processes" in one and "processes" in other and one["processes"] != other["processes"]
+
+
+def _begin_alike(one: Facts, other: Facts) -> bool:
+    return _groups_differ(one, other) or _close(one["first"], other["first"])
 
 
 def difference(one: Facts, other: Facts, who: str, other_who: str, sizes: bool = True) -> str | None:
     """The first difference of two loaders, as a clause. sizes: whether they must make the same batches of their rows."""
-    nouns = {"count": "{} rows", "batch_size": "a batch size of {}", "batches": "{} batches", "accumulation": "an accumulation of {}"}
+    batches = {"batch_size": "a batch size of {}", "batches": "{} batches"}
+    if _groups_differ(one, other):
+        batches = {"group_batch_size": "batches of {} rows in all its processes together", "group_batches": "{} batches for each process"}
+    nouns = {"count": "{} rows", **batches, "accumulation": "an accumulation of {}"}
     for key in nouns if sizes else ["count"]:
         if key in one and key in other and one[key] != other[key]:
             return f"{other_who} has {nouns[key].format(other[key])} and {who} has {one[key]}"
@@ -137,7 +154,9 @@ def _check_rows(worker: int, facts: Facts, other: int, others: Facts, is_dealt: 
         remedy = "give all workers the same data, and seed what draws or orders them with one seed"
         raise UsageError(f"the workers' data differ: {found}; {remedy}" + f"; {OWN}" * (not is_dealt))
     if found := difference(others, facts, f"worker {other}", f"worker {worker}", sizes=is_dealt):
-        raise UsageError(f'{found}, and pace="own" deals equal batches: on a machine with less memory, split each batch inside the step')
+        remedy = "on a machine with less memory, split each batch inside the step"
+        remedy = "divide one batch size by the number of the worker's processes" if _groups_differ(facts, others) else remedy
+        raise UsageError(f'{found}, and pace="own" deals equal batches: {remedy}')
 
 
 def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:

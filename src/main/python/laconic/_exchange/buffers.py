@@ -18,7 +18,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import packing
+from laconic._exchange import packing, sharded
 from laconic._exchange.changes import Changes
 from laconic._exchange.mirrors import Mirror
 from laconic.errors import UsageError
@@ -51,8 +51,15 @@ class Buffers:
         self.changed.clear()
         self.moved.clear()
 
+    def reshard(self) -> None:
+        """As `sharded.reshard`, for the model and its mirrors."""
+        for owner in self._model, *self.mirrors.values():
+            if isinstance(owner, torch.nn.Module):
+                sharded.reshard(owner)
+
     def _find(self) -> None:
         """A buffer may appear during the training, as a mask of pruning does."""
+        self.reshard()
         self._places, self._mirror_of = {name: (self.outside, name) for name in self.outside}, {}
         seen = set(map(id, [*self._exchanged, *self.outside.values()]))
         for root, owner in {"": self._model, **self.mirrors}.items():
@@ -128,7 +135,8 @@ class Buffers:
     def look(self, downloads: _device.Downloads) -> Callable[[], list[str]]:
         """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since the last look."""
         self._find()
-        changes = group.current.on_leader(lambda: self._changes.look(self.values(self.names, False), set(self.changed), downloads))
+        own = {name: sharded.local(self[name]) for name in self.names}
+        changes = group.current.on_leader(lambda: self._changes.look(own, set(self.changed), downloads))
 
         def changed() -> list[str]:
             return changes() if changes else []
@@ -155,7 +163,7 @@ class Buffers:
             return lambda values: entries.update({name: packing.mean(name, values) if averaged else packing.copy(name, values, worker)})
 
         for name in names:
-            downloads.add(self[name].detach(), add(name, self._is_averaged(name)))
+            downloads.add(sharded.local(self[name]).detach(), add(name, self._is_averaged(name)))
 
     def load_entries(self, entries: Mapping[str, packing.Entry]) -> None:
         """Loads what the JVM has combined."""
@@ -204,6 +212,7 @@ class Buffers:
         elif tensor.shape != values.shape:
             tensor.data = _device.upload(values.to(tensor.dtype, copy=True), tensor.device)
         else:
+            tensor, values = sharded.local(tensor), sharded.part(values, tensor)
             with torch.inference_mode(tensor.is_inference()), torch.no_grad():
                 tensor.copy_(_device.upload(values, tensor.device))
         self._changes.accept(name, tensor, values)
@@ -240,5 +249,5 @@ def _is_plain(tensor: torch.Tensor) -> bool:
 
 
 def _digest(tensor: torch.Tensor) -> str:
-    flat = _device.to_host(tensor).resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format)
+    flat = _device.to_host(sharded.gathered(tensor)).resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format)
     return hashlib.sha1(flat.view(torch.uint8).numpy().data, usedforsecurity=False).hexdigest()[:16]

@@ -19,19 +19,22 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._channel.protocol import mapped
-from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters
+from laconic._exchange import sharded
+from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
 
 Common = Callable[[], Generator[tuple[Piece, torch.Tensor], None, None]]
-"""Gives the common model of the present request, piece by piece."""
+"""Gives the common model of the present request, in pieces of the unsharded model."""
 
 OnPiece = Callable[[Piece, torch.Tensor], None]
 """Gets each piece of the common model, in the worker's first process."""
 
 
 class Exchange:
-    """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same calls."""
+    """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same calls.
+
+    The leader copies an unsharded model, and broadcasts its changes. Of a sharded model each process copies its own part.
+    """
 
     def __init__(self, trained: TrainedParameters, common: Common) -> None:
         self.trained, self.common = trained, common
@@ -62,7 +65,8 @@ class Exchange:
             self._rounding_errors[piece.parameter][piece.inside] = exact - values
 
     def _share(self, spans: Spans) -> None:
-        group.current.broadcast(self.trained.views(spans))
+        if not self.trained.is_sharded:
+            group.current.broadcast(self.trained.views(spans))
 
     def report(self, spans: Spans, downloads: _device.Downloads | None = None) -> None:
         """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have moved them.
@@ -74,9 +78,12 @@ class Exchange:
     def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
         self.restore_residual()
         self.copies.take_masters()
-        for piece in self.trained.pieces(spans) if not group.current.process else ():
-            downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
+        self.trained.await_holders()  # The leader may still read the merged spans, which overlap these in the window.
+        for piece in self.trained.pieces(spans):
+            if self.trained.is_first_holder[piece.parameter]:
+                downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
         downloads.wait()
+        self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
         if self.merges:
@@ -89,11 +96,11 @@ class Exchange:
         self._merge(spans, self.vector)
 
     def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
+        self.trained.reshard()
         with self.copies.following(spans):
-            self._add(spans, vector)
+            self.trained.on_holders(lambda: self._add(spans, vector))
             self._share(spans)
 
-    @group.runs_on_leader
     def _add(self, spans: Spans, vector: torch.Tensor) -> None:
         size = sum(span[1] - span[0] for span in spans) * vector.element_size()
         pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
@@ -116,7 +123,7 @@ class Exchange:
 
         keep_residual: whether to store this worker's difference to the common model, for `restore_residual`.
         """
-        residual = _on_disk(0 if group.current.process else self.trained.size, self.vector.dtype) if keep_residual else None
+        residual = sharded.on_disk([([self.trained.size], self.vector.dtype)])[0] if keep_residual else None
         if residual is not None:
             self._report(self.trained.whole, residual, _device.Downloads())
         self._residual = residual
@@ -125,19 +132,30 @@ class Exchange:
             self._take(self._begin_at, observer)
             self._share(self.trained.whole)
 
-    @group.runs_on_leader
     def _take(self, take: OnPiece, observer: OnPiece | None) -> None:
+        def take_all() -> None:
+            for whole in self.common():
+                for own in self.trained.own_parts([whole]):
+                    take(*own)
+                if observer:
+                    observer(*whole)
+
+        self.trained.reshard()
+        self.trained.on_holders(take_all)
+
+    def common_on_disk(self) -> dict[int, torch.Tensor]:
+        """The whole common model, by the ids of the parameters. The leader calls it alone."""
+        wholes = sharded.on_disk([(p.shape, p.dtype) for p in self.trained.parameters])
         for piece, common in self.common():
-            take(piece, common)
-            if observer:
-                observer(piece, common)
+            as_real(wholes[piece.parameter]).view(-1)[piece.inside] = common
+        return dict(zip(map(id, self.trained.parameters), wholes))
 
     def _copy(self, piece: Piece, common: torch.Tensor) -> None:
         with self.trained.writing(piece) as values:
             values.copy_(_device.upload(common, values.device))
 
     def _begin_at(self, piece: Piece, common: torch.Tensor) -> None:
-        if self._residual is not None:
+        if self._residual is not None and self.trained.is_first_holder[piece.parameter]:
             self._residual[piece.place].sub_(common)
         if self.merges:
             self._set(piece, common)
@@ -152,19 +170,22 @@ class Exchange:
         if residual is not None:
             self._merge(self.trained.whole, residual)
 
-    @group.runs_on_leader
     def differs(self) -> bool:
         """Whether the parameters differ from the common model."""
+        return any(self.trained.on_holders(self._differs))
+
+    def _differs(self) -> bool:
+        def differs(piece: Piece, common: torch.Tensor) -> bool:
+            values = _device.to_host(self.trained.values(piece))
+            return not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype))
+
         with closing(self.common()) as pieces:
-            for piece, common in pieces:
-                values = _device.to_host(self.trained.values(piece))
-                if not torch.equal(common.to(values.dtype).to(common.dtype), values.to(common.dtype)):
-                    return True
-        return False
+            found = (differs(*own) for own in self.trained.own_parts(pieces))
+            return any(list(found) if self.trained.is_sharded else found)  # Processes that read in step cannot stop early.
 
     @group.runs_on_leader
     def digest(self) -> str:
-        """A hash of the parameters."""
+        """A hash of the leader's parameters."""
         hashed = hashlib.sha1(usedforsecurity=False)
         for tensor in self.trained.tensors():
             hashed.update(_bytes(_device.to_host(tensor)))
@@ -177,6 +198,7 @@ class Exchange:
             for tensor in self.trained.tensors():
                 file.write(_bytes(_device.to_host(tensor)))
             yield
+            self.trained.reshard()
             file.seek(0)
             for tensor in self.trained.tensors():
                 own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
@@ -184,20 +206,25 @@ class Exchange:
                 tensor.copy_(own.view(tensor.shape))
 
     def saved(self) -> dict[str, Any]:
-        """A copy of the model, for a checkpoint."""
-        lost = {index: _device.to_host(errors, copy=True) for index, errors in self._rounding_errors.items()}
-        return {"parameters": [_device.to_host(tensor, copy=True) for tensor in self.trained.tensors()], "lost": lost}
+        """A copy of the model, for a checkpoint. With a sharded model all processes call it."""
+        parameters, lost = [], {}
+        for index, p in enumerate(self.trained.parameters):
+            errors = self._rounding_errors.get(index)
+            parameters.append(p if sharded.is_sharded(p) else _device.to_host(self.trained.tensor(index), copy=True))
+            if sharded.is_sharded(p) and p.element_size() < self.vector.element_size():
+                lost[index] = sharded.empty(p, torch.bfloat16)
+                sharded.local(lost[index]).view(-1)[:] = 0 if errors is None else errors
+            elif errors is not None:
+                lost[index] = _device.to_host(errors, copy=True)
+        return dict(sharded.gathered({"parameters": parameters, "lost": lost}))
 
     def restore(self, saved: dict[str, Any]) -> None:
-        for tensor, value in zip(self.trained.tensors(), saved["parameters"]):
-            tensor.copy_(value)
-        self._rounding_errors = {index: errors.reshape(-1).to(self.trained.tensor(index).device) for index, errors in saved["lost"].items()}
-
-
-def _on_disk(count: int, dtype: torch.dtype) -> torch.Tensor:
-    """A vector in a temporary file, which goes with the tensor."""
-    with tempfile.TemporaryDirectory() as folder:
-        return torch.from_numpy(mapped(f"{folder}/vector", [max(1, count) * torch.finfo(dtype).bits // 32])[0]).view(dtype)
+        self.trained.reshard()
+        self._rounding_errors = {}
+        for index, (p, tensor, value) in enumerate(zip(self.trained.parameters, self.trained.tensors(), saved["parameters"])):
+            tensor.copy_(sharded.part(value, p))
+            if index in saved["lost"]:
+                self._rounding_errors[index] = sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

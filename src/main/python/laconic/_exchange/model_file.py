@@ -10,6 +10,7 @@ import numpy as np
 import torch
 
 from laconic import _device
+from laconic._exchange import sharded
 
 WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
@@ -62,6 +63,8 @@ def arrays(
         if _owner(name, parameters) in frozen:
             continue
         value = weights[name].to(own.dtype) if weights and name in weights and isinstance(own, torch.Tensor) else own
+        if sharded.is_sharded(value):  # It is frozen, and a wrapper has changed its name.
+            continue
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
             continue

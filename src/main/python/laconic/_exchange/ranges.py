@@ -9,6 +9,7 @@ import os
 from collections.abc import Generator, Iterator
 from typing import Any, Callable
 
+import numpy as np
 import torch
 
 from laconic._channel import group
@@ -23,7 +24,7 @@ RANGES_MAX = 4096
 
 
 class Ranges:
-    """The leader's end of the shared memory."""
+    """The loop's end of the shared memory. The leader uses it, and with a sharded model all processes in step."""
 
     def __init__(self, trained: TrainedParameters, path: str, send: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
         """path: the file to create. send, receive: send a message to the JVM, and read its reply."""
@@ -34,6 +35,10 @@ class Ranges:
         """The type of all vectors that the loop shares with the JVM."""
         room = 2 * self.length * (2 if trained.has_float64 else 1)
         self._memory = torch.empty(0) if group.current.process else torch.from_numpy(mapped(path, [room])[0])
+        trained.await_holders()
+        if trained.is_sharded and group.current.process:
+            self._memory = torch.from_numpy(np.memmap(path, np.float32))
+        trained.await_holders()
         self._pending = 0
 
     def widen(self) -> None:
@@ -41,6 +46,7 @@ class Ranges:
         self.dtype = torch.float64
 
     def _copy(self, what: str, index: int) -> None:
+        self._trained.await_holders()
         self._send_line({"progress": True, "copy": what, "range": index})
         self._pending += 1
 
@@ -53,7 +59,7 @@ class Ranges:
     def _pieces(self, index: int) -> Iterator[tuple[Piece, torch.Tensor]]:
         """The pieces of a range, each with its place in the shared memory."""
         start, slot = index * self.length, self._memory.view(self.dtype)[index % 2 * self.length :]
-        for piece in self._trained.pieces([(start, min(self._trained.size, start + self.length))]):
+        for piece in self._trained.whole_pieces([(start, min(self._trained.size, start + self.length))]):
             yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
     def common(self) -> Generator[tuple[Piece, torch.Tensor], None, None]:
@@ -69,12 +75,15 @@ class Ranges:
                 self._wait()
                 raise
 
-    @group.runs_on_leader
     def send(self) -> None:
         """Sends the parameters to the JVM."""
+        self._trained.on_holders(self._send)
+
+    def _send(self) -> None:
         for index in range(self._count):
             self._wait(1)
-            for piece, shared in self._pieces(index):
-                shared.copy_(self._trained.values(piece))
+            for piece, shared in self._trained.own_parts(self._pieces(index)):
+                if self._trained.is_first_holder[piece.parameter]:
+                    shared.copy_(self._trained.values(piece))
             self._copy("write", index)
         self._wait()

@@ -6,13 +6,17 @@ from bisect import bisect_right
 from collections.abc import Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import accumulate
-from typing import NamedTuple
+from typing import Callable, NamedTuple, TypeVar
 
 import numpy as np
 import torch
 
 from laconic import _device
+from laconic._channel import group
+from laconic._exchange import sharded
 from laconic.errors import UsageError
+
+T = TypeVar("T")
 
 SAMPLE = 256
 
@@ -27,7 +31,7 @@ class Piece(NamedTuple):
     """The part of a parameter that lies in one span."""
 
     parameter: int
-    inside: slice  # its place in the flattened parameter
+    inside: slice  # its place in the flattened parameter, or in this process's shard of it
     place: slice  # its place in the flat vector
     window: slice  # its place in the window
 
@@ -45,6 +49,10 @@ class TrainedParameters:
         self._bounds = [0, *accumulate(shape.numel() for shape in self.layers.values())]
         self.size = self._bounds[-1]
         self.whole: Spans = [(0, self.size)]
+        self._units = sharded.units(model)
+        self.is_sharded = bool(self._units)
+        self._offsets = [sharded.offset(p) * (1 + p.is_complex()) for p in self.parameters]
+        self.is_first_holder = [sharded.is_first_holder(p) for p in self.parameters]
         self.has_float64 = any(tensor.dtype == torch.float64 for tensor in self.tensors())
 
     def parts(self, vector: np.ndarray) -> list[torch.Tensor]:
@@ -53,12 +61,45 @@ class TrainedParameters:
         return [part.view(shape) for part, shape in zip(parts, self.layers.values())]
 
     def tensor(self, parameter: int) -> torch.Tensor:
-        return as_real(self.parameters[parameter].detach())
+        """What this process has of a parameter."""
+        return as_real(sharded.local(self.parameters[parameter]).detach())
 
     def tensors(self) -> list[torch.Tensor]:
-        return [as_real(p.detach()) for p in self.parameters]
+        return [self.tensor(parameter) for parameter in range(len(self.parameters))]
+
+    def reshard(self) -> None:
+        """As `sharded.reshard`. Call it before a change of the parameters."""
+        for each in self._units:
+            each.reshard()
+
+    def on_holders(self, compute: Callable[[], T]) -> list[T]:
+        """Runs `compute` in the leader, or for a sharded model in each process. All processes wait for all results."""
+        return group.current.all_gather(compute()) if self.is_sharded else [group.current.from_leader(compute)]
+
+    def await_holders(self) -> None:
+        if self.is_sharded:
+            group.current.barrier()
 
     def pieces(self, spans: Spans) -> Iterator[Piece]:
+        """The pieces that this process has."""
+        return filter(None, map(self._own, self.whole_pieces(spans)))
+
+    def own_parts(self, whole: Iterable[tuple[Piece, torch.Tensor]]) -> Iterator[tuple[Piece, torch.Tensor]]:
+        """Cuts some of `whole_pieces`, and their values, to what this process has."""
+        for piece, values in whole:
+            if own := self._own(piece):
+                yield own, values[own.place.start - piece.place.start : own.place.stop - piece.place.start]
+
+    def _own(self, piece: Piece) -> Piece | None:
+        if not self.is_sharded:
+            return piece
+        first, inside = self._offsets[piece.parameter], piece.inside
+        start, stop = max(inside.start, first), min(inside.stop, first + self.tensor(piece.parameter).numel())
+        shifts = -first, piece.place.start - inside.start, piece.window.start - inside.start
+        return Piece(piece.parameter, *(slice(start + each, stop + each) for each in shifts)) if start < stop else None
+
+    def whole_pieces(self, spans: Spans) -> Iterator[Piece]:
+        """The pieces of the unsharded model."""
         for span in spans:
             start, stop = span[:2]
             parameter, shift = bisect_right(self._bounds, start) - 1, in_window(span).start - start
@@ -98,6 +139,7 @@ def in_window(span: Sequence[int]) -> slice:
 
 def sample(tensor: torch.Tensor) -> torch.Tensor:
     """A copy of a few hundred values of a real tensor, as float32 on its device."""
+    tensor = sharded.local(tensor)
     return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1].to(torch.float32, copy=True)  # odd, so not one column
 
 

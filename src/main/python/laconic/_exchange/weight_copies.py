@@ -15,7 +15,9 @@ import torch
 from torch.optim import Optimizer
 
 from laconic import _device
+from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import Spans, TrainedParameters, sample
+from laconic.errors import UsageError
 
 CLOSE = 0.01
 """An entry of an optimizer's state is a copy if it first differs from the weights by at most this share of their norm."""
@@ -70,6 +72,8 @@ class WeightCopies:
                 known[key] = key == AVERAGED_BY_TORCH
             else:
                 known[key] = bool(pairs) and _are_copies(pairs, self._before.get(optimizer))
+        if self._trained.is_sharded and self:
+            raise UsageError(f"{type(optimizer).__name__} has copies of the sharded weights: take another optimizer, and FSDP2's mixed precision")
 
     def _places(self) -> Iterator[tuple[int, dict[Any, torch.Tensor], Any]]:
         """Each copy's parameter, dict and key. A wrapper may share the state of its optimizer."""
@@ -148,7 +152,7 @@ def _fits(value: Any, p: torch.Tensor) -> bool:
 
 
 def _equal(copy: torch.Tensor, p: torch.Tensor) -> bool:
-    return _fits(copy, p) and torch.equal(copy.detach().to(p.device, p.dtype), p.detach())
+    return _fits(copy, p) and torch.equal(sharded.local(copy).detach().to(p.device, p.dtype), sharded.local(p).detach())
 
 
 def _are_copies(pairs: list[tuple[torch.Tensor, torch.Tensor]], before: Mapping[int, torch.Tensor] | None) -> bool:

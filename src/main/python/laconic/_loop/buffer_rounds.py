@@ -15,7 +15,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import packing
+from laconic._exchange import packing, sharded
 from laconic._exchange.buffers import COUNTER, Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._loop.connection import Connection, Request
@@ -76,12 +76,21 @@ class BufferRounds:
 
         def publish() -> None:
             looked()
+            self._check_shards()
             self._check_size()
             self.publish(round, occasion, entries)
             if self._rounds.delay:
                 self.unfrozen = {name: value.clone() for name, value in buffers.values(buffers.trained).items()}
 
         return publish
+
+    def _check_shards(self) -> None:
+        for name in self._buffers.changed:
+            if sharded.is_sharded(self._buffers[name]):
+                raise UsageError(
+                    f"the sharded tensor {name} changes, and is not exchanged: let all trained layers require a gradient when the training"
+                    " begins, and compute an EMA from saved models"
+                )
 
     def _check_size(self) -> None:
         """Checks the message's size. Only changed tensors count: a frozen reference model looks like an EMA, but never travels."""

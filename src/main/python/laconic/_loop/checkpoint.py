@@ -17,7 +17,9 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
+from laconic._exchange import sharded
 from laconic._loop import schedulers
+from laconic._loop.optimizers import parameters
 from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
@@ -88,7 +90,7 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
             each.update(copy.deepcopy(states.get(name, {})))
         elif name in states and name not in replayed:
             try:
-                _load_optimizer(each, states[name]) if isinstance(each, Optimizer) else each.load_state_dict(states[name])
+                _load(each, states[name])
             except (ValueError, KeyError, RuntimeError) as error:  # as for an optimizer that got more parameters in a skipped epoch
                 if _device.is_out_of_memory(error):
                     raise
@@ -106,14 +108,27 @@ def edited(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
     return [name for name, each in objects.items() if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))]
 
 
+def _load(each: Any, state: Any) -> None:
+    if isinstance(each, Optimizer):
+        _load_optimizer(each, state)
+    elif isinstance(each, torch.nn.Module) and sharded.units(each):
+        sharded.load_state(each, state)
+    else:
+        each.load_state_dict(state)
+
+
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
     sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
         optimizer.state.clear()
+        saved = {**saved, "state": dict(saved["state"])}
+        for index, p in enumerate(parameters(optimizer)):
+            if sharded.is_sharded(p) and index in saved["state"]:
+                saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
     optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
-    for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
+    for index, p in enumerate(parameters(optimizer)):
         for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
             if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
@@ -129,13 +144,13 @@ def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> No
             schedulers.advance(scheduler, count + 1)
 
 
-def _read(path: str, devices: Sequence[torch.device]) -> SavedState:
+def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
     """The optimizers' moments wait on the host. A return may compare several states, and a GPU may have room for only one."""
 
     def moments(saved: SavedState) -> list[Any]:
         return [each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
 
-    saved: SavedState = _device.load(path, devices, moments)
+    saved: SavedState = _device.load(path, devices, moments, maps)
     return saved
 
 
@@ -149,11 +164,14 @@ def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
 
 
 class StateFiles:
-    """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
+    """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
-    def __init__(self, path: str | None, warn: Callable[[str], None], any_rank: bool = False) -> None:
+    The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any group can read it.
+    """
+
+    def __init__(self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False) -> None:
         """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may be read."""
-        self._path, self._warn, self._any_rank = path, warn, any_rank
+        self._path, self._warn, self._is_sharded, self._any_rank = path, warn, is_sharded, any_rank
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
@@ -178,12 +196,11 @@ class StateFiles:
                     found = {**state, **WITHOUT_RANK}
         return found
 
-    @staticmethod
-    def _newest_of(path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
+    def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        found: SavedState | None = _read(path, devices) if round not in beside and os.path.exists(path) else None
+        found: SavedState | None = _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
-            found = _read(beside[max(beside)], devices)
+            found = _read(beside[max(beside)], devices, self._is_sharded)
         return found
 
     def _other_workers(self) -> list[str]:
@@ -238,6 +255,9 @@ class StateFiles:
         """Writes atomically, and returns whether that has worked. After a failure the training continues, and the next save tries again."""
         temporary = f"{self._path}.new"
         try:
+            saved = sharded.gathered(saved) if self._is_sharded else saved
+            if group.current.process:
+                return False
             os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
             with open(temporary, "wb") as file:
                 torch.save(saved, file)

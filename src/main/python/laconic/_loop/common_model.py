@@ -2,7 +2,8 @@
 
 from __future__ import annotations
 
-from collections.abc import Mapping
+from collections.abc import Iterator, Mapping
+from contextlib import contextmanager
 from typing import Any, Callable
 
 import torch
@@ -10,7 +11,7 @@ import torch
 from laconic import _device, tensorfile
 from laconic._channel import group
 from laconic._data.generators import preserving_generators
-from laconic._exchange import model_file, packing
+from laconic._exchange import model_file, packing, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._loop.connection import Connection, Request
@@ -53,13 +54,26 @@ class CommonModel:
         return measured
 
     def export(self, request: Request) -> None:
+        """Needs only the leader, because the followers are gone after an error."""
+        self._buffers.reshard()
         group.current.on_leader(lambda: self._export(request))
 
     def _export(self, request: Request) -> None:
-        with self._rounds.preserving_own_model(), self._buffers.using(_entries(request)) as changed:
-            self._exchange.load()
+        with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed]))
-            tensorfile.write(request["path"], *model_file.arrays(self._model, trained, self.final_weights and self.final_weights()))
+            weights = {**common, **(self.final_weights and self.final_weights() or {})}
+            tensorfile.write(request["path"], *model_file.arrays(self._model, trained, weights))
+
+    @contextmanager
+    def _common_weights(self) -> Iterator[dict[str, torch.Tensor]]:
+        """Loads the common parameters for the `with` block. A sharded model has no room for them, so they are yielded instead."""
+        if self._exchange.trained.is_sharded:
+            wholes = self._exchange.common_on_disk()
+            yield {name: wholes[id(p)] for name, p in model_file.unwrapped(self._model).state_dict(keep_vars=True).items() if id(p) in wholes}
+            return
+        with self._rounds.preserving_own_model():
+            self._exchange.load()
+            yield {}
 
     def load_final(self, request: Request, is_in_block: bool) -> None:
         """is_in_block: whether the script still has to leave its block, which may change the model."""
@@ -74,7 +88,7 @@ class CommonModel:
             connection.warn(warning)
         self._complete(request)
         if is_in_block:
-            self._final = [_device.to_host(p, copy=True) for p in exchange.trained.parameters], request
+            self._final = [_device.to_host(each, copy=True) for each in exchange.trained.tensors()], request
 
     def _complete(self, request: Request) -> None:
         entries = _entries(request)
@@ -82,15 +96,15 @@ class CommonModel:
         self._exchange.copies.set_offsets({name: entry.values for name, entry in entries.items()})
         weights = self.final_weights and self.final_weights()
         if weights:
-            model_file.unwrapped(self._model).load_state_dict(weights, strict=False)
+            sharded.load_state(model_file.unwrapped(self._model), weights, strict=False)
 
     def restore_final(self) -> None:
         """Restores the final model, which the script may have changed while it left the block."""
         if self._final:
             (parameters, request), self._final = self._final, None
             with self._exchange.copies.following(self._exchange.trained.whole):
-                for p, final in zip(self._exchange.trained.parameters, parameters):
-                    p.detach().copy_(final)
+                for tensor, final in zip(self._exchange.trained.tensors(), parameters):
+                    tensor.copy_(final)
             self._complete(request)
 
 

@@ -50,7 +50,7 @@ class Connection:
         self.begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
         processes = group.current.process, group.current.size
-        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes)
+        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes, 0, group.usual_size())
 
     def reply(self, fields: dict[str, Any]) -> None:
         """Replies to the request for steps."""

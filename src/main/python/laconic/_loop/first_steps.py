@@ -11,6 +11,7 @@ from torch.nn.modules.module import register_module_forward_pre_hook
 from torch.optim import Optimizer
 
 from laconic import _device
+from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import as_real, sample
 from laconic._loop import optimizers
 from laconic._loop.connection import Connection
@@ -75,7 +76,7 @@ class FirstSteps:
 
 
 def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
-    return [sample(as_real(each)) for each in values if torch.is_tensor(each) and _device.is_plain(each)]
+    return [sample(as_real(each)) for each in map(sharded.local, values) if torch.is_tensor(each) and _device.is_plain(each)]
 
 
 def _digest(samples: list[torch.Tensor]) -> str:

@@ -27,7 +27,7 @@ from laconic._exchange.exchange import Exchange
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.trained_parameters import Spans
-from laconic._loop import optimizers
+from laconic._loop import moments, optimizers
 from laconic._loop.accidents import Accidents
 from laconic._loop.averages import Averages
 from laconic._loop.buffer_rounds import BufferRounds
@@ -152,12 +152,15 @@ class Loop:
         connection = self.connection
         with self.reporting_errors():
             self.script_model.check(self.interface)
+            if self.sharing.usual_processes and self.sharing.workers > 1 and not self.sharing.dealt_to:
+                raise UsageError(f'without pace="own" each machine needs --processes-per-worker {self.sharing.usual_processes}, as the first has')
             self._make_parts(self._find_tensors(caller))
         connection.started = True
         folder = os.path.dirname(connection.begin["vectors"])
         side = self.channel.is_child
         if side and not group.current.process:
             side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
+        group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
@@ -199,7 +202,7 @@ class Loop:
 
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
-        peers.devices = self.trained.devices()
+        peers.devices, peers.sharded_topics = self.trained.devices(), ("moments", "digests") if self.trained.is_sharded else ()
         events = Events(peers.have_finished_first, self._collect, self._heals, self._reported, self._merging, self._merged, self._exchanged)
         self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
@@ -255,6 +258,7 @@ class Loop:
 
     def _answer_peer(self, request: Request) -> bytes | None:
         fields = json.loads(request["bytes"])
+        self._buffers.reshard()
         if "moments" in fields and not self.connection.left:
             self.recovery.consolidate()
         return self.peers.answer(fields)

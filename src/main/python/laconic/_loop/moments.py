@@ -14,7 +14,8 @@ import torch
 from torch.optim import Optimizer
 
 from laconic import _device
-from laconic._exchange import transfer
+from laconic._channel import group
+from laconic._exchange import sharded, transfer
 from laconic._loop import moment_codes
 from laconic._loop.optimizers import parameters
 
@@ -32,30 +33,51 @@ Part = tuple[str, int, str, str, int, int]
 
 def answer(optimizers: Mapping[str, Optimizer], request: bytes) -> bytes:
     """The values of a list of parts, or the layout for an empty list. No bytes for a state that is not plain tensors and numbers."""
-    held = {name: parameters(each) for name, each in optimizers.items()}
     parts: list[Part] = json.loads(request)
     if not parts:
-        return _layout(optimizers, held)
-    values = []
-    for name, index, key, code, start, stop in parts:
-        tensor = optimizers[name].state.get(held[name][index], {})[key].detach()
-        values.append(moment_codes.encode(code, _device.to_host(tensor.reshape(-1)[start:stop])))
-    return b"".join(values)
+        return _layout(optimizers)
+    found = [_own_values(optimizers, parts)]
+    if any(map(sharded.is_sharded, _tensors(optimizers, parts))):
+        found += map(transfer.decode, group.current.ask_followers(parts))
+    joined = (torch.cat([values for _, values in sorted(shards, key=lambda each: each[0])]) for shards in zip(*found))
+    return b"".join(moment_codes.encode(part[3], values) for part, values in zip(parts, joined))
 
 
-def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.Tensor]]) -> bytes:
+def answer_leader(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> bytes:
+    return transfer.encode(_own_values(optimizers, parts))
+
+
+def _own_values(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[tuple[int, torch.Tensor]]:
+    """For each part, where this process's share begins in it, and the values."""
+    tensors = zip(_tensors(optimizers, parts), parts)
+    shares = [_share(each, start, stop if sharded.is_first_holder(each) else start) for each, (*_, start, stop) in tensors]
+    return [(at, _device.to_host(values)) for at, values in shares]
+
+
+def _tensors(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[torch.Tensor]:
+    held = {name: parameters(each) for name, each in optimizers.items()}
+    return [optimizers[name].state.get(held[name][index], {})[key] for name, index, key, *_ in parts]
+
+
+def _share(tensor: torch.Tensor, start: int, stop: int) -> tuple[int, torch.Tensor]:
+    """What this process has of a range in a tensor, after its place in that range."""
+    first = sharded.offset(tensor)
+    return max(0, first - start), sharded.local(tensor).detach().reshape(-1)[max(0, start - first) : max(0, stop - first)]
+
+
+def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
     """The scalars with their values, and a description of each other tensor."""
     scalars: Moments = {name: {"state": {}} for name in optimizers}
     tensors = []
     for name, optimizer in optimizers.items():
         if type(optimizer).state_dict is not Optimizer.state_dict:
             return b""
-        for index, p in enumerate(held[name]):
+        for index, p in enumerate(parameters(optimizer)):
             state = dict(optimizer.state.get(p, {}))
             for key, value in state.items():
                 own = scalars[name]["state"].setdefault(index, {})
-                is_plain = type(value) is torch.Tensor and value.layout == torch.strided
-                if is_plain and value.numel() > 1:
+                is_plain = type(sharded.local(value)) is torch.Tensor and value.layout == torch.strided
+                if is_plain and (value.numel() > 1 or sharded.is_sharded(value)):
                     tensors.append([name, index, key, moment_codes.choose(state, key, p), list(value.shape), str(value.dtype).partition(".")[2]])
                 elif is_plain or value is None or isinstance(value, (int, float, str)):
                     own[key] = value
@@ -64,7 +86,7 @@ def _layout(optimizers: Mapping[str, Optimizer], held: Mapping[str, list[torch.T
     return transfer.encode({"scalars": scalars, "tensors": tensors})
 
 
-def copy(call: Callable[[bytes], bytes], old: Mapping[str, Any], tell: Callable[[str], None]) -> Moments | None:
+def copy(call: Callable[[bytes], bytes], optimizers: Mapping[str, Optimizer], old: Mapping[str, Any], tell: Callable[[str], None]) -> Moments | None:
     """Fetches another worker's moments. None if that worker has none to give, or is lost meanwhile.
 
     call: reaches its `answer`. old: this worker's stale moments, which are overwritten to save memory. tell: gets the progress.
@@ -75,9 +97,10 @@ def copy(call: Callable[[bytes], bytes], old: Mapping[str, Any], tell: Callable[
     layout = transfer.decode(reply)
     moments: Moments = layout["scalars"]
     wanted: list[Part] = []
+    held = {(name, index): p for name, each in optimizers.items() for index, p in enumerate(parameters(each))}
     for name, index, key, code, shape, kind in layout["tensors"]:
         stale = old.get(name, {}).get("state", {}).get(index, {}).get(key)
-        moments[name]["state"][index][key] = tensor = _room(stale, torch.Size(shape), getattr(torch, kind))
+        moments[name]["state"][index][key] = tensor = _room(stale, held.get((name, index)), torch.Size(shape), getattr(torch, kind))
         if code == moment_codes.ZERO:
             tensor.zero_()
         else:
@@ -88,11 +111,15 @@ def copy(call: Callable[[bytes], bytes], old: Mapping[str, Any], tell: Callable[
             return None
         for name, index, key, code, start, stop in parts:
             at, end = end, end + moment_codes.size(code, stop - start)
-            moments[name]["state"][index][key].view(-1)[start:stop].copy_(moment_codes.decode(code, data[at:end], stop - start))
+            first, own = _share(moments[name]["state"][index][key], start, stop)
+            if len(own):
+                own.copy_(moment_codes.decode(code, data[at:end], stop - start)[first : first + len(own)])
     return moments
 
 
-def _room(stale: Any, shape: torch.Size, dtype: torch.dtype) -> torch.Tensor:
+def _room(stale: Any, p: Any, shape: torch.Size, dtype: torch.dtype) -> torch.Tensor:
+    if sharded.is_sharded(p) and shape == p.shape and not sharded.is_sharded(stale):
+        return sharded.empty(p, dtype)
     if isinstance(stale, torch.Tensor) and (stale.shape, stale.dtype) == (shape, dtype) and stale.is_contiguous():
         return stale
     return torch.empty(shape, dtype=dtype, device="cpu")

@@ -5,13 +5,13 @@ from __future__ import annotations
 import json
 import mmap
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Collection, Sequence
 from typing import IO, Any, Callable
 
 import torch
 
 from laconic._channel import group
-from laconic._exchange import transfer
+from laconic._exchange import sharded, transfer
 from laconic._loop.connection import Connection, Request
 
 NO_ROUND = -2
@@ -29,6 +29,7 @@ class Peers:
         self.devices: Sequence[torch.device] = ()  # the accelerators of this process's model
         self.topics: dict[str, Callable[[Request], Any]] = {"chunk": self._chunk, "end": self._end}
         """What other workers may ask for, by a field of their request. A function returns a state, bytes, or None for nothing."""
+        self.sharded_topics: Collection[str] = ()  # those whose state all processes of this worker put together
         self._offered: dict[int, IO[bytes]] = {}
 
     @property
@@ -89,7 +90,11 @@ class Peers:
     def answer(self, request: Request) -> bytes | None:
         """The reply to another worker's `fetch`: the encoded state, or the number of its chunks. Only a group's leader replies."""
         topic = next((self.topics[name] for name in request if name in self.topics), None)
-        state = group.current.on_leader(lambda: topic(request)) if topic else None
+        if topic and any(name in request for name in self.sharded_topics):
+            whole = sharded.gathered(topic(request))
+            state = None if group.current.process else whole
+        else:
+            state = group.current.on_leader(lambda: topic(request)) if topic else None
         if state is None or isinstance(state, bytes):
             return state
         parts = transfer.parts(state)

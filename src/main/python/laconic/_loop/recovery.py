@@ -17,6 +17,7 @@ from typing import Any, Callable
 from laconic import _device
 from laconic._channel import group
 from laconic._data import admission, generators
+from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._loop import checkpoint, earlier_pace, moments
@@ -62,7 +63,9 @@ class Recovery:
         self.target: Position | None = None  # the position to resume at, until the script has reached it
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
-        self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn)
+        self._is_sharded = any(map(sharded.is_sharded, objects.tensors))
+        self._saves = self._is_sharded or not group.current.process
+        self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn, self._is_sharded)
         self._restored: SavedState = {}
         self._save_again: SavedState | None = None
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
@@ -110,10 +113,10 @@ class Recovery:
         """All processes of a worker call this before a save. Returns whether this process has the state to save."""
         if self._has_current_state():
             self._objects.consolidate()
-        return self._has_current_state() and not group.current.process
+        return self._has_current_state() and self._saves
 
     def save_periodically(self) -> None:
-        due = group.current.from_leader(self._files.is_due) if self._objects.sharded else self._files.is_due()
+        due = group.current.from_leader(self._files.is_due) if self._objects.sharded or self._is_sharded else self._files.is_due()
         if due and not self._connection.departing:
             self._save()
 
@@ -138,7 +141,7 @@ class Recovery:
 
     def save_last(self, round: int) -> None:
         """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
-        if self.consolidate() or self.target and not group.current.process:
+        if self.consolidate() or self.target and self._saves:
             self._files.save_last({**(self._restored if self.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
 
     def last_saved(self) -> SavedState:
@@ -159,7 +162,7 @@ class Recovery:
             return
         if not self.target:
             self.save_beside_checkpoint(with_model=False)
-        elif not group.current.process and self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}):
+        elif self._saves and self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}):
             self._tell_kept(self._kept_round)
         if self.target or not self._connection.missed:
             self._kept_round = None
@@ -204,13 +207,17 @@ class Recovery:
             own = self._files.newest(round, self._peers.devices)
             self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
         self._prepared = (own["states"], "its own") if own and is_recent else None
-        for peer in () if is_recent or self._objects.sharded else self._peers.others:
-            old = own["states"] if own else checkpoint.states_of(self._objects.optimizers)
-            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}), old, self._tell_progress)
-            if copied:
+        if not is_recent:
+            self._copy_moments(own)
+        return {}
+
+    def _copy_moments(self, stale: SavedState | None) -> None:
+        optimizers = self._objects.optimizers
+        for peer in () if self._objects.sharded else self._peers.others:
+            old = stale["states"] if stale else checkpoint.states_of(optimizers)
+            if copied := moments.copy(partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress):
                 self._prepared = copied, f"worker {peer}'s"
                 break
-        return {}
 
     def _tell_progress(self, progress: str) -> None:
         self._connection.tell({"remark": f"Worker {self._connection.sharing.worker} copies the optimizer's moments: {progress}."})
@@ -222,7 +229,7 @@ class Recovery:
     def _use_folder(self, folder: str | None) -> None:
         worker, warn = self._connection.sharing.worker, self._connection.warn
         if folder and os.access(folder, os.W_OK):
-            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, any_rank=True)
+            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, self._is_sharded, any_rank=True)
         elif folder:
             warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
 
@@ -247,6 +254,8 @@ class Recovery:
             self._restore(own)
         compare_start()
         recent = own["states"] if own and round - own["round"] <= RECENT_ROUNDS else None
+        if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
+            self._copy_moments(own)
         if not exact and not self._copy_peer(recent, lambda position: True):
             connection.missed = True
             if own:

@@ -10,12 +10,14 @@ import torch
 from torch.optim.swa_utils import AveragedModel
 
 from laconic._channel import group
-from laconic._exchange import model_file
+from laconic._exchange import model_file, sharded
 from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.trained_parameters import TrainedParameters
 from laconic.errors import UsageError
 
-SHARDED = "the model is sharded, as by FSDP: Laconic needs a whole model in each process, as DistributedDataParallel has"
+SHARDED = (
+    "Laconic takes a sharded model only from FSDP2's fully_shard in PyTorch 2.6 or newer, with laconic.sync or Hugging Face's Trainer"
+)
 
 
 class ScriptModel:
@@ -31,16 +33,20 @@ class ScriptModel:
         self.module = torch.nn.ModuleDict(dict(zip(given, self.modules))) if isinstance(given, Mapping) else torch.nn.ModuleList(self.modules)
 
     def check(self, interface: str) -> None:
-        """Refuses a sharded model, and a group whose processes cannot reach each other."""
+        """Refuses other shards than FSDP2's, and a group whose processes cannot reach each other."""
+        sharded.reshard(self.module)
         kinds = {kind.__name__ for part in [*self.module.modules(), *self.module.parameters()] for kind in type(part).__mro__}
-        if kinds & {"FullyShardedDataParallel", "FSDPModule", "DTensor"}:
+        if "FullyShardedDataParallel" in kinds or kinds & {"FSDPModule", "DTensor"} and not sharded.units(self.module):
             raise UsageError(SHARDED)
+        for name, p in self.module.named_parameters():
+            if sharded.is_sharded(p) and not sharded.is_supported(p):
+                raise UsageError(f"{name} has a placement that Laconic cannot exchange: it takes one Shard(0), on a mesh of all the worker's processes")
         if group.current.size > 1 and interface == "laconic.steps":
             raise UsageError("--processes-per-worker needs laconic.sync or laconic.prepare, and the script has laconic.steps")
         if group.current.size > 1 and not torch.distributed.is_initialized():
             raise UsageError(
                 f"--processes-per-worker needs a script for torchrun: call init_process_group before {interface}, and wrap the"
-                " model in DistributedDataParallel"
+                " model in DistributedDataParallel or fully_shard"
             )
 
     def trained(self, held: Container[int]) -> TrainedParameters:

@@ -11,6 +11,7 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
+from laconic._exchange import sharded
 from laconic._exchange.buffers import STATISTICS, Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.trained_parameters import Spans, in_window
@@ -39,7 +40,7 @@ class Soundness:
     def is_sound(self, reported: Spans, steps: int) -> bool:
         """Call it after the report's downloads. steps: those of the round."""
         sums = [*self._maxima, *(float(self._exchange.vector[in_window(span)].sum()) for span in reported if not group.current.process)]
-        if group.current.from_leader(lambda: all(map(math.isfinite, sums))):
+        if all(self._exchange.trained.on_holders(lambda: all(map(math.isfinite, sums)))):
             self._sound_steps += steps
             return True
         self.accidents, self._sound_steps = 1 + self.accidents * (self._sound_steps < FORGOTTEN_AFTER), 0
@@ -71,13 +72,14 @@ class Soundness:
         """A parameter gets its saved moments. Without sound ones it begins anew, so that Adam corrects their bias again."""
         inner = getattr(optimizer, "optim", optimizer)  # of a ZeroRedundancyOptimizer
         for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
-            if p.grad is not None and _device.is_plain(p.grad):
-                p.grad.nan_to_num_(0, 0, 0)
+            if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
+                sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), saved.get(index, {})
-            if _are_finite(_moments(state)):
+            is_sound = _are_finite(_moments(state))
+            if all(group.current.all_gather(is_sound)) if sharded.is_sharded(p) else is_sound:
                 continue
             if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
-                state.update({key: state[key].copy_(each) if torch.is_tensor(state[key]) else each for key, each in earlier.items()})
+                state.update({key: sharded.assign(state[key], each) if torch.is_tensor(state[key]) else each for key, each in earlier.items()})
             elif is_eager:
                 for each in _moments(state):
                     each.zero_()
@@ -86,7 +88,7 @@ class Soundness:
 
 
 def _moments(state: Any) -> list[torch.Tensor]:
-    values = state.values() if isinstance(state, dict) else ()
+    values = map(sharded.local, state.values()) if isinstance(state, dict) else ()
     return [each.detach() for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
 
 

@@ -9,7 +9,8 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange.trained_parameters import TrainedParameters
+from laconic._exchange import sharded
+from laconic._exchange.trained_parameters import TrainedParameters, as_real
 from laconic._loop.logged_metrics import LoggedMetrics
 from laconic.errors import UsageError
 
@@ -48,8 +49,8 @@ class Status:
         That function takes the worker's number, and refuses processes whose models differ.
         """
         logged.download(downloads)
-        samples: list[torch.Tensor] = []
-        for tensor in trained.tensors() if group.current.size > 1 else ():
+        samples = [torch.zeros(0, device="cpu")]
+        for tensor in [as_real(p.detach()) for p in trained.parameters if group.current.size > 1 and not sharded.is_sharded(p)]:
             downloads.add(tensor.reshape(-1)[:: tensor.numel() // COMPARED | 1].to(torch.float32, copy=True), samples.append)
 
         def of_worker(worker: int) -> tuple[dict[str, float], dict[str, float]]:
@@ -61,7 +62,7 @@ class Status:
             if not all(np.allclose(models[0], each, rtol=1e-4, atol=1e-7, equal_nan=True) for each in models):
                 raise UsageError(
                     f"the processes of worker {worker} have different models after their steps: wrap all that is"
-                    " trained in DistributedDataParallel, which averages their gradients"
+                    " trained in DistributedDataParallel or fully_shard, which average their gradients"
                 )
             return _combined(all_means), _combined(statuses)
 

@@ -15,6 +15,7 @@ from torch.utils.data import DataLoader
 from laconic import _device
 from laconic._channel import group
 from laconic._data.sized_iterable import SizedIterable
+from laconic._exchange import sharded
 from laconic._loop import own_counts, source
 from laconic._loop.block import Block, Range
 from laconic._loop.checkpoint import Position
@@ -121,7 +122,7 @@ class WorkerBlock(Block):
         loop.leave(f"the script has left its loop {self._unfinished}" if self._unfinished else "")
         with torch.no_grad():
             for tensor, value in own:
-                tensor.copy_(value)
+                sharded.local(tensor).copy_(value)
         return isinstance(error, Stopped)
 
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
@@ -137,7 +138,8 @@ class WorkerBlock(Block):
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
             " model.safetensors has those of the last exchange."
         )
-        return [(tensor, _device.to_host(tensor, copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
+        loop.trained.reshard()
+        return [(tensor, _device.to_host(sharded.local(tensor), copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
 
     def _watches_weights(self) -> bool:
         """Whether to watch for loaded weights. Without merges they are averaged, and an optimizer with copies may switch them itself."""

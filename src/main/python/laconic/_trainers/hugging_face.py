@@ -16,6 +16,7 @@ from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 
 from laconic._channel import group
 from laconic._data.shard import length
+from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
@@ -108,7 +109,10 @@ class HuggingFaceLoop(TrainerLoop):
     def _train(self, train: Method, resume_from_checkpoint: Any = None, *more: Any, **named: Any) -> Any:
         trainer = self.trainer
         self._check()
+        sharded.reshard(trainer.model)
         trainer.create_optimizer()
+        if trainer.is_fsdp_enabled:
+            self._shard_model()
         scaler = {"scaler": trainer.accelerator.scaler} if trainer.accelerator.scaler else {}
         self.loop.admission.accumulation = trainer.args.gradient_accumulation_steps
         self._best = BestCheckpoint(self, "best")
@@ -116,6 +120,19 @@ class HuggingFaceLoop(TrainerLoop):
             self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
         output = self._train_in_run(train, resume_from_checkpoint, scaler, *more, **named)
         return output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output
+
+    def _shard_model(self) -> None:
+        """The trainer would replace the parameters by shards when the run has begun. So that happens now, and not again."""
+        trainer, accelerator = self.trainer, self.trainer.accelerator
+        model, optimizer = accelerator.prepare(trainer.model, trainer.optimizer)
+
+        def prepare_once(prepare: Method, *objects: Any, **named: Any) -> Any:
+            if len(objects) != 2 or objects[0] is not trainer.model:
+                return prepare(*objects, **named)
+            accelerator._models, accelerator._optimizers = [model], [optimizer]  # The trainer has cleared them meanwhile.
+            return model, optimizer
+
+        wrap(accelerator, "prepare", prepare_once)
 
     def _train_in_run(self, train: Method, checkpoint: Any, objects: dict[str, Any], *more: Any, **named: Any) -> Any:
         trainer = self.trainer
@@ -130,7 +147,7 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _check(self) -> None:
         trainer = self.trainer
-        if trainer.is_fsdp_enabled or trainer.is_deepspeed_enabled:
+        if trainer.is_fsdp_enabled and not getattr(trainer.accelerator, "is_fsdp2", False) or trainer.is_deepspeed_enabled:
             self.refuse(SHARDED)
         if trainer.model_init or trainer.args.auto_find_batch_size:
             self.refuse("model_init and auto_find_batch_size begin the training anew: give the trainer a model and a batch size")
@@ -237,7 +254,8 @@ class HuggingFaceLoop(TrainerLoop):
         self.with_common_model(save, *arguments, **named)
         if trainer.args.load_best_model_at_end and state.best_global_step == state.global_step:
             state.best_model_checkpoint = state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
-            self._best.keep(state.global_step, lambda: weights_of(self.model()))
+            weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
+            self._best.keep(state.global_step, lambda: weights)
 
     def _folder_of(self, step: int | None) -> str:
         return os.path.join(self.trainer.args.output_dir, f"checkpoint-{step}")
@@ -256,7 +274,7 @@ class HuggingFaceLoop(TrainerLoop):
         on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
         if not self._best.agree(step, from_disk if on_disk else None, {}):
             raise UsageError(f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart")
-        model.load_state_dict(self._best.read(), strict=False)
+        sharded.load_state(model, self._best.read(), strict=False)
         state.best_model_checkpoint = self._folder_of(self._best.step)
         if self.writes_files and (not on_disk or step != self._best.step):  # This worker was away at that step.
             trainer.save_model(state.best_model_checkpoint, _internal_call=True)

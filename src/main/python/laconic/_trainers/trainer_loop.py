@@ -19,7 +19,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
-from laconic._exchange import transfer
+from laconic._exchange import sharded, transfer
 from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
@@ -216,19 +216,19 @@ class TrainerLoop:
     def meeting_at_end(self, place: str, value: Any) -> list[Any]:
         """As `meeting_at`, after the last step. A worker that has stopped early waits for those that still train."""
         self._report_early_stop()
-        found, loop = self.meeting_at(place, value), self.loop
+        own = [not group.current.process, value]
+        found, loop = self.meeting_at(place, own), self.loop
         is_early = loop.connection.stopping or self.has_run_dry
-        if self.training and is_early and not loop.ended and len(found) < loop.sharing.workers * group.current.size:
+        if self.training and is_early and not loop.ended and sum(is_leader for is_leader, _ in found) < loop.sharing.workers:
             loop.average(leaves=True)
-            found = self.meeting_at(place, value)
-        return found
+            found = self.meeting_at(place, own)
+        return [each for _, each in found]
 
     def within_worker(self, value: Any) -> list[Any]:
         """Gathers a value from each process of this worker."""
         if group.current.size == 1:
             return [value]
-        encoded = group.current.gather(transfer.encode(value))
-        return [transfer.decode(each) for each in group.current.from_leader(lambda: encoded)]
+        return [transfer.decode(each) for each in group.current.all_gather(transfer.encode(value))]
 
     def with_common_model(self, method: Method, *arguments: Any, **named: Any) -> Any:
         self.average()
@@ -290,10 +290,11 @@ def in_turn() -> Iterator[None]:
 
 
 def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
-    """A copy of the model's tensors on the host, without frozen parameters."""
+    """A copy of the model's tensors on the host, without frozen parameters. For a sharded model all processes must call it."""
     state = unwrapped(model).state_dict(keep_vars=True)
     plain = {name: each for name, each in state.items() if torch.is_tensor(each)}
-    return {name: _device.to_host(each, copy=True) for name, each in plain.items() if each.requires_grad or not isinstance(each, Parameter)}
+    kept = {name: each for name, each in plain.items() if each.requires_grad or not isinstance(each, Parameter)}
+    return dict(sharded.gathered({name: each if sharded.is_sharded(each) else _device.to_host(each, copy=True) for name, each in kept.items()}))
 
 
 def rows_of(batch: Any) -> int:

@@ -154,14 +154,9 @@ class RecipesTest {
     }
 
     @Test
-    void aShardedModelIsRefused() throws Exception {
-        String script =
-                Files.readString(RECIPES.resolve("ddp.py")).replace("= DistributedDataParallel(", "= fully_shard(");
-        Files.writeString(directory.resolve("fsdp.py"), "from torch.distributed.fsdp import fully_shard\n" + script);
-
-        Cli run = train(RECIPES, "fsdp.py", "--processes-per-worker 2");
-
-        assertThat(run.code()).as(run.toString()).isEqualTo(2);
-        assertThat(run.err()).contains("the model is sharded, as by FSDP");
+    void aShardedGroupWithTheAutomaticSettings() throws Exception {
+        assertThat(printed("fsdp.py", "--processes-per-worker 2 --set local.steps=auto"))
+                .contains("2 workers of 2 processes; 64 batches of 24")
+                .containsPattern("accuracy 0\\.9\\d+ after 192 steps");
     }
 }
