@@ -36,6 +36,7 @@ class Worker:
     def __init__(self, run, rank, returning):
         self.run, self.rank, self.returning = run, rank, returning
         self.pending, self.call, self.answer = False, None, None
+        self.kept = []  # the rounds of the checkpoints beside which its state is on the disk
         self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
@@ -69,9 +70,9 @@ class Worker:
     def send(self, fields, data=b""):
         self._socket.sendall(json.dumps({**fields, "bytes": len(data)} if data else fields).encode() + b"\n" + data)
 
-    def receive(self):
+    def receive(self, until=lambda: False):
         """The next reply or call, and its bytes."""
-        while True:
+        while not until():
             line = self._lines.readline()
             assert line, f"worker {self.rank} has hung up"
             fields = json.loads(line)
@@ -80,6 +81,8 @@ class Worker:
                 return fields, data
             if "copy" in fields:
                 self._copy(fields["copy"], fields["range"])
+            elif "kept" in fields:
+                self.kept.append(fields["kept"])
             else:
                 self.run.on_progress(self.rank, fields, data)
 
@@ -272,8 +275,13 @@ class Run:
         x, rounds = self.x, list(self.rounds)
         self.train(1, keep=True)
         self.request("look")  # A loop reads this request when it has ended its step.
-        self.kill()
+        self.await_kept(len(rounds)).kill()
         self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
+        return self
+
+    def await_kept(self, round):
+        for worker in self.workers.values():
+            worker.receive(until=lambda worker=worker: round in worker.kept)
         return self
 
     def _unread(self, rank):

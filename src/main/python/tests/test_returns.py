@@ -143,12 +143,25 @@ def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_r
     run = new_run(adam()).start().train(1)
     run.kill(1) if restarts else None
     run.train(2, without=[1])
-    (run.start(1, returning=True) if restarts else run).prepare_return(1).train(1, keep=True).train(2).kill()
+    (run.start(1, returning=True) if restarts else run).prepare_return(1).train(1, keep=True).train(2)
+    run.request("keep")  # It waits for the earlier saves.
+    run.kill()
     saved = torch.load(run.folder / "worker-1.state-3", weights_only=False)
     assert (saved["round"], saved["position"]["step"]) == (3, 8)
     del run.rounds[3:], run.warnings[:]
     run.start(1, returning=True).train(1)
     assert not run.warnings and run.statuses[1][-1]["step"] == 10
+
+
+def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
+    run = new_run(script(ADAM.replace("laconic._loop.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")), workers=1)
+    os.mkfifo(run.folder / "disk")
+    run.start().train(1).train(1, keep=True).train(2)
+    assert not run.workers[0].kept and not (run.folder / "worker-0.state-1").exists()
+    (run.folder / "disk").write_text("")
+    run.await_kept(1)
+    saved = torch.load(run.folder / "worker-0.state-1", weights_only=False)["states"]["Adam"]["state"]
+    assert [{key: value.tolist() for key, value in each.items()} for each in saved.values()] == first(run.rounds[1], 0, "before")
 
 
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):

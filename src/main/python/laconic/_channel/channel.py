@@ -62,6 +62,7 @@ class Channel:
         self._last_sent = time.monotonic()
         self._handling = False
         self._released = False
+        self._sending = threading.RLock()  # The thread that completes a save tells the JVM so.
         self._input = connection.makefile("rb")
         self.has_loop = False
         """A training loop ends by an exception when the channel closes, so it gets time to finish even during a request."""
@@ -97,7 +98,7 @@ class Channel:
 
     def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
         self._handling = "progress" in reply
-        with suppress(ConnectionError):  # `receive` will notice the closed channel.
+        with self._sending, suppress(ConnectionError):  # `receive` will notice the closed channel.
             self._connection.sendall(json.dumps({**reply, "bytes": len(data)} if data else reply).encode() + b"\n")
             if data:
                 self._connection.sendall(data)

@@ -6,10 +6,12 @@ import copy
 import glob
 import os
 import shutil
+import threading
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass, field
+from importlib import import_module
 from typing import Any, Callable
 
 import torch
@@ -167,6 +169,7 @@ class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
     The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any group can read it.
+    The training stands still until the system's cache has the bytes. A thread then waits for the disk, and gives the file its name.
     """
 
     def __init__(self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False) -> None:
@@ -175,6 +178,7 @@ class StateFiles:
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
+        self._completing: threading.Thread | None = None
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
@@ -183,6 +187,7 @@ class StateFiles:
         """
         if not self._path:
             return None
+        group.current.from_leader(self.wait)
         for later in [path for each, path in _beside_checkpoints(self._path).items() if each > round]:
             if not group.current.process:
                 os.remove(later)
@@ -210,35 +215,47 @@ class StateFiles:
 
     def is_due(self) -> bool:
         """Whether it is time for a periodic save."""
-        return bool(self._path) and time.monotonic() >= self._next
+        return bool(self._path) and time.monotonic() >= self._next and not (self._completing and self._completing.is_alive())
 
     def is_quick(self) -> bool:
         """Whether a departing worker has time for a save. The others wait for it meanwhile."""
+        self.wait()
         return self._seconds <= QUICK_SECONDS
 
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
-        self._write(saved(), str(self._path))
-        self.pause_after(time.monotonic() - began)
+        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began))
 
     def pause_after(self, seconds: float) -> None:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
-    def save_beside_checkpoint(self, saved: SavedState) -> bool:
-        """Retains the previous file too, because the run's new checkpoint is not complete yet. Returns whether the state is on the disk."""
-        if not self._path or not self._write(saved, f"{self._path}-{saved['round']}"):
-            return False
-        beside = _beside_checkpoints(self._path)
+    def save_beside_checkpoint(self, saved: SavedState, on_disk: Callable[[], None] | None = None) -> None:
+        """on_disk: another thread calls it when the state is on the disk. Without it, this call waits for the disk."""
+
+        def then(has_worked: bool) -> None:
+            if has_worked:
+                self._remove_old()
+                if on_disk:
+                    on_disk()
+
+        if self._path:
+            self._write(saved, f"{self._path}-{saved['round']}", then)
+        if not on_disk:
+            self.wait()
+
+    def _remove_old(self) -> None:
+        """Retains the previous file too, because the run's new checkpoint is not complete yet."""
+        beside = _beside_checkpoints(str(self._path))
         for old in sorted(beside)[:-2]:
             os.remove(beside[old])
         if len(beside) > 2:
             self._remove_former_ranks(min(beside))
-        return True
 
     def save_last(self, saved: SavedState) -> None:
         """Saves the state of a run that has ended, in place of this worker's other states."""
-        if self._path and self.save_beside_checkpoint(saved):
+        self.save_beside_checkpoint(saved)
+        if self._path and not self._is_failing and not group.current.process:
             for file in [self._path, *(file for round, file in _beside_checkpoints(self._path).items() if round != saved["round"])]:
                 with suppress(FileNotFoundError):
                     os.remove(file)
@@ -251,28 +268,56 @@ class StateFiles:
                 with suppress(FileNotFoundError):
                     os.remove(file)
 
-    def _write(self, saved: SavedState, path: str) -> bool:
-        """Writes atomically, and returns whether that has worked. After a failure the training continues, and the next save tries again."""
-        temporary = f"{self._path}.new"
+    def wait(self) -> None:
+        """Returns when the last save is on the disk, or has failed."""
+        if self._completing:
+            self._completing.join()
+
+    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
+        """Writes atomically. then: learns whether that has worked. After a failure the training continues, and the next save tries again."""
+        self.wait()
         try:
             saved = sharded.gathered(saved) if self._is_sharded else saved
             if group.current.process:
-                return False
+                return
             os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-            with open(temporary, "wb") as file:
+            with open(f"{self._path}.new", "wb") as file, _without_checksums():
                 torch.save(saved, file)
-                file.flush()
-                os.fsync(file.fileno())
-            os.replace(temporary, path)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
-            with suppress(OSError):
-                os.remove(temporary)
-            if not self._is_failing:
-                self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
-            self._is_failing = True
+            self._fail(path, error)
+            then(False)
         else:
+            try:
+                thread = threading.Thread(target=self._complete, args=[path, then])
+                thread.start()
+                self._completing = thread
+            except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
+                self._complete(path, then)
+
+    def _complete(self, path: str, then: Callable[[bool], None]) -> None:
+        try:
+            with open(f"{self._path}.new", "r+b") as file:
+                os.fsync(file.fileno())
+            os.replace(file.name, path)
             self._is_failing = False
-        return not self._is_failing
+        except OSError as error:
+            self._fail(path, error)
+        then(not self._is_failing)
+
+    def _fail(self, path: str, error: Exception) -> None:
+        with suppress(OSError):
+            os.remove(f"{self._path}.new")
+        if not self._is_failing:
+            self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
+        self._is_failing = True
+
+
+def _without_checksums() -> AbstractContextManager[Any]:
+    """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
+    with suppress(ImportError):
+        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch("save.compute_crc32", False)
+        return patch
+    return nullcontext()
 
 
 def _room(path: str) -> str:

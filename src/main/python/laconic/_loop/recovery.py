@@ -123,6 +123,7 @@ class Recovery:
     def save_if_quick(self) -> None:
         if group.current.from_leader(self._files.is_quick):
             self._save()
+            self._files.wait()
 
     def _save(self) -> None:
         if self.consolidate():
@@ -135,8 +136,7 @@ class Recovery:
             model = self._rounds.saved() if with_model else None
             waiting = {"averaging": self._meetings.is_averaging, "unfrozen": self._buffer_rounds.unfrozen}
             own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
-            if self._files.save_beside_checkpoint({**self._saved(), **own}) and not with_model:
-                self._tell_kept(self._connection.round)
+            self._files.save_beside_checkpoint({**self._saved(), **own}, None if with_model else self._telling_kept(self._connection.round))
             self._save_again = own if self._position.unfinished == "epoch" else None
 
     def save_last(self, round: int) -> None:
@@ -148,8 +148,8 @@ class Recovery:
         """This worker's newest saved state; empty if it has none."""
         return self._files.newest(self._connection.round, self._peers.devices) or {}
 
-    def _tell_kept(self, round: int) -> None:
-        self._connection.tell({"kept": round, "kept_step": self._position.step})
+    def _telling_kept(self, round: int) -> Callable[[], None]:
+        return partial(self._connection.tell, {"kept": round, "kept_step": self._position.step})
 
     def keep(self) -> None:
         """The JVM has written a checkpoint of the open round's common model."""
@@ -162,8 +162,8 @@ class Recovery:
             return
         if not self.target:
             self.save_beside_checkpoint(with_model=False)
-        elif self._saves and self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}):
-            self._tell_kept(self._kept_round)
+        elif self._saves:
+            self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}, self._telling_kept(self._kept_round))
         if self.target or not self._connection.missed:
             self._kept_round = None
 
@@ -201,6 +201,7 @@ class Recovery:
             own, is_recent = None, round - connection.round <= RECENT_ROUNDS
             if self.needs_restart and round - connection.round > self._rounds.fragments:
                 self._save()
+                self._files.wait()
                 return {"restart": True}
         else:
             self._use_folder(request.get("folder"))
