@@ -35,7 +35,6 @@ if TYPE_CHECKING:
 OK, NOTE, FAILED = "ok", "note", "failed"
 PREFIX = "laconic-check "
 INTERFACES = "laconic.sync", "laconic.steps", "laconic.prepare", "laconic.serve"
-FSDP_SECONDS = 90
 SHAPES = (2000, 2000), (2000,)
 """The parameters of the model that a device reports and merges."""
 
@@ -64,7 +63,8 @@ def checks(folder: str, script: str | None) -> Iterator[Check]:
     yield from check_libraries(used if "laconic.prepare" in used else frozenset())
     if pytorch.verdict == OK:
         yield from check_devices(folder)
-        yield from check_fsdp(needed=any(map(_names_fsdp, source.files_of(script) if script else ())))
+        if script and any(map(_names_fsdp, source.files_of(script))):
+            yield check_fsdp()
     if script:
         yield from check_script(script, interfaces)
 
@@ -115,26 +115,21 @@ def _names_fsdp(path: str) -> bool:
     return False
 
 
-def check_fsdp(needed: bool) -> Iterator[Check]:
-    """Starts a group on all GPUs, or two processes on the CPU. That takes seconds, so it needs several GPUs or a script with FSDP."""
+def check_fsdp() -> Check:
+    """Starts a group on all GPUs, or two processes on the CPU."""
     from laconic import _device
     from laconic._channel import group
     from laconic._exchange import sharded_check
 
     gpus = sum(each.startswith("cuda") for each in _device.accelerators())
-    if not needed and gpus < 2:
-        return
-    device, count = ("cuda", gpus) if gpus > 1 else ("cpu", 2)
+    device, count = ("cuda", gpus) if gpus else ("cpu", 2)
     command = [sys.executable, "-c", group.FOLLOWER, sharded_check.__file__, device]
-    variables = {**os.environ, "LACONIC_PROCESSES": str(count), "LACONIC_SEED": "0"}
-    try:
-        subprocess.run(command, env=variables, capture_output=True, text=True, timeout=FSDP_SECONDS, check=True)
-    except subprocess.SubprocessError as error:
-        lines = error.stderr.splitlines() if isinstance(error, subprocess.CalledProcessError) else []
-        cause = next((line.strip() for line in lines if "Error: " in line), str(error).rpartition("' ")[2])
-        yield Check("FSDP2", FAILED if needed else NOTE, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
-    else:
-        yield Check("FSDP2", OK, f"{count} processes on {device} step, report, merge and save their shards")
+    variables = {"LACONIC_PROCESSES": str(count), "LACONIC_USUAL_PROCESSES": "2", "LACONIC_SEED": "0"}  # One GPU is a group, too.
+    ended = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
+    if ended.returncode:
+        cause = next((line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}")
+        return Check("FSDP2", FAILED, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
+    return Check("FSDP2", OK, f"a group of {count} on {device} steps, reports, merges and saves its shards")
 
 
 def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:

@@ -61,12 +61,14 @@ def test_a_failed_save_leaves_no_file_and_the_next_one_works(tmp_path):
     files, limits = StateFiles(str(tmp_path / "worker-0.state"), warnings.append), resource.getrlimit(resource.RLIMIT_FSIZE)
     resource.setrlimit(resource.RLIMIT_FSIZE, (1000, limits[1]))
     try:
-        saved = [files.save_beside_checkpoint(state) for _ in range(2)]
+        for _ in range(2):
+            files.save_beside_checkpoint(state, lambda: warnings.append("kept"))
     finally:
         resource.setrlimit(resource.RLIMIT_FSIZE, limits)
-    assert saved == [False, False] and not list(tmp_path.iterdir())
+    assert not list(tmp_path.iterdir())
     assert len(warnings) == 1 and str(tmp_path) in warnings[0] and "MB are free" in warnings[0]
-    assert files.save_beside_checkpoint(state) and files.newest(3, [])["round"] == 3
+    files.save_beside_checkpoint(state)
+    assert files.newest(3, [])["round"] == 3
 
 
 LATE = """

@@ -91,7 +91,8 @@ def test_a_worker_without_any_state_warns(new_run):
 
 
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
-    often = "laconic._loop.checkpoint.EVERY_SECONDS = laconic._loop.checkpoint.COST = 0"
+    often = "saving = laconic._loop.checkpoint; saving.EVERY_SECONDS = saving.COST = 0; save = saving.StateFiles.save_periodically"
+    often += "; saving.StateFiles.save_periodically = lambda files, saved: (save(files, saved), files.wait())"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
     run.request("look")  # The worker saves after it has answered the round.
     run.kill()

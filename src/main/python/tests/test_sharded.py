@@ -8,7 +8,7 @@ import numpy as np
 import pytest
 from forks import PACKAGE
 
-from laconic import doctor
+from laconic import doctor, tensorfile
 
 SCRIPT = """
     import json
@@ -26,7 +26,8 @@ SCRIPT = """
         dist.init_process_group("gloo")
         mesh = init_device_mesh("cpu", tuple(shape.values()), mesh_dim_names=tuple(shape))
         fully_shard(model[0], mesh=mesh, **options)
-        fully_shard(model, mesh=mesh)
+        fully_shard(model, mesh=mesh, ignored_params={{model[2].bias}})
+        model[2].bias.register_hook(lambda grad: dist.all_reduce(grad := grad / size) or grad)
     optimizer = Adam(model.parameters(), 0.03)
     data = range(48)
     loader = DataLoader(data, 12 // size, {order})
@@ -142,4 +143,30 @@ def test_refusals(groups, text, error):
 
 def test_the_doctor_tries_a_group(monkeypatch):
     monkeypatch.setenv("PYTHONPATH", PACKAGE)
-    assert list(doctor.check_fsdp(needed=True)) == [("FSDP2", "ok", "2 processes on cpu step, report, merge and save their shards")]
+    assert doctor.check_fsdp() == ("FSDP2", "ok", "a group of 2 on cpu steps, reports, merges and saves its shards")
+
+
+def test_a_sharded_trainer_ends_with_its_best_model(groups):
+    """Accelerate ignores the trainer's `fsdp` on a CPU, so the script sets what that would."""
+    text = """
+        from accelerate import PartialState
+        from accelerate.utils import DistributedType, FullyShardedDataParallelPlugin
+        from transformers import Trainer, TrainingArguments
+        class Model(nn.Sequential):
+            def forward(self, labels):
+                loss = toy.loss(self[0], labels)
+                return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
+        arguments = TrainingArguments(
+            "out", num_train_epochs=2, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
+            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True
+        )
+        trainer = Trainer(Model(nn.Linear(4, 3)), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(32)), list(range(4)))
+        trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(fsdp_version=2, state_dict_type="FULL_STATE_DICT")
+        trainer.accelerator.state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
+        trainer.is_fsdp_enabled = True
+        laconic.prepare(trainer).train()
+        toy.record(final=trainer.model[0].weight.full_tensor())
+    """
+    run = groups(text, workers=1).start().train().finish()
+    best, last = (tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors")["0.weight"].tolist() for step in (4, 8))
+    assert run.codes == {0: 0} and run.values("final") == [[best]] and run.model["0.weight"].tolist() == best != last

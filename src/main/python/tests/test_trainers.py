@@ -99,6 +99,7 @@ def test_hugging_face_ends_with_the_best_model_and_counts_all_workers(new_run, h
     best = lists(load_file(run.folder / "out-0/checkpoint-4/model.safetensors"))
     assert run.values("final") == [[best]] * 2 and lists(run.model) == best
     assert best != lists(load_file(run.folder / "out-0/checkpoint-12/model.safetensors"))
+    assert run.values("totals")[0][0][0] == pytest.approx(np.mean(run.values("loss")))
     if how is None:
         tokens = np.sum(run.values("tokens"))
         assert run.values("totals") == [[pytest.approx([np.mean(run.values("loss")), tokens, 6 * 5 * tokens])]] * 2

@@ -36,6 +36,10 @@ class Average:
         self._counts: dict[str, Any] = {}
         self._pairs = mirrors.pairs(mirror)
 
+    @property
+    def kind(self) -> str:
+        return type(self._owner).__name__
+
     def pairs(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
         """Each tensor, and the trained parameter that it follows. A script may replace the tensors of a list or dict."""
         return self._pairs if isinstance(self._mirror, torch.nn.Module) else self._mirrors.pairs(self._mirror)

@@ -241,6 +241,7 @@ class Passes:
                 check_unshared(loop.sharing)
         exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
+        averages = ", ".join(each.kind for each in loop.averages.all if loop.pace)
         parts = [
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
             + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
@@ -250,6 +251,7 @@ class Passes:
             "the learning rate follows the workers" if loop.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
             f"averaged as an EMA if it changes: {', '.join(loop.mirrors)}" if loop.mirrors else "",
+            averages and f"decays as an EMA for all workers' steps if it changes: {averages}",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
             end,
         ]

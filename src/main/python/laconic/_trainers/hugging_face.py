@@ -20,6 +20,7 @@ from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
+from laconic._trainers.run_loss import RunLoss
 from laconic._trainers.target_counts import TargetCounts
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
 from laconic.errors import UsageError
@@ -34,7 +35,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._epoch = self._steps_per_epoch = self._first_step = 0
         self._epoch_began = 0  # the step; only a stream's epochs need it
         self._tokens = 0  # the trainer's count after the last step
-        self._targets = TargetCounts()
+        self._targets, self._run_loss = TargetCounts(), RunLoss()
         events = {
             "on_train_begin": self._on_train_begin,
             "on_epoch_end": self._on_epoch_end,
@@ -69,7 +70,8 @@ class HuggingFaceLoop(TrainerLoop):
 
     def trainer_state(self) -> dict[str, Any]:
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
-        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, "stream": [self._epoch, self._epoch_began]}
+        own = {"stream": [self._epoch, self._epoch_began], "loss": [float(self._run_loss.total), int(self._run_loss.steps)]}
+        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, **own}
 
     def _stateful_callbacks(self) -> list[Any]:
         kind = import_module("transformers.trainer_callback").ExportableState
@@ -183,6 +185,8 @@ class HuggingFaceLoop(TrainerLoop):
         if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
             self.trainer._step = (self.first_batch() or (0, 0))[1]
         self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
+        total, steps = (self.restored or {}).get("loss", (0.0, 0))
+        self._run_loss = RunLoss(total, steps, state.global_step)
 
     def _on_epoch_end(self) -> None:
         state = self.trainer.state
@@ -208,6 +212,8 @@ class HuggingFaceLoop(TrainerLoop):
             if self.restored:  # The trainer counts this epoch's batches from the restart.
                 state.epoch = self.loop.status.epoch
         self.loop.logged.add({"loss": self._loss})
+        if self._loss is not None:
+            self._run_loss.add(self._loss, self._reached)
         self._loss = None
         self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self._counted_workers
         self.after_step()
@@ -244,8 +250,11 @@ class HuggingFaceLoop(TrainerLoop):
         """The trainer logs its final metrics, and then returns the same dict."""
         if self.training and "train_loss" in logs:
             state = self.trainer.state
-            found = self.meeting_at("end", [logs["train_loss"], self._steps_taken()])
-            logs["train_loss"] = sum(loss * steps for loss, steps in found) / max(1, sum(steps for _, steps in found))
+            has_all_steps = not self._first_step and not group.current.process
+            own = [logs["train_loss"], self._run_loss.mean(), self._steps_taken(), has_all_steps]
+            exact, estimated, steps, complete = zip(*self.meeting_at("end", own))
+            losses = exact if sum(complete) == self.loop.sharing.workers else estimated
+            logs["train_loss"] = sum(loss * count for loss, count in zip(losses, steps)) / max(1, sum(steps))
             logs["total_flos"] = state.total_flos
         log(logs, *more, **named)
 

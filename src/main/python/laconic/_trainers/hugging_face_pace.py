@@ -53,6 +53,10 @@ class OwnPaceLoop(HuggingFaceLoop):
     def trainer_state(self) -> dict[str, Any]:
         return {**super().trainer_state(), "counted": self._counted}
 
+    def description(self) -> tuple[str, str]:
+        names = ", ".join(type(each).__name__ for each in self._periodic)
+        return super().description()[0], names and f"on_step_end is called for all workers' steps: {names}"
+
     def first_batch(self) -> tuple[int, int] | None:
         first = super().first_batch()
         return first and (first[0], 0)

@@ -1,0 +1,51 @@
+"""Tests that two sites with FSDP2 fine-tune a pretrained model through a kill, as well as unsharded groups do. `-s` prints the losses."""
+
+import json
+import shutil
+from pathlib import Path
+
+import pytest
+from job import Job, again, kill, steps
+
+HERE = Path(__file__).parent
+STEPS = 160
+
+
+def fine_tune(folder, trained, layout):
+    """Returns the first machine's folder."""
+    words = [trained, layout, str(STEPS)]
+    with Job(folder, 2, [HERE / "fine_tuning.py"], words, padding=2, options=["--processes-per-worker", "2"]) as job:
+        result = job.run([steps(10), kill(1), again(1), steps(2)])
+    print(trained, layout, "steps:", [len(each.steps()) for each in job.machines], f"in {result.seconds:.0f} s")
+    assert result.exit_codes == [0, 0]
+    first, second = ([json.loads((each.folder / f"process-{k}.json").read_text()) for k in (0, 1)] for each in job.machines)
+    assert first == second
+    assert [each["parameters"] for each in first] == pytest.approx([7.04e6 if layout == "sharded" else 14.08e6] * 2, rel=0.01)
+    return job.first.folder
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("trained", ["full", "lora"])
+def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monkeypatch, trained):
+    monkeypatch.syspath_prepend(HERE.parents[2] / "src/main/python")
+    import fine_tuning
+    import torch
+    from peft import PeftModel
+    from safetensors.torch import load_file
+    from transformers import AutoModelForCausalLM
+
+    rows = fine_tuning.all_rows()[: fine_tuning.TEST_ROWS]
+    loss = torch.no_grad()(lambda model: model(rows, labels=rows).loss.item())
+    losses = {"pretrained": loss(fine_tuning.pretrained())}
+    monkeypatch.setenv("HF_HUB_OFFLINE", "1")  # The machines reach only each other.
+    for layout in "sharded", "whole":
+        folder = fine_tune(tmp_path / layout, trained, layout)
+        saved = folder / "final"
+        model = AutoModelForCausalLM.from_pretrained(saved) if trained == "full" else PeftModel.from_pretrained(fine_tuning.pretrained(), saved)
+        of_run, state = load_file(max(folder.glob("runs/*/model.safetensors"))), model.state_dict()
+        assert of_run and all(torch.equal(state[name], each) for name, each in of_run.items())
+        losses[layout] = loss(model)
+        shutil.rmtree(folder)
+    print(trained, losses)
+    assert losses["sharded"] == pytest.approx(losses["whole"], rel=0.01)
+    assert losses["sharded"] < 0.95 * losses["pretrained"]
