@@ -10,11 +10,13 @@ import glob
 import json
 import os
 import platform
+import subprocess
 import sys
 import tempfile
 import time
 import tokenize
 from collections.abc import Iterator
+from contextlib import suppress
 from importlib import metadata, util
 from importlib.machinery import PathFinder
 from typing import TYPE_CHECKING, Callable, NamedTuple
@@ -61,6 +63,8 @@ def checks(folder: str, script: str | None) -> Iterator[Check]:
     yield from check_libraries(used if "laconic.prepare" in used else frozenset())
     if pytorch.verdict == OK:
         yield from check_devices(folder)
+        if script and any(map(_names_fsdp, source.files_of(script))):
+            yield check_fsdp()
     if script:
         yield from check_script(script, interfaces)
 
@@ -103,6 +107,29 @@ def check_devices(folder: str) -> Iterator[Check]:
     for device in ["cpu", *gpus]:
         for dtype in torch.float32, torch.bfloat16:
             yield check_exchange(device, dtype, folder)
+
+
+def _names_fsdp(path: str) -> bool:
+    with suppress(OSError), open(path, "rb") as file:
+        return b"fsdp" in file.read()
+    return False
+
+
+def check_fsdp() -> Check:
+    """Starts a group on all GPUs, or two processes on the CPU."""
+    from laconic import _device
+    from laconic._channel import group
+    from laconic._exchange import sharded_check
+
+    gpus = sum(each.startswith("cuda") for each in _device.accelerators())
+    device, count = ("cuda", gpus) if gpus else ("cpu", 2)
+    command = [sys.executable, "-c", group.FOLLOWER, sharded_check.__file__, device]
+    variables = {"LACONIC_PROCESSES": str(count), "LACONIC_USUAL_PROCESSES": "2", "LACONIC_SEED": "0"}  # One GPU is a group, too.
+    ended = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
+    if ended.returncode:
+        cause = next((line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}")
+        return Check("FSDP2", FAILED, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
+    return Check("FSDP2", OK, f"a group of {count} on {device} steps, reports, merges and saves its shards")
 
 
 def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:

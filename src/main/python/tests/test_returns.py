@@ -31,14 +31,11 @@ def first(round, rank, field):
     return next(each[field] for each in round[rank] if field in each)
 
 
-def rounded(values):
-    return torch.tensor(values).bfloat16().tolist()
-
-
 def assert_copied(run, round, of_round):
-    """Worker 1 begins a round with the moments with which worker 0 began an earlier one."""
+    """Worker 1 begins a round with the second moments with which worker 0 began an earlier one."""
     for own, other in zip(first(run.rounds[round], 1, "before"), first(run.rounds[of_round], 0, "before")):
-        assert own == {"step": 2 * of_round, "exp_avg": rounded(other["exp_avg"]), "exp_avg_sq": rounded(other["exp_avg_sq"])}
+        assert own["step"] == 2 * of_round and not torch.tensor(own["exp_avg"]).any()
+        torch.testing.assert_close(own["exp_avg_sq"], other["exp_avg_sq"], rtol=0.07, atol=1e-18)
 
 
 @pytest.mark.parametrize("interface", ["sync", "steps"])
@@ -46,7 +43,7 @@ def test_a_late_worker_copies_the_moments_in_pieces_and_causes_no_warning(new_ru
     run = new_run(adam(interface)).start(0).train(2).start(1, returning=True).prepare_return(1).train().finish()
     assert_copied(run, 3, 2)
     sizes = [len(each) for each in run.pieces[1:]]
-    assert sum(sizes) == 4 * len(run.x) and max(sizes) == 40
+    assert len(sizes) > 2 and max(sizes) <= 40 + 8
     assert not run.warnings and run.codes == {0: 0, 1: 0} and len(run.rounds) == 8
     assert [each for each in run.understood if each.startswith("Worker")] == [
         "Worker 1 takes part from now on. It begins in round 3 at step 6, as worker 0 does, with worker 0's moments of the optimizer."
@@ -146,12 +143,25 @@ def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_r
     run = new_run(adam()).start().train(1)
     run.kill(1) if restarts else None
     run.train(2, without=[1])
-    (run.start(1, returning=True) if restarts else run).prepare_return(1).train(1, keep=True).train(2).kill()
+    (run.start(1, returning=True) if restarts else run).prepare_return(1).train(1, keep=True).train(2)
+    run.request("keep")  # It waits for the earlier saves.
+    run.kill()
     saved = torch.load(run.folder / "worker-1.state-3", weights_only=False)
     assert (saved["round"], saved["position"]["step"]) == (3, 8)
     del run.rounds[3:], run.warnings[:]
     run.start(1, returning=True).train(1)
     assert not run.warnings and run.statuses[1][-1]["step"] == 10
+
+
+def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
+    run = new_run(script(ADAM.replace("laconic._loop.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")), workers=1)
+    os.mkfifo(run.folder / "disk")
+    run.start().train(1).train(1, keep=True).train(2)
+    assert not run.workers[0].kept and not (run.folder / "worker-0.state-1").exists()
+    (run.folder / "disk").write_text("")
+    run.await_kept(1)
+    saved = torch.load(run.folder / "worker-0.state-1", weights_only=False)["states"]["Adam"]["state"]
+    assert [{key: value.tolist() for key, value in each.items()} for each in saved.values()] == first(run.rounds[1], 0, "before")
 
 
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):

@@ -6,10 +6,12 @@ import copy
 import glob
 import os
 import shutil
+import threading
 import time
 from collections.abc import Mapping, Sequence
-from contextlib import suppress
+from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass, field
+from importlib import import_module
 from typing import Any, Callable
 
 import torch
@@ -17,7 +19,9 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
+from laconic._exchange import sharded
 from laconic._loop import schedulers
+from laconic._loop.optimizers import parameters
 from laconic.errors import UsageError
 
 EVERY_SECONDS = 5
@@ -88,7 +92,7 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
             each.update(copy.deepcopy(states.get(name, {})))
         elif name in states and name not in replayed:
             try:
-                _load_optimizer(each, states[name]) if isinstance(each, Optimizer) else each.load_state_dict(states[name])
+                _load(each, states[name])
             except (ValueError, KeyError, RuntimeError) as error:  # as for an optimizer that got more parameters in a skipped epoch
                 if _device.is_out_of_memory(error):
                     raise
@@ -106,14 +110,27 @@ def edited(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
     return [name for name, each in objects.items() if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))]
 
 
+def _load(each: Any, state: Any) -> None:
+    if isinstance(each, Optimizer):
+        _load_optimizer(each, state)
+    elif isinstance(each, torch.nn.Module) and sharded.units(each):
+        sharded.load_state(each, state)
+    else:
+        each.load_state_dict(state)
+
+
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
     sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
         optimizer.state.clear()
+        saved = {**saved, "state": dict(saved["state"])}
+        for index, p in enumerate(parameters(optimizer)):
+            if sharded.is_sharded(p) and index in saved["state"]:
+                saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
     optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
-    for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
+    for index, p in enumerate(parameters(optimizer)):
         for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
             if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
@@ -129,13 +146,13 @@ def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> No
             schedulers.advance(scheduler, count + 1)
 
 
-def _read(path: str, devices: Sequence[torch.device]) -> SavedState:
+def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
     """The optimizers' moments wait on the host. A return may compare several states, and a GPU may have room for only one."""
 
     def moments(saved: SavedState) -> list[Any]:
         return [each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
 
-    saved: SavedState = _device.load(path, devices, moments)
+    saved: SavedState = _device.load(path, devices, moments, maps)
     return saved
 
 
@@ -149,14 +166,19 @@ def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
 
 
 class StateFiles:
-    """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints."""
+    """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
-    def __init__(self, path: str | None, warn: Callable[[str], None], any_rank: bool = False) -> None:
+    The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any group can read it.
+    The training stands still until the system's cache has the bytes. A thread then waits for the disk, and gives the file its name.
+    """
+
+    def __init__(self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False) -> None:
         """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may be read."""
-        self._path, self._warn, self._any_rank = path, warn, any_rank
+        self._path, self._warn, self._is_sharded, self._any_rank = path, warn, is_sharded, any_rank
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
+        self._completing: threading.Thread | None = None
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
@@ -165,6 +187,7 @@ class StateFiles:
         """
         if not self._path:
             return None
+        group.current.from_leader(self.wait)
         for later in [path for each, path in _beside_checkpoints(self._path).items() if each > round]:
             if not group.current.process:
                 os.remove(later)
@@ -178,12 +201,11 @@ class StateFiles:
                     found = {**state, **WITHOUT_RANK}
         return found
 
-    @staticmethod
-    def _newest_of(path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
+    def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        found: SavedState | None = _read(path, devices) if round not in beside and os.path.exists(path) else None
+        found: SavedState | None = _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
         if beside and not (found and max(beside) < found["round"] <= round):
-            found = _read(beside[max(beside)], devices)
+            found = _read(beside[max(beside)], devices, self._is_sharded)
         return found
 
     def _other_workers(self) -> list[str]:
@@ -193,35 +215,47 @@ class StateFiles:
 
     def is_due(self) -> bool:
         """Whether it is time for a periodic save."""
-        return bool(self._path) and time.monotonic() >= self._next
+        return bool(self._path) and time.monotonic() >= self._next and not (self._completing and self._completing.is_alive())
 
     def is_quick(self) -> bool:
         """Whether a departing worker has time for a save. The others wait for it meanwhile."""
+        self.wait()
         return self._seconds <= QUICK_SECONDS
 
     def save_periodically(self, saved: Callable[[], SavedState]) -> None:
         began = time.monotonic()
-        self._write(saved(), str(self._path))
-        self.pause_after(time.monotonic() - began)
+        self._write(saved(), str(self._path), lambda _: self.pause_after(time.monotonic() - began))
 
     def pause_after(self, seconds: float) -> None:
         """Schedules the next periodic save as if the last one had taken this many seconds."""
         self._seconds, self._next = seconds, time.monotonic() + max(EVERY_SECONDS, COST * seconds)
 
-    def save_beside_checkpoint(self, saved: SavedState) -> bool:
-        """Retains the previous file too, because the run's new checkpoint is not complete yet. Returns whether the state is on the disk."""
-        if not self._path or not self._write(saved, f"{self._path}-{saved['round']}"):
-            return False
-        beside = _beside_checkpoints(self._path)
+    def save_beside_checkpoint(self, saved: SavedState, on_disk: Callable[[], None] | None = None) -> None:
+        """on_disk: another thread calls it when the state is on the disk. Without it, this call waits for the disk."""
+
+        def then(has_worked: bool) -> None:
+            if has_worked:
+                self._remove_old()
+                if on_disk:
+                    on_disk()
+
+        if self._path:
+            self._write(saved, f"{self._path}-{saved['round']}", then)
+        if not on_disk:
+            self.wait()
+
+    def _remove_old(self) -> None:
+        """Retains the previous file too, because the run's new checkpoint is not complete yet."""
+        beside = _beside_checkpoints(str(self._path))
         for old in sorted(beside)[:-2]:
             os.remove(beside[old])
         if len(beside) > 2:
             self._remove_former_ranks(min(beside))
-        return True
 
     def save_last(self, saved: SavedState) -> None:
         """Saves the state of a run that has ended, in place of this worker's other states."""
-        if self._path and self.save_beside_checkpoint(saved):
+        self.save_beside_checkpoint(saved)
+        if self._path and not self._is_failing and not group.current.process:
             for file in [self._path, *(file for round, file in _beside_checkpoints(self._path).items() if round != saved["round"])]:
                 with suppress(FileNotFoundError):
                     os.remove(file)
@@ -234,25 +268,56 @@ class StateFiles:
                 with suppress(FileNotFoundError):
                     os.remove(file)
 
-    def _write(self, saved: SavedState, path: str) -> bool:
-        """Writes atomically, and returns whether that has worked. After a failure the training continues, and the next save tries again."""
-        temporary = f"{self._path}.new"
+    def wait(self) -> None:
+        """Returns when the last save is on the disk, or has failed."""
+        if self._completing:
+            self._completing.join()
+
+    def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
+        """Writes atomically. then: learns whether that has worked. After a failure the training continues, and the next save tries again."""
+        self.wait()
         try:
+            saved = sharded.gathered(saved) if self._is_sharded else saved
+            if group.current.process:
+                return
             os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-            with open(temporary, "wb") as file:
+            with open(f"{self._path}.new", "wb") as file, _without_checksums():
                 torch.save(saved, file)
-                file.flush()
-                os.fsync(file.fileno())
-            os.replace(temporary, path)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
-            with suppress(OSError):
-                os.remove(temporary)
-            if not self._is_failing:
-                self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
-            self._is_failing = True
+            self._fail(path, error)
+            then(False)
         else:
+            try:
+                thread = threading.Thread(target=self._complete, args=[path, then])
+                thread.start()
+                self._completing = thread
+            except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
+                self._complete(path, then)
+
+    def _complete(self, path: str, then: Callable[[bool], None]) -> None:
+        try:
+            with open(f"{self._path}.new", "r+b") as file:
+                os.fsync(file.fileno())
+            os.replace(file.name, path)
             self._is_failing = False
-        return not self._is_failing
+        except OSError as error:
+            self._fail(path, error)
+        then(not self._is_failing)
+
+    def _fail(self, path: str, error: Exception) -> None:
+        with suppress(OSError):
+            os.remove(f"{self._path}.new")
+        if not self._is_failing:
+            self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
+        self._is_failing = True
+
+
+def _without_checksums() -> AbstractContextManager[Any]:
+    """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
+    with suppress(ImportError):
+        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch("save.compute_crc32", False)
+        return patch
+    return nullcontext()
 
 
 def _room(path: str) -> str:

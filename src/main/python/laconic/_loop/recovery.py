@@ -17,6 +17,7 @@ from typing import Any, Callable
 from laconic import _device
 from laconic._channel import group
 from laconic._data import admission, generators
+from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._loop import checkpoint, earlier_pace, moments
@@ -62,7 +63,9 @@ class Recovery:
         self.target: Position | None = None  # the position to resume at, until the script has reached it
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
-        self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn)
+        self._is_sharded = any(map(sharded.is_sharded, objects.tensors))
+        self._saves = self._is_sharded or not group.current.process
+        self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn, self._is_sharded)
         self._restored: SavedState = {}
         self._save_again: SavedState | None = None
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
@@ -110,16 +113,17 @@ class Recovery:
         """All processes of a worker call this before a save. Returns whether this process has the state to save."""
         if self._has_current_state():
             self._objects.consolidate()
-        return self._has_current_state() and not group.current.process
+        return self._has_current_state() and self._saves
 
     def save_periodically(self) -> None:
-        due = group.current.from_leader(self._files.is_due) if self._objects.sharded else self._files.is_due()
+        due = group.current.from_leader(self._files.is_due) if self._objects.sharded or self._is_sharded else self._files.is_due()
         if due and not self._connection.departing:
             self._save()
 
     def save_if_quick(self) -> None:
         if group.current.from_leader(self._files.is_quick):
             self._save()
+            self._files.wait()
 
     def _save(self) -> None:
         if self.consolidate():
@@ -132,21 +136,20 @@ class Recovery:
             model = self._rounds.saved() if with_model else None
             waiting = {"averaging": self._meetings.is_averaging, "unfrozen": self._buffer_rounds.unfrozen}
             own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
-            if self._files.save_beside_checkpoint({**self._saved(), **own}) and not with_model:
-                self._tell_kept(self._connection.round)
+            self._files.save_beside_checkpoint({**self._saved(), **own}, None if with_model else self._telling_kept(self._connection.round))
             self._save_again = own if self._position.unfinished == "epoch" else None
 
     def save_last(self, round: int) -> None:
         """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
-        if self.consolidate() or self.target and not group.current.process:
+        if self.consolidate() or self.target and self._saves:
             self._files.save_last({**(self._restored if self.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
 
     def last_saved(self) -> SavedState:
         """This worker's newest saved state; empty if it has none."""
         return self._files.newest(self._connection.round, self._peers.devices) or {}
 
-    def _tell_kept(self, round: int) -> None:
-        self._connection.tell({"kept": round, "kept_step": self._position.step})
+    def _telling_kept(self, round: int) -> Callable[[], None]:
+        return partial(self._connection.tell, {"kept": round, "kept_step": self._position.step})
 
     def keep(self) -> None:
         """The JVM has written a checkpoint of the open round's common model."""
@@ -159,8 +162,8 @@ class Recovery:
             return
         if not self.target:
             self.save_beside_checkpoint(with_model=False)
-        elif not group.current.process and self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}):
-            self._tell_kept(self._kept_round)
+        elif self._saves:
+            self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}, self._telling_kept(self._kept_round))
         if self.target or not self._connection.missed:
             self._kept_round = None
 
@@ -198,18 +201,27 @@ class Recovery:
             own, is_recent = None, round - connection.round <= RECENT_ROUNDS
             if self.needs_restart and round - connection.round > self._rounds.fragments:
                 self._save()
+                self._files.wait()
                 return {"restart": True}
         else:
             self._use_folder(request.get("folder"))
             own = self._files.newest(round, self._peers.devices)
             self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
         self._prepared = (own["states"], "its own") if own and is_recent else None
-        for peer in () if is_recent or self._objects.sharded else self._peers.others:
-            copied = moments.copy(partial(connection.call, {"ask": "moments", "worker": peer}))
-            if copied:
+        if not is_recent:
+            self._copy_moments(own)
+        return {}
+
+    def _copy_moments(self, stale: SavedState | None) -> None:
+        optimizers = self._objects.optimizers
+        for peer in () if self._objects.sharded else self._peers.others:
+            old = stale["states"] if stale else checkpoint.states_of(optimizers)
+            if copied := moments.copy(partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress):
                 self._prepared = copied, f"worker {peer}'s"
                 break
-        return {}
+
+    def _tell_progress(self, progress: str) -> None:
+        self._connection.tell({"remark": f"Worker {self._connection.sharing.worker} copies the optimizer's moments: {progress}."})
 
     def _check_return(self, round: int) -> None:
         if self.why_no_return and round > self._connection.first_round:
@@ -218,7 +230,7 @@ class Recovery:
     def _use_folder(self, folder: str | None) -> None:
         worker, warn = self._connection.sharing.worker, self._connection.warn
         if folder and os.access(folder, os.W_OK):
-            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, any_rank=True)
+            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, self._is_sharded, any_rank=True)
         elif folder:
             warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
 
@@ -243,6 +255,8 @@ class Recovery:
             self._restore(own)
         compare_start()
         recent = own["states"] if own and round - own["round"] <= RECENT_ROUNDS else None
+        if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
+            self._copy_moments(own)
         if not exact and not self._copy_peer(recent, lambda position: True):
             connection.missed = True
             if own:

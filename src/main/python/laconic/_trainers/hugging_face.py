@@ -16,9 +16,11 @@ from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 
 from laconic._channel import group
 from laconic._data.shard import length
+from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
+from laconic._trainers.run_loss import RunLoss
 from laconic._trainers.target_counts import TargetCounts
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
 from laconic.errors import UsageError
@@ -33,7 +35,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._epoch = self._steps_per_epoch = self._first_step = 0
         self._epoch_began = 0  # the step; only a stream's epochs need it
         self._tokens = 0  # the trainer's count after the last step
-        self._targets = TargetCounts()
+        self._targets, self._run_loss = TargetCounts(), RunLoss()
         events = {
             "on_train_begin": self._on_train_begin,
             "on_epoch_end": self._on_epoch_end,
@@ -68,7 +70,8 @@ class HuggingFaceLoop(TrainerLoop):
 
     def trainer_state(self) -> dict[str, Any]:
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
-        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, "stream": [self._epoch, self._epoch_began]}
+        own = {"stream": [self._epoch, self._epoch_began], "loss": [float(self._run_loss.total), int(self._run_loss.steps)]}
+        return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, **own}
 
     def _stateful_callbacks(self) -> list[Any]:
         kind = import_module("transformers.trainer_callback").ExportableState
@@ -108,7 +111,10 @@ class HuggingFaceLoop(TrainerLoop):
     def _train(self, train: Method, resume_from_checkpoint: Any = None, *more: Any, **named: Any) -> Any:
         trainer = self.trainer
         self._check()
+        sharded.reshard(trainer.model)
         trainer.create_optimizer()
+        if trainer.is_fsdp_enabled:
+            self._shard_model()
         scaler = {"scaler": trainer.accelerator.scaler} if trainer.accelerator.scaler else {}
         self.loop.admission.accumulation = trainer.args.gradient_accumulation_steps
         self._best = BestCheckpoint(self, "best")
@@ -116,6 +122,19 @@ class HuggingFaceLoop(TrainerLoop):
             self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
         output = self._train_in_run(train, resume_from_checkpoint, scaler, *more, **named)
         return output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output
+
+    def _shard_model(self) -> None:
+        """The trainer would replace the parameters by shards when the run has begun. So that happens now, and not again."""
+        trainer, accelerator = self.trainer, self.trainer.accelerator
+        model, optimizer = accelerator.prepare(trainer.model, trainer.optimizer)
+
+        def prepare_once(prepare: Method, *objects: Any, **named: Any) -> Any:
+            if len(objects) != 2 or objects[0] is not trainer.model:
+                return prepare(*objects, **named)
+            accelerator._models, accelerator._optimizers = [model], [optimizer]  # The trainer has cleared them meanwhile.
+            return model, optimizer
+
+        wrap(accelerator, "prepare", prepare_once)
 
     def _train_in_run(self, train: Method, checkpoint: Any, objects: dict[str, Any], *more: Any, **named: Any) -> Any:
         trainer = self.trainer
@@ -130,7 +149,7 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _check(self) -> None:
         trainer = self.trainer
-        if trainer.is_fsdp_enabled or trainer.is_deepspeed_enabled:
+        if trainer.is_fsdp_enabled and not getattr(trainer.accelerator, "is_fsdp2", False) or trainer.is_deepspeed_enabled:
             self.refuse(SHARDED)
         if trainer.model_init or trainer.args.auto_find_batch_size:
             self.refuse("model_init and auto_find_batch_size begin the training anew: give the trainer a model and a batch size")
@@ -166,6 +185,8 @@ class HuggingFaceLoop(TrainerLoop):
         if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
             self.trainer._step = (self.first_batch() or (0, 0))[1]
         self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
+        total, steps = (self.restored or {}).get("loss", (0.0, 0))
+        self._run_loss = RunLoss(total, steps, state.global_step)
 
     def _on_epoch_end(self) -> None:
         state = self.trainer.state
@@ -191,6 +212,8 @@ class HuggingFaceLoop(TrainerLoop):
             if self.restored:  # The trainer counts this epoch's batches from the restart.
                 state.epoch = self.loop.status.epoch
         self.loop.logged.add({"loss": self._loss})
+        if self._loss is not None:
+            self._run_loss.add(self._loss, self._reached)
         self._loss = None
         self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self._counted_workers
         self.after_step()
@@ -227,8 +250,11 @@ class HuggingFaceLoop(TrainerLoop):
         """The trainer logs its final metrics, and then returns the same dict."""
         if self.training and "train_loss" in logs:
             state = self.trainer.state
-            found = self.meeting_at("end", [logs["train_loss"], self._steps_taken()])
-            logs["train_loss"] = sum(loss * steps for loss, steps in found) / max(1, sum(steps for _, steps in found))
+            has_all_steps = not self._first_step and not group.current.process
+            own = [logs["train_loss"], self._run_loss.mean(), self._steps_taken(), has_all_steps]
+            exact, estimated, steps, complete = zip(*self.meeting_at("end", own))
+            losses = exact if sum(complete) == self.loop.sharing.workers else estimated
+            logs["train_loss"] = sum(loss * count for loss, count in zip(losses, steps)) / max(1, sum(steps))
             logs["total_flos"] = state.total_flos
         log(logs, *more, **named)
 
@@ -237,7 +263,8 @@ class HuggingFaceLoop(TrainerLoop):
         self.with_common_model(save, *arguments, **named)
         if trainer.args.load_best_model_at_end and state.best_global_step == state.global_step:
             state.best_model_checkpoint = state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
-            self._best.keep(state.global_step, lambda: weights_of(self.model()))
+            weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
+            self._best.keep(state.global_step, lambda: weights)
 
     def _folder_of(self, step: int | None) -> str:
         return os.path.join(self.trainer.args.output_dir, f"checkpoint-{step}")
@@ -256,7 +283,7 @@ class HuggingFaceLoop(TrainerLoop):
         on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
         if not self._best.agree(step, from_disk if on_disk else None, {}):
             raise UsageError(f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart")
-        model.load_state_dict(self._best.read(), strict=False)
+        sharded.load_state(model, self._best.read(), strict=False)
         state.best_model_checkpoint = self._folder_of(self._best.step)
         if self.writes_files and (not on_disk or step != self._best.step):  # This worker was away at that step.
             trainer.save_model(state.best_model_checkpoint, _internal_call=True)
