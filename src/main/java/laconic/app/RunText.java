@@ -35,6 +35,7 @@ final class RunText {
     private final Set<String> shown = new HashSet<>();
     private final Set<Object> told = new HashSet<>();
     private boolean isClockRestarted;
+    private final long began = System.nanoTime();
 
     /** @param experiment as requested, before assembly */
     RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
@@ -73,7 +74,7 @@ final class RunText {
                         : "An absent worker's data are left out");
     }
 
-    /** Notes that the run's clock has started again with this process. */
+    /** Notes that the run's clock may have started again with this process. */
     void onClockRestart() {
         isClockRestarted = true;
     }
@@ -127,7 +128,7 @@ final class RunText {
                                     ? "; it has ended"
                                     : finished.cause() == Report.Finished.Cause.DESERTED ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            String computed = Units.seconds(seconds) + (isClockRestarted ? " since it was continued" : "");
+            String computed = isClockRestarted ? Units.seconds((System.nanoTime() - began) / 1e9) + " since it was continued" : Units.seconds(seconds);
             long rounds = Math.max(row.round(), recorder.modelRound());
             String after = " after " + rounds + (isClockRestarted ? " rounds in all, and " : " rounds in ");
             out.println(end

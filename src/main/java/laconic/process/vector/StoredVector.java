@@ -19,6 +19,9 @@ public final class StoredVector {
     /** Bytes that are read at a time. They fit in the L2 cache. */
     private static final int BLOCK = 1 << 17;
 
+    /** Numbers that are hashed in one call. Short calls get compiled sooner. */
+    private static final int HASHED = 1024;
+
     private static final ThreadLocal<ByteBuffer> BUFFER =
             ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect(BLOCK).order(ByteOrder.LITTLE_ENDIAN));
 
@@ -45,16 +48,25 @@ public final class StoredVector {
     /** @param encoded the next coordinates, as {@link Precision#encode} gives them */
     public StoredVector append(byte[] encoded) {
         ByteBuffer numbers = ByteBuffer.wrap(encoded).order(ByteOrder.LITTLE_ENDIAN);
-        while (numbers.hasRemaining()) {
-            digest +=
-                    Vectors.digest(precision == Precision.FLOAT64 ? numbers.getDouble() : numbers.getFloat(), length++);
+        int count = encoded.length / precision.bytes();
+        for (int from = 0; from < count; from += HASHED) {
+            digest += digest(numbers, from, Math.min(count, from + HASHED));
         }
+        length += count;
         if (small == null) {
             file.append(encoded);
         } else {
             small.put(encoded);
         }
         return this;
+    }
+
+    private long digest(ByteBuffer numbers, int from, int to) {
+        long sum = 0;
+        for (int j = from; j < to; j++) {
+            sum += Vectors.digest(precision == Precision.FLOAT64 ? numbers.getDouble(Double.BYTES * j) : numbers.getFloat(Float.BYTES * j), length + j);
+        }
+        return sum;
     }
 
     /** As {@link Vectors#digest(double[])}. */
