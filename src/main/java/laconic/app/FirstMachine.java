@@ -47,6 +47,9 @@ final class FirstMachine {
     private final Consumer<String> notices;
     private Path stateFolder;
 
+    /** The record of the last stop, which a refusal puts back; null for none. */
+    private String lastStop;
+
     /** What a stop by a signal has cost, as the end of a sentence; empty if that is not known. */
     private volatile String stopCost = "";
 
@@ -83,6 +86,7 @@ final class FirstMachine {
             notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
         }
         stateFolder = state.folder().checkpoint();
+        lastStop = OrderlyStop.read(stateFolder);
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
@@ -262,8 +266,12 @@ final class FirstMachine {
         String cluster = settings.seed();
         if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();
-            return training.resumeOnCluster(
+            int code = training.resumeOnCluster(
                     round -> ClusterSubmission.resume(cluster, client, session, round, notices));
+            if (training.wasRefused()) {
+                OrderlyStop.record(stateFolder, lastStop);
+            }
+            return code;
         }
         if (members.max() > complete.workers()) {
             notices.accept("at most " + complete.workers() + " of the members get a worker or peer");

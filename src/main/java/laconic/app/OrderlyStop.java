@@ -24,9 +24,8 @@ final class OrderlyStop {
 
     /** Takes the record of the last stop out of the folder, so that it cannot explain a later crash. */
     static PlannedReturn take(Path folder) throws IOException {
-        Path file = folder.resolve(FILE);
-        String said = Files.exists(file) ? Files.readString(file) : null;
-        Files.deleteIfExists(file);
+        String said = read(folder);
+        Files.deleteIfExists(folder.resolve(FILE));
         return new PlannedReturn(
                 said == null ? WentBack.After.LOSS : said.equals(AT_END) ? null : StoredText.stop(said));
     }
@@ -42,5 +41,11 @@ final class OrderlyStop {
         } catch (IOException e) {
             LOG.info("{} cannot be written: {}", folder.resolve(FILE), e.toString());
         }
+    }
+
+    /** What {@link #record} has written; null for nothing. */
+    static String read(Path folder) throws IOException {
+        Path file = folder.resolve(FILE);
+        return Files.exists(file) ? Files.readString(file) : null;
     }
 }

@@ -1,6 +1,5 @@
 package laconic.app;
 
-import laconic.report.directory.ParticipationCsv;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -10,6 +9,7 @@ import laconic.cluster.member.ClusterMember;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
+import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.WorkerFolders;
 
@@ -91,12 +91,13 @@ record Takeover(KeptRun run) {
         ClusterMember.storeContinued(
                 run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
         Files.writeString(state.folder().file(FILE), experiment);
-        RoundsCsv.create(state.folder().file("rounds.csv")).close(); if (last != null && !adapted.gossips()) { ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close(); }
+        RoundsCsv.create(state.folder().file("rounds.csv")).close();
+        if (last != null && !adapted.gossips()) {
+            ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close();
+        }
         new ClusterRun(run.session(), cluster).writeTo(state.folder());
-        Path stop = run.folder().resolve(OrderlyStop.FILE);
         OrderlyStop.record(
-                state.folder().checkpoint(),
-                run.hasEnded() ? OrderlyStop.AT_END : Files.exists(stop) ? Files.readString(stop) : null);
+                state.folder().checkpoint(), run.hasEnded() ? OrderlyStop.AT_END : OrderlyStop.read(run.folder()));
         state.markResumed();
     }
 }

@@ -232,7 +232,7 @@ final class Training {
                 preparation.make();
                 folder.migrateLoopStates();
                 code = resumed(trial);
-                if (recorder.refusal() != null) {
+                if (wasRefused()) {
                     AtomicFile.write(folder.file("experiment.conf"), before);
                     if (hadEnded) {
                         folder.retainFinalState();
@@ -242,6 +242,11 @@ final class Training {
             folder.deleteLoopStates();
             return code;
         });
+    }
+
+    /** After a continued run: whether it has refused its scripts before their first step. */
+    boolean wasRefused() {
+        return recorder.refusal() != null;
     }
 
     private int resumed(Trial trial) throws Exception {
@@ -371,7 +376,7 @@ final class Training {
                     folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
         }
-        if (recorder.refusal() != null) {
+        if (wasRefused()) {
             version.restore();
             err.println("laconic: " + recorder.refusal());
             err.flush();

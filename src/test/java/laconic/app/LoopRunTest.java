@@ -120,21 +120,20 @@ class LoopRunTest {
                     for epoch in run.epochs(3):
                         train(run.shard(DataLoader(data, 4)))
                 """;
-assertThat(run(script.replace("epochs(3)", "epochs(2)"), TEXT + "evaluate.every = 3\n")
+        assertThat(run(script.replace("epochs(3)", "epochs(2)"), TEXT + "evaluate.every = 3\n")
                         .code())
                 .isZero();
         Map<Path, String> before = contents();
         before.keySet().removeIf(file -> file.getFileName().toString().matches("(log|script.*)\\.txt"));
 
         Files.writeString(
-                directory.resolve("train.py"),
-                script.replace("randn(80, 6)", "randn(80, 6) + int(sys.argv[1])"));
+                directory.resolve("train.py"), script.replace("randn(80, 6)", "randn(80, 6) + int(sys.argv[1])"));
         Cli refused = Cli.run("resume", run);
         assertThat(refused.code()).as(refused.err()).isEqualTo(2);
         assertThat(refused.err()).containsPattern("laconic: train.py: .*row").doesNotContain("failed");
         assertThat(before.keySet()).allMatch(file -> bytes(file).equals(before.get(file)));
 
-Files.writeString(directory.resolve("train.py"), script);
+        Files.writeString(directory.resolve("train.py"), script);
         Cli resumed = Cli.run("resume", run);
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(resumed.out()).contains("The run goes on from step 20, in round 4.", "bit of updates");
