@@ -6,7 +6,7 @@ last 15 s of the first minute. The hosts are network namespaces on this machine 
 the processor, as on a GPU. It needs Linux, PyTorch, and 4 GB of memory for each host at the default size.
 
 With --late the last host comes after 35 turns, when it needs the whole model. With --kill it is killed after a checkpoint, and gets its command
-again when that is ten turns old. Both print what the host receives before its first step, and the longest time for which the others stand still.
+again when that is at least ten turns old. Both print what the host receives before its first step, and the longest time for which the others stand still.
 """
 
 from __future__ import annotations
@@ -112,10 +112,11 @@ def kill(host: int, parameters: int, folder: Path) -> None:
     def checkpoints() -> list[float]:
         return [file.stat().st_mtime for file in (folder / f"state-{host}").rglob("*.model")]
 
-    earlier = checkpoints()
-    wait("a checkpoint", lambda: checkpoints() != earlier)
-    before = received(1)
-    await_turns(AWAY_TURNS // 2, parameters, before)
+    wait("a checkpoint", checkpoints)
+    seen: list[float] = []
+    while seen != checkpoints():
+        seen, before = checkpoints(), received(1)
+        await_turns(1, parameters, before)
     for pid in output("ip", "netns", "pids", f"laconic-{host}").split():
         os.kill(int(pid), signal.SIGKILL)
     await_turns(AWAY_TURNS, parameters, before)

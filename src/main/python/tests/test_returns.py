@@ -4,9 +4,13 @@ from __future__ import annotations
 
 import os
 import signal
+import threading
 
 import pytest
 from nets import torch
+
+from laconic._loop import live_state
+from laconic._loop.checkpoint import StateFiles
 
 # isort: split
 from scripts import script
@@ -162,6 +166,24 @@ def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
     run.await_kept(1)
     saved = torch.load(run.folder / "worker-0.state-1", weights_only=False)["states"]["Adam"]["state"]
     assert [{key: value.tolist() for key, value in each.items()} for each in saved.values()] == first(run.rounds[1], 0, "before")
+
+
+def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_one_step(tmp_path, monkeypatch):
+    p, has_trained, save = torch.nn.Parameter(torch.zeros(100)), threading.Event(), torch.save
+    optimizer, p.grad = torch.optim.Adam([p]), torch.ones(100)
+    monkeypatch.setattr(live_state, "COPIED_MAX", 100)
+    monkeypatch.setattr(torch, "save", lambda *arguments: has_trained.wait(60) and save(*arguments))
+    files = StateFiles(str(tmp_path / "state"), pytest.fail)
+    files.may_overlap = True
+    optimizer.step()
+    saved = {"round": 1, "groups": {"Adam": []}, "states": {"Adam": optimizer.state_dict()}}
+    files.save_periodically(lambda: saved)
+    files.save_beside_checkpoint(saved, lambda: None)
+    optimizer.step()
+    has_trained.set()
+    state = files.newest(1, [])["states"]["Adam"]["state"][0]
+    assert state["step"] == 1 and state["exp_avg"].tolist() == pytest.approx([0.19] * 100)
+    assert live_state.detached({**saved, "buffers": torch.zeros(100)}) is None
 
 
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):

@@ -11,6 +11,7 @@ import time
 from collections.abc import Mapping, Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
 from dataclasses import dataclass, field
+from functools import partial
 from importlib import import_module
 from typing import Any, Callable
 
@@ -20,7 +21,7 @@ from torch.optim import Optimizer
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
-from laconic._loop import schedulers
+from laconic._loop import live_state, schedulers
 from laconic._loop.optimizers import parameters
 from laconic.errors import UsageError
 
@@ -170,6 +171,7 @@ class StateFiles:
 
     The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any group can read it.
     The training stands still until the system's cache has the bytes. A thread then waits for the disk, and gives the file its name.
+    If `may_overlap` is set, that thread also writes the bytes of a large state.
     """
 
     def __init__(self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False) -> None:
@@ -179,6 +181,7 @@ class StateFiles:
         self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
         self._completing: threading.Thread | None = None
+        self.may_overlap = False
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
@@ -275,32 +278,43 @@ class StateFiles:
 
     def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
         """Writes atomically. then: learns whether that has worked. After a failure the training continues, and the next save tries again."""
-        self.wait()
         try:
-            saved = sharded.gathered(saved) if self._is_sharded else saved
-            if group.current.process:
-                return
-            os.makedirs(os.path.dirname(path), 0o700, exist_ok=True)
-            with open(f"{self._path}.new", "wb") as file, _without_checksums():
-                torch.save(saved, file)
+            unwritten = live_state.detached(saved) if self.may_overlap and not self._is_sharded else None
+            if not unwritten:
+                self.wait()
+                saved = sharded.gathered(saved) if self._is_sharded else saved
+                if group.current.process:
+                    return
+                self._write_aside(saved)
         except Exception as error:  # noqa: BLE001 (a full disk, or any error of an object that cannot be pickled)
+            self.wait()
             self._fail(path, error)
             then(False)
         else:
+            complete = partial(self._complete, self._completing, unwritten, path, then)
             try:
-                thread = threading.Thread(target=self._complete, args=[path, then])
+                thread = threading.Thread(target=complete)
                 thread.start()
                 self._completing = thread
             except RuntimeError:  # Python starts no thread in `atexit`, where an attached script leaves the run.
-                self._complete(path, then)
+                complete()
 
-    def _complete(self, path: str, then: Callable[[bool], None]) -> None:
+    def _write_aside(self, saved: SavedState) -> None:
+        os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)
+        with open(f"{self._path}.new", "wb") as file, _without_checksums():
+            torch.save(saved, file)
+
+    def _complete(self, earlier: threading.Thread | None, unwritten: SavedState | None, path: str, then: Callable[[bool], None]) -> None:
+        if earlier:
+            earlier.join()
         try:
+            if unwritten:
+                self._write_aside(unwritten)
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
             os.replace(file.name, path)
             self._is_failing = False
-        except OSError as error:
+        except (OSError, RuntimeError) as error:
             self._fail(path, error)
         then(not self._is_failing)
 

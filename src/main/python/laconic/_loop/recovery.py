@@ -243,6 +243,7 @@ class Recovery:
         worker, round = connection.sharing.worker, connection.round
         self._check_return(round)
         self._use_folder(folder)
+        self._files.may_overlap = rounds.delay == AUTO
         if self._read:  # A large save right after the return would stop the others.
             self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
         generators.seed_all(connection.sharing.seed, connection.sharing.rank, round)
