@@ -128,7 +128,9 @@ final class RunText {
                                     ? "; it has ended"
                                     : finished.cause() == Report.Finished.Cause.DESERTED ? "," : "");
             boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
-            String computed = isClockRestarted ? Units.seconds((System.nanoTime() - began) / 1e9) + " since it was continued" : Units.seconds(seconds);
+            String computed = isClockRestarted
+                    ? Units.seconds((System.nanoTime() - began) / 1e9) + " since it was continued"
+                    : Units.seconds(seconds);
             long rounds = Math.max(row.round(), recorder.modelRound());
             String after = " after " + rounds + (isClockRestarted ? " rounds in all, and " : " rounds in ");
             out.println(end

@@ -1,17 +1,17 @@
 package laconic.process;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.lang.management.MemoryPoolMXBean;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import com.sun.management.OperatingSystemMXBean;
 import com.sun.management.VMOption;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -45,8 +45,10 @@ public final class MachineResources {
         return lines(membership)
                 .map(line -> line.split(":/?", 3))
                 .filter(fields -> fields.length == 3 && (fields[1].isEmpty() || fields[1].equals("memory")))
-                .flatMap(fields -> Stream.iterate(root.resolve(fields[1]).resolve(fields[2]), group -> group.startsWith(root), Path::getParent))
-                .flatMap(group -> Stream.of("memory.max", "memory.limit_in_bytes").flatMap(name -> lines(group.resolve(name))))
+                .flatMap(fields -> Stream.iterate(
+                        root.resolve(fields[1]).resolve(fields[2]), group -> group.startsWith(root), Path::getParent))
+                .flatMap(group ->
+                        Stream.of("memory.max", "memory.limit_in_bytes").flatMap(name -> lines(group.resolve(name))))
                 .filter(limit -> limit.matches("\\d{1,18}"))
                 .mapToLong(Long::parseLong)
                 .min()
@@ -82,18 +84,21 @@ public final class MachineResources {
         freePercentMax = 0;
         keepFree(FREE_PERCENT_STEADY, FREE_PERCENT_STEADY + 1);
         if (!IS_STEADY.getAndSet(true)) {
-            ManagementFactory.getMemoryPoolMXBeans().stream().filter(pool -> pool.getName().equals("G1 Old Gen")).forEach(old -> collectIfGrown(old, 0));
+            ManagementFactory.getMemoryPoolMXBeans().stream()
+                    .filter(pool -> pool.getName().equals("G1 Old Gen"))
+                    .forEach(old -> collectIfGrown(old, 0));
         }
     }
 
     private static void collectIfGrown(MemoryPoolMXBean old, long liveBytes) {
-        CompletableFuture.delayedExecutor(GARBAGE_CHECK_SECONDS, TimeUnit.SECONDS).execute(() -> {
-            boolean hasGrown = freePercentMax == 0 && old.getUsage().getUsed() > liveBytes + GARBAGE_BYTES;
-            if (hasGrown) {
-                System.gc();
-            }
-            collectIfGrown(old, Math.min(old.getUsage().getUsed(), hasGrown ? Long.MAX_VALUE : liveBytes));
-        });
+        CompletableFuture.delayedExecutor(GARBAGE_CHECK_SECONDS, TimeUnit.SECONDS)
+                .execute(() -> {
+                    boolean hasGrown = freePercentMax == 0 && old.getUsage().getUsed() > liveBytes + GARBAGE_BYTES;
+                    if (hasGrown) {
+                        System.gc();
+                    }
+                    collectIfGrown(old, Math.min(old.getUsage().getUsed(), hasGrown ? Long.MAX_VALUE : liveBytes));
+                });
     }
 
     /** Suspends {@link #keepHeapSmall} while lasting vectors are allocated. In a nearly full heap each vector would start a collection. */

@@ -371,9 +371,6 @@ public final class Recorder implements Consumer<Report> {
         Report.Outcome outcome = finished == null ? Report.Outcome.FAILED : finished.outcome();
         Map<String, Object> summary =
                 SummaryJson.fields(last, experiment.name(), experiment.methodName(), experiment.seed());
-        if (experiment.hasLoop() && Double.isNaN(last.loss()) && outcome != Report.Outcome.DIVERGED) {
-            summary.put(Column.LOSS.key(), null); // The script has told no loss.
-        }
         summary.put("digest", digest());
         summary.put("version", Version.text());
         summary.put("outcome", outcome.name().toLowerCase(Locale.ROOT));

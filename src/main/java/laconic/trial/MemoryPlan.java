@@ -33,7 +33,8 @@ import laconic.topology.Mixing;
  * @param packed whether a loop's model is stored in float32 and fetched in place. The plan is then for the peak: after a restart, the
  *     machine with the newest model serves all slices until the others have caught up
  */
-record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared, boolean packed) {
+record MemoryPlan(
+        int dimension, double slices, int n, boolean ranged, Need server, Need worker, int shared, boolean packed) {
 
     /**
      * A node's memory need, in bytes for each parameter.
@@ -133,7 +134,8 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                         whole ? worker + Float.BYTES + STATE : worker,
                         ofWorkerAlone,
                         ofWorkerAlone + down + 2 * replicas),
-                experiment.hasLoop() ? gradient : 0, !whole && experiment.slices() > 0 && sample.streams().get(0).isPacked());
+                experiment.hasLoop() ? gradient : 0,
+                !whole && experiment.slices() > 0 && sample.streams().get(0).isPacked());
     }
 
     /** The plan for a machine with these workers. With shares they serve only their own slices, and perhaps none. */
@@ -146,7 +148,8 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
                 .filter(s -> workers.contains(layout.hosts().get(s)))
                 .map(s -> bounds[s + 1] - bounds[s])
                 .sum();
-        return new MemoryPlan(dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
+        return new MemoryPlan(
+                dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
     }
 
     private static int copies(ServerMethod method) {
@@ -178,12 +181,14 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
 
     /** Bytes for each parameter on a machine. A worker may have the server of a slice. */
     private double perParameter(ToDoubleFunction<Need> which, boolean hub, int workers) {
-        double servers = slices == 0 ? (hub ? 1 : 0) : packed ? Math.min(workers, 1) : Math.min(workers, slices) / slices;
+        double servers =
+                slices == 0 ? (hub ? 1 : 0) : packed ? Math.min(workers, 1) : Math.min(workers, slices) / slices;
         return servers * which.applyAsDouble(server) + workers * which.applyAsDouble(worker);
     }
 
     private long planned(boolean hub, int workers, boolean alone) {
-        return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone || packed), hub, workers)) + JVM_BYTES;
+        return (long) (OVERHEAD * dimension * perParameter(need -> need.planned(alone || packed), hub, workers))
+                + JVM_BYTES;
     }
 
     double transientShare(boolean hub, int workers, boolean alone) {
@@ -201,8 +206,9 @@ record MemoryPlan(int dimension, double slices, int n, boolean ranged, Need serv
     String onCluster() {
         if (packed) {
             long without = (long) (OVERHEAD * dimension * (worker.inOneJvm - shared)) + JVM_BYTES;
-            return "up to " + size(planned(false, 1, true)) + " for a worker while it serves the whole model, and about "
-                    + size(without) + " while it serves nothing, besides the script";
+            return "up to " + size(planned(false, 1, true))
+                    + " for a worker while it serves the whole model, and about " + size(without)
+                    + " while it serves nothing, besides the script";
         }
         if (ranged && slices > 0) { // Messages are small, and a returning worker fetches the model range by range.
             long without = (long) (OVERHEAD * dimension * worker.inOneJvm) + JVM_BYTES;

@@ -136,6 +136,6 @@ class AggregationTest {
         assertThat(stored).contains("\"experts 60x40\", \"kernel 20x60\"");
         assertThat(stored.contains("aggregation = split")).isEqualTo(splits);
         assertThat(ran.out().contains("aggregation = mean")).isEqualTo(pace.equals("own") && !splits);
-        assertThat(lastRun().resolve("summary.json")).content().contains("\"loss\" : null");
+        assertThat(lastRun().resolve("summary.json")).content().contains("\"loss\" : \"NaN\"");
     }
 }

@@ -20,8 +20,11 @@ class MachineLimitsTest {
 
         assertThat(MachineResources.groupLimit(Files.writeString(root.resolve("own"), "0::/job/step\n"), root))
                 .isEqualTo(4096);
-        Files.writeString(Files.createDirectories(root.resolve("memory/job")).resolve("memory.limit_in_bytes"), "8192\n");
-        assertThat(MachineResources.groupLimit(Files.writeString(root.resolve("first"), "4:memory:/job\n1:cpu:/job\n0::/\n"), root)).isEqualTo(8192);
+        Files.writeString(
+                Files.createDirectories(root.resolve("memory/job")).resolve("memory.limit_in_bytes"), "8192\n");
+        assertThat(MachineResources.groupLimit(
+                        Files.writeString(root.resolve("first"), "4:memory:/job\n1:cpu:/job\n0::/\n"), root))
+                .isEqualTo(8192);
         assertThat(MachineResources.groupLimit(root.resolve("none"), root)).isEqualTo(Long.MAX_VALUE);
     }
 

@@ -2,7 +2,6 @@ package laconic.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import laconic.compress.Identity;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
@@ -15,6 +14,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
+import laconic.compress.Identity;
 import laconic.compress.NaturalCompression;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;

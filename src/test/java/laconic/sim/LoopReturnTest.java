@@ -2,16 +2,14 @@ package laconic.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import laconic.node.NodeFuture;
-import java.util.ArrayDeque;
-import java.util.function.Consumer;
-import laconic.node.Timer;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.compress.BlockSigns;
@@ -31,12 +29,14 @@ import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
+import laconic.node.NodeFuture;
 import laconic.node.NodeWrapper;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.RetryBounds;
 import laconic.node.SliceMessage;
+import laconic.node.Timer;
 import laconic.node.WorkerDisk;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedNode;
@@ -155,9 +155,9 @@ class LoopReturnTest {
         @Override
         public Oracle.Gradient gradient(Ranges x) {
             if (!isReady) {
- isReady = true;
- return null;
-}
+                isReady = true;
+                return null;
+            }
             models.get(worker).put(round, x.digest(0));
             return (from, into) -> System.arraycopy(noise, from + (int) round, into, 0, into.length);
         }
@@ -193,8 +193,8 @@ class LoopReturnTest {
 
         @Override
         public void wakeWhenDone(NodeFuture step, Timer timer) {
- wakeAfter(100_000_000, timer);
-}
+            wakeAfter(100_000_000, timer);
+        }
 
         @Override
         public void onTimer(Timer timer, Outbox out) {
@@ -317,11 +317,7 @@ class LoopReturnTest {
     @Test
     void aMachineWhoseLinkCannotCarryTheAnswersIsToldSo() {
         replyNanosPerBit = 100_000;
-        run(
-                new int[] {20, 20, 1000},
-                "faults.crash = [" + crash(2, 0.01, 16) + "]",
-                
-                "stop.rounds = 1500");
+        run(new int[] {20, 20, 1000}, "faults.crash = [" + crash(2, 0.01, 16) + "]", "stop.rounds = 1500");
 
         assertThat(progress).filteredOn(FetchProgress::isHopeless).first().matches(it -> it.text()
                 .startsWith("cannot catch up"));

@@ -127,10 +127,19 @@ class MemoryPlanTest {
 
     @Test
     void aLoopsMachineWithoutAShareMustHaveRoomToServeAfterARestart() {
-        MemoryPlan plan = new MemoryPlan(1_000_000_000, Double.POSITIVE_INFINITY, 2, true, new MemoryPlan.Need(8, 8, 30), new MemoryPlan.Need(8, 8, 30), 4, true);
+        MemoryPlan plan = new MemoryPlan(
+                1_000_000_000,
+                Double.POSITIVE_INFINITY,
+                2,
+                true,
+                new MemoryPlan.Need(8, 8, 30),
+                new MemoryPlan.Need(8, 8, 30),
+                4,
+                true);
 
         plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 17 * GB);
 
-        assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 12_000_000_000L)).hasMessageContainingAll("need 17.6 GB", "has 12.0 GB");
+        assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 12_000_000_000L))
+                .hasMessageContainingAll("need 17.6 GB", "has 12.0 GB");
     }
 }

@@ -338,9 +338,10 @@ final class WorkerLink {
         if (answered == null
                 || answered.incarnation() != request.incarnation()
                 || answered.number() != request.number()) {
-            if (answered != null && request.held() > answered.held()) { // The worker has asked as soon as it had the reply.
- replyTimeout.onReply(now);
-}
+            if (answered != null
+                    && request.held() > answered.held()) { // The worker has asked as soon as it had the reply.
+                replyTimeout.onReply(now);
+            }
             answered = request;
             replyTimeout.onRequest(now);
             return true;

@@ -68,6 +68,7 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
 
     @Override
     public boolean fetchesInPlace() {
-        return server.setup().fetchesInPlace() && server.setup().waitsForAll(); // Rounds with a deadline could outrun a fetch.
+        return server.setup().fetchesInPlace()
+                && server.setup().waitsForAll(); // Rounds with a deadline could outrun a fetch.
     }
 }

@@ -64,7 +64,11 @@ public final class StoredVector {
     private long digest(ByteBuffer numbers, int from, int to) {
         long sum = 0;
         for (int j = from; j < to; j++) {
-            sum += Vectors.digest(precision == Precision.FLOAT64 ? numbers.getDouble(Double.BYTES * j) : numbers.getFloat(Float.BYTES * j), length + j);
+            sum += Vectors.digest(
+                    precision == Precision.FLOAT64
+                            ? numbers.getDouble(Double.BYTES * j)
+                            : numbers.getFloat(Float.BYTES * j),
+                    length + j);
         }
         return sum;
     }
