@@ -73,6 +73,9 @@ final class FirstMachine {
         this.strict = strict;
         members = asked.members();
         check = workers.survey();
+        if (site != null) {
+            check.onToken();
+        }
         notices = ProgressLine.notices(false, command.err());
     }
 

@@ -38,6 +38,9 @@ final class TrainingCheck implements Program.Survey {
     private final CompletableFuture<TrainingDescription> server = new CompletableFuture<>();
     private final Set<String> warnings = new CopyOnWriteArraySet<>();
 
+    /** Empty if the experiment's number of processes applies. */
+    private volatile Optional<Integer> ownGroupSize = Optional.empty();
+
     /** @param allowed the scripts that this member may run; null for none */
     TrainingCheck(
             MemberRange members,
@@ -57,9 +60,19 @@ final class TrainingCheck implements Program.Survey {
         return own.text();
     }
 
+    /** In a run with a token, each machine may name its own number of processes. */
+    void onToken() {
+        ownGroupSize = own.groupSize().filter(processes -> !allowsDifferent);
+    }
+
+    private Optional<String> difference(TrainingDescription first) {
+        return own.difference(ownGroupSize.map(first::withGroupSize).orElse(first));
+    }
+
     /** For a machine with a token: refuses a difference, unless the option allows it. */
     void require(TrainingDescription first) {
-        Optional<String> difference = own.difference(first);
+        onToken();
+        Optional<String> difference = difference(first);
         if (difference.isPresent() && !allowsDifferent) {
             throw new BadInputException(difference.get()
                     + "; all machines must run the same training, unless this one has --allow-different");
@@ -73,7 +86,7 @@ final class TrainingCheck implements Program.Survey {
     }
 
     private Script inOwnGroups(Script chosen) {
-        return own.groupSize().map(chosen::inOwnGroupsOf).orElse(chosen);
+        return ownGroupSize.map(chosen::inOwnGroupsOf).orElse(chosen);
     }
 
     /** The script to start when the server's experiment names {@code named}. */
@@ -100,7 +113,7 @@ final class TrainingCheck implements Program.Survey {
         TrainingDescription servers =
                 TrainingDescription.parse(StoredText.question(question).training());
         server.complete(servers);
-        Optional<String> answer = own.difference(servers)
+        Optional<String> answer = difference(servers)
                 .map(difference -> difference
                         + (allowsDifferent && script != null
                                 ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"

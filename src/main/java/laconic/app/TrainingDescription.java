@@ -1,5 +1,6 @@
 package laconic.app;
 
+import java.util.LinkedHashMap;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -70,6 +71,12 @@ record TrainingDescription(
         return Optional.ofNullable(settings.get(GROUP)).map(Integer::valueOf);
     }
 
+    TrainingDescription withGroupSize(int processes) {
+        Map<String, String> changed = new LinkedHashMap<>(settings);
+        changed.put(GROUP, Integer.toString(processes));
+        return new TrainingDescription(members, sources, arguments, changed);
+    }
+
     /** Whether both have a script, with the same content. */
     boolean hasScriptOf(TrainingDescription server) {
         return !sources.isEmpty()
@@ -129,7 +136,6 @@ record TrainingDescription(
     private Optional<String> inSettings(TrainingDescription server) {
         // A key that both have is the cause; a key that one lacks often follows from it.
         Set<String> keys = union(settings, server.settings);
-        groupSize().ifPresent(own -> keys.remove(GROUP));
         return keys.stream()
                 .filter(key -> settings.containsKey(key) && server.settings.containsKey(key))
                 .flatMap(key -> inSetting(key, server).stream())
