@@ -9,7 +9,7 @@ public interface Ring {
         /** False if it is overwritten, or could not be stored. */
         boolean isKept();
 
-        /** Null unless it is kept. */
+        /** Throws an unchecked exception unless it is kept. */
         byte[] bytes();
     }
 

@@ -2,7 +2,6 @@ package laconic.math;
 
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.atomic.LongAdder;
 
 /** A vector stored in several arrays, one for each range of its coordinates. The arrays are not copied. */
 public final class Ranges {
@@ -96,17 +95,15 @@ public final class Ranges {
 
     /** What this vector adds to {@link Vectors#digest(double[])} of a longer one, in which it begins at {@code offset}. */
     public long digest(int offset) {
-        LongAdder digest = new LongAdder();
-        ParallelPasses.each(
-                length(),
-                (start, end) -> each(start, end, (array, from, count, at) -> {
-                    long sum = 0;
-                    for (int j = 0; j < count; j++) {
-                        sum += Vectors.digest(array[from + j], offset + at + j);
-                    }
-                    digest.add(sum);
-                }));
-        return digest.sum();
+        return ParallelPasses.sum(length(), (start, end) -> {
+            long[] sum = {0};
+            each(start, end, (array, from, count, at) -> {
+                for (int j = 0; j < count; j++) {
+                    sum[0] += Vectors.digest(array[from + j], offset + at + j);
+                }
+            });
+            return sum[0];
+        });
     }
 
     @Override

@@ -1,6 +1,5 @@
 package laconic.node;
 
-import java.util.concurrent.CompletableFuture;
 import laconic.coding.Ring;
 import laconic.coding.SavedState;
 
@@ -20,13 +19,26 @@ public interface WorkerDisk {
     /** Replaces the checkpoint. After a failure the previous one remains. */
     void write(SavedState checkpoint) throws Failure;
 
-    /** As {@link #write}, in another thread if the host has any. Completes with the write's nanoseconds, or with its {@link Failure}. */
-    default CompletableFuture<Long> writeLater(SavedState checkpoint) {
+    /** A write that has begun. */
+    interface Write {
+
+        default boolean isDone() {
+            return true;
+        }
+
+        /** Waits for the write's end, and returns its nanoseconds. */
+        long await() throws Failure;
+    }
+
+    /** As {@link #write}, in another thread if the host has any. */
+    default Write writeLater(SavedState checkpoint) {
         try {
             write(checkpoint);
-            return CompletableFuture.completedFuture(0L);
+            return () -> 0;
         } catch (Failure e) {
-            return CompletableFuture.failedFuture(e);
+            return () -> {
+                throw e;
+            };
         }
     }
 

@@ -36,8 +36,8 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
     }
 
     @Override
-    public CompletableFuture<Long> writeLater(SavedState checkpoint) {
-        return CompletableFuture.supplyAsync(
+    public Write writeLater(SavedState checkpoint) {
+        return new Pending(CompletableFuture.supplyAsync(
                 () -> {
                     long began = System.nanoTime();
                     try {
@@ -47,7 +47,24 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
                     }
                     return System.nanoTime() - began;
                 },
-                WRITER);
+                WRITER));
+    }
+
+    private record Pending(CompletableFuture<Long> nanos) implements Write {
+
+        @Override
+        public boolean isDone() {
+            return nanos.isDone();
+        }
+
+        @Override
+        public long await() throws Failure {
+            try {
+                return nanos.join();
+            } catch (CompletionException e) {
+                throw e.getCause() instanceof Failure failure ? failure : new Failure(e);
+            }
+        }
     }
 
     @Override

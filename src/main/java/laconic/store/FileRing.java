@@ -1,5 +1,6 @@
 package laconic.store;
 
+import java.io.IOException;
 import java.io.UncheckedIOException;
 import laconic.coding.Ring;
 
@@ -60,7 +61,10 @@ public final class FileRing implements Ring {
         @Override
         public byte[] bytes() {
             synchronized (FileRing.this) {
-                return isKept() ? file.chunk(position % capacity, length).bytes() : null;
+                if (!isKept()) {
+                    throw new UncheckedIOException(new IOException("the temporary folder is full"));
+                }
+                return file.chunk(position % capacity, length).bytes();
             }
         }
     }

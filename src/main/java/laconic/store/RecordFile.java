@@ -21,7 +21,7 @@ import laconic.coding.SavedState;
  * An append-only file of checksummed records, for checkpoints and logs. Only its owner may read it. It begins with its format's name. A
  * record has several parts, and may be longer than an array. Its layout: the parts' total size in the file (8 bytes, little-endian) and a
  * checksum; then each part's length (4 bytes), bytes and checksum. Each checksum (4 bytes) is the CRC-32C of the record's number in the
- * file and of the record's preceding bytes, without other checksums.
+ * file and of the record's preceding bytes, without other checksums. From format 5 on, the format's number follows the record's.
  *
  * <p>Files of the first format do not begin with its name. Their records have one part, shorter than an array: its length (4 bytes), a
  * checksum of that, its bytes, and a checksum of these. They are read and never written.
@@ -321,6 +321,9 @@ final class RecordFile implements Closeable {
     private CRC32C numbered() {
         CRC32C crc = new CRC32C();
         crc.update(buffer(Long.BYTES).putLong(0, records));
+        if (format >= 5) { // Else one flipped bit would turn the name into that of format 4.
+            crc.update(format);
+        }
         return crc;
     }
 

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.coding.Ring;
 import laconic.coding.SavedState;
@@ -90,22 +89,23 @@ class LoopReturnTest {
         }
 
         @Override
-        public CompletableFuture<Long> writeLater(SavedState checkpoint) {
-            CompletableFuture<Long> written = new CompletableFuture<>() {
+        public Write writeLater(SavedState checkpoint) {
+            roundsLeft = 6;
+            finish = () -> write(checkpoint);
+            return new Write() {
                 @Override
-                public Long join() {
+                public boolean isDone() {
+                    return roundsLeft <= 0;
+                }
+
+                @Override
+                public long await() {
                     while (!isDone()) {
                         onRound();
                     }
-                    return super.join();
+                    return 0;
                 }
             };
-            roundsLeft = 6;
-            finish = () -> {
-                write(checkpoint);
-                written.complete(0L);
-            };
-            return written;
         }
 
         void onRound() {

@@ -306,10 +306,7 @@ enum Mutant {
             "        listener.checkpoint(out);\n        retry(out);",
             "        retry(out);"),
     CHECKPOINT_NOT_ADOPTED("node/slice/SliceWorker.java", "        replicas = loaded;\n", ""),
-    CHECKPOINT_NOT_WRITTEN(
-            "node/slice/ModelCheckpoints.java",
-            "disk.writeLater(state.saved())",
-            "CompletableFuture.completedFuture(0L)"),
+    CHECKPOINT_NOT_WRITTEN("node/slice/ModelCheckpoints.java", "disk.writeLater(state.saved())", "() -> 0"),
     REPLICAS_NOT_RETAINED(
             "node/slice/SliceWorker.java",
             "            replicas = node.replicas();\n            replicaRound",

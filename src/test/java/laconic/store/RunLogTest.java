@@ -213,7 +213,8 @@ class RunLogTest {
         int before = -1;
         for (int length = FORMAT_BYTES; length < whole.length; length++) {
             for (int zeros : new int[] {0, 5, 100}) {
-                Files.write(file("log"), Arrays.copyOf(Arrays.copyOf(whole, length), length + zeros));
+                byte[] torn = Arrays.copyOf(Arrays.copyOf(whole, length), length + zeros);
+                Files.write(file("log"), torn);
                 try (RunLog log = open()) {
                     RunLog.Recovered recovered = log.takeRecovered();
                     int entries = recovered == null ? 0 : recovered.entries().size();
@@ -222,7 +223,8 @@ class RunLogTest {
                     for (int k = 0; k < entries; k++) {
                         assertThat(recovered.entries().get(k)).isEqualTo(saved(k + 2, 3));
                     }
-                    assertThat(log.repaired()).isGreaterThanOrEqualTo(zeros);
+                    // A record may end with a zero, which is then no damage.
+                    assertThat(log.repaired()).isGreaterThanOrEqualTo(torn.length - Arrays.mismatch(torn, whole));
                 }
             }
         }
@@ -243,7 +245,7 @@ class RunLogTest {
                 assertThatThrownBy(this::open)
                         .isInstanceOf(CheckpointException.class)
                         .hasMessageFindingMatch(
-                                bit / 8 < FORMAT_BYTES
+                                bit / 8 < FORMAT_BYTES && damaged[FORMAT_BYTES - 1] != '4'
                                         ? "log (is not of Laconic|was written by a later release of Laconic)"
                                         : "log: a record is damaged");
             }

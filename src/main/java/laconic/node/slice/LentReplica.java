@@ -1,7 +1,5 @@
 package laconic.node.slice;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
 import laconic.coding.Ring;
@@ -37,9 +35,6 @@ final class LentReplica {
     private synchronized byte[] take(int index) {
         byte[] bytes = unwritten[index].bytes();
         unwritten[index] = null;
-        if (bytes == null) {
-            throw new UncheckedIOException(new IOException("the temporary folder is full"));
-        }
         return bytes;
     }
 

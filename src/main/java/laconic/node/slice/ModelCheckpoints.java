@@ -2,8 +2,6 @@ package laconic.node.slice;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.Ring;
@@ -28,7 +26,10 @@ final class ModelCheckpoints {
     private long round;
 
     /** The write whose end has not been seen yet; null for none. */
-    private CompletableFuture<Long> writing;
+    private WorkerDisk.Write writing;
+
+    /** That write's room for the replicas that change meanwhile; null if the write is awaited at once. */
+    private Ring aside;
 
     private long began;
     private boolean hasFailed;
@@ -92,26 +93,28 @@ final class ModelCheckpoints {
         }
         began = out.nanos();
         // After a failure the loop must keep the state that belongs to the last sound checkpoint.
-        Ring aside = setup.fetchesInPlace() && !wanted && !hasFailed ? disk.ring(Long.MAX_VALUE / 2) : null;
+        aside = setup.fetchesInPlace() && !wanted && !hasFailed ? disk.ring(Long.MAX_VALUE / 2) : null;
         StateWriter state = new StateWriter().borrowing(true).number(round);
         model(slices).forEach(aside == null ? each -> each.save(state) : each -> LentReplica.save(each, aside, state));
         writing = disk.writeLater(state.saved());
         if (aside == null) {
             awaitWrite(out);
-        } else {
-            writing.whenComplete((nanos, e) -> aside.close());
         }
         return !hasFailed;
     }
 
     private void awaitWrite(Outbox out) {
         try {
-            schedule.written(began, began + writing.join());
-        } catch (CompletionException e) {
-            warn("write a checkpoint: " + e.getCause().getMessage(), out);
+            schedule.written(began, began + writing.await());
+            hasFailed = false;
+        } catch (WorkerDisk.Failure e) {
+            hasFailed = true;
+            warn("write a checkpoint: " + e.getMessage(), out);
             schedule.restart(out.nanos());
         }
-        hasFailed = writing.isCompletedExceptionally();
+        if (aside != null) {
+            aside.close();
+        }
         writing = null;
     }
 
