@@ -184,7 +184,7 @@ final class MainJob {
                 .withPackedResidual();
     }
 
-    /** With an odd seed the model has ranges, as a large one does. */
+    /** With every fourth seed the model has ranges, as a large one does. */
     private SliceSetup setup(RoundSettings settings) {
         int[] bounds = layout.bounds(StandInLoop.DIMENSION);
         List<ServerMethod> methods = new ArrayList<>();
@@ -193,7 +193,7 @@ final class MainJob {
             List<ServerMethod> ranges = IntStream.iterate(slice.from(), at -> at < slice.to(), at -> at + RANGE)
                     .mapToObj(at -> method(settings, bounds, new Span(at, at + RANGE).and(slice)))
                     .toList();
-            methods.add(experiment.seed() % 2 == 0 ? method(settings, bounds, slice) : new RangedMethod(ranges));
+            methods.add(experiment.seed() % 4 != 1 ? method(settings, bounds, slice) : new RangedMethod(ranges));
         }
         return new SliceSetup(
                 new Slices(methods, layout, bounds, n),
