@@ -21,6 +21,9 @@ final class WholeModels {
     /** How long an export waits for a worker that is between two rounds. */
     private static final long NEXT_ROUND_SECONDS = 30;
 
+    /** Rounds with a deadline do not wait for a copy of the model, and may overwrite each attempt. */
+    private static final int COPIES_MAX = 10;
+
     /** A round's model, which the worker may overwrite. {@code replaced} completes when the next round begins. */
     private record Newest(long round, Parameters x, CompletableFuture<Void> replaced) {}
 
@@ -98,14 +101,17 @@ final class WholeModels {
         }
         CompletableFuture<Void> copied = new CompletableFuture<>();
         copying = copied;
-        return store(it)
+        return store(it, 1)
                 .whenComplete((stored, e) -> copied.complete(null))
                 .thenCompose(stored -> export(stored.round, stored.x))
                 .exceptionally(e -> null);
     }
 
     /** Copies a round's model to a file, or the next round's if the worker overwrites it. */
-    private CompletableFuture<Newest> store(Newest it) {
+    private CompletableFuture<Newest> store(Newest it, int attempt) {
+        if (attempt > COPIES_MAX) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the rounds outrun each copy"));
+        }
         return CompletableFuture.supplyAsync(
                         () -> {
                             StoredVector file = new StoredVector(dimension, machine.range(), precision);
@@ -122,7 +128,7 @@ final class WholeModels {
                         ? it.replaced
                                 .copy()
                                 .orTimeout(NEXT_ROUND_SECONDS, TimeUnit.SECONDS)
-                                .thenCompose(next -> store(newest))
+                                .thenCompose(next -> store(newest, attempt + 1))
                         : CompletableFuture.completedFuture(new Newest(it.round, copy, null)));
     }
 

@@ -6,6 +6,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -14,6 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.node.WorkerDisk;
@@ -25,29 +29,58 @@ import laconic.node.WorkerDisk;
 record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
 
     /** One thread for all, because a worker's next node may begin while the last one's write goes on. */
-    private static final Executor WRITER = Executors.newSingleThreadExecutor(task -> {
+    static final Executor WRITER = Executors.newSingleThreadExecutor(task -> {
         Thread thread = new Thread(task, "laconic-checkpoint-writer");
         thread.setDaemon(true);
         return thread;
     });
 
+    /** A write may take this long, and a second more for each megabyte. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+
+    private static final String TOO_LATE = "the disk has not finished a write in time";
+
+    /** The write that {@link #WRITER} is in; null for none. It is done only after a time-out, while the disk hangs. */
+    private static volatile CompletableFuture<Long> current;
+
+    private static volatile CompletableFuture<Long> newest = CompletableFuture.completedFuture(0L);
+
     static void awaitWrites() {
-        CompletableFuture.runAsync(() -> {}, WRITER).join();
+        newest.exceptionally(e -> 0L).join();
     }
 
     @Override
     public Write writeLater(SavedState checkpoint) {
-        return new Pending(CompletableFuture.supplyAsync(
-                () -> {
-                    long began = System.nanoTime();
-                    try {
-                        write(checkpoint);
-                    } catch (Failure e) {
-                        throw new CompletionException(e);
-                    }
-                    return System.nanoTime() - began;
-                },
-                WRITER));
+        return writeLater(checkpoint, TIMEOUT.plusSeconds(checkpoint.length() / 1_000_000));
+    }
+
+    /** Fails at once while an earlier write hangs. */
+    Write writeLater(SavedState checkpoint, Duration timeout) {
+        CompletableFuture<Long> nanos = new CompletableFuture<>();
+        synchronized (WRITER) {
+            if (current != null && current.isDone()) {
+                return new Pending(current);
+            }
+            newest = nanos.orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.supplyAsync(() -> timedWrite(checkpoint, nanos), WRITER)
+                    .handle((took, e) -> e == null ? nanos.complete(took) : nanos.completeExceptionally(e));
+        }
+        return new Pending(nanos);
+    }
+
+    private long timedWrite(SavedState checkpoint, CompletableFuture<Long> result) {
+        long began = System.nanoTime();
+        current = result;
+        try {
+            write(checkpoint, result::isDone);
+            return System.nanoTime() - began;
+        } catch (Failure e) {
+            throw new CompletionException(e);
+        } finally {
+            synchronized (WRITER) {
+                current = null;
+            }
+        }
     }
 
     private record Pending(CompletableFuture<Long> nanos) implements Write {
@@ -62,6 +95,9 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
             try {
                 return nanos.join();
             } catch (CompletionException e) {
+                if (e.getCause() instanceof TimeoutException) {
+                    throw new Failure(new IOException(TOO_LATE));
+                }
                 throw e.getCause() instanceof Failure failure ? failure : new Failure(e);
             }
         }
@@ -89,12 +125,20 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
     /** Also deletes the files of ranks that have written nothing for two of this worker's intervals. */
     @Override
     public void write(SavedState checkpoint) throws Failure {
+        write(checkpoint, () -> false);
+    }
+
+    /** @param isLate whether the rounds have stopped waiting, and so may have changed the state that was being written */
+    private void write(SavedState checkpoint, BooleanSupplier isLate) throws Failure {
         Path file = folder.resolve("worker-" + worker + ".model");
         Path aside = file.resolveSibling(file.getFileName() + ".new");
         long before = file.toFile().lastModified();
         try (RecordFile out = RecordFile.create(aside)) {
             out.append(checkpoint);
             out.force();
+            if (isLate.getAsBoolean()) {
+                throw new IOException(TOO_LATE);
+            }
             Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
         } catch (IOException | UncheckedIOException e) {
             aside.toFile().delete();

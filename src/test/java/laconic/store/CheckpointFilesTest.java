@@ -6,14 +6,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import laconic.coding.Chunks;
+import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.node.WorkerDisk;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** Tests that a machine's checkpoints serve any rank. */
+@Isolated
 class CheckpointFilesTest {
 
     @TempDir
@@ -53,5 +59,31 @@ class CheckpointFilesTest {
 
         assertThat(former).doesNotExist();
         assertThat(other).exists();
+    }
+
+    @Test
+    void aWriteThatHangsFailsAndLeavesTheLastCheckpoint() throws Exception {
+        write(0, 20, 0);
+        CompletableFuture<byte[]> disk = new CompletableFuture<>();
+        SavedState hanging = new StateWriter()
+                .borrowing(true)
+                .number(40)
+                .rest(new Chunks.Chunk(1, disk::join))
+                .saved();
+
+        try {
+            assertThatThrownBy(new CheckpointFiles(folder, 0).writeLater(hanging, Duration.ofMillis(50))::await)
+                    .hasMessage("the disk has not finished a write in time");
+            assertThat(read(0)).isEqualTo(20);
+        } finally {
+            disk.complete(new byte[1]);
+            CompletableFuture.runAsync(() -> {}, CheckpointFiles.WRITER).join();
+        }
+
+        assertThat(read(0)).isEqualTo(20);
+        new CheckpointFiles(folder, 0)
+                .writeLater(new StateWriter().number(60).saved())
+                .await();
+        assertThat(read(0)).isEqualTo(60);
     }
 }
