@@ -113,6 +113,7 @@ final class FirstMachine {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
             notices.accept("this machine has joined as the first member" + hub.pageRemark());
+            FetchNotices.start(workers, notices);
             hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
             if ((choosesSlices || members.grows()) && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));

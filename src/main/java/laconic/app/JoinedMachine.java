@@ -22,8 +22,6 @@ import laconic.report.directory.AtomicFile;
 /** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
 final class JoinedMachine {
 
-    private static final Duration PROGRESS_EVERY = Duration.ofSeconds(10);
-
     /** The member keeps its scripts this much longer than it waits for the server, so that they can still write their model. */
     private static final Duration RESCUE = Duration.ofMinutes(30);
 
@@ -61,6 +59,7 @@ final class JoinedMachine {
         ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         notices.accept("this machine has joined; the first machine shows the progress");
+        FetchNotices.start(workers, notices);
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
@@ -96,7 +95,6 @@ final class JoinedMachine {
             throws InterruptedException {
         Duration timeout = config.recovery().serverTimeout();
         long served = System.nanoTime();
-        long told = served;
         boolean advised = false;
         while (!end.isDone() && !dismissal.isDone()) {
             served = member.isReady() ? System.nanoTime() : served;
@@ -117,13 +115,6 @@ final class JoinedMachine {
                     .map(TrainingLoop::refusalOfReturn)
                     .filter(Objects::nonNull)
                     .forEach(sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
-            if (System.nanoTime() - told > PROGRESS_EVERY.toNanos()) {
-                told = System.nanoTime();
-                workers.loops()
-                        .map(TrainingLoop::takeFetchProgress)
-                        .filter(Objects::nonNull)
-                        .forEach(each -> notices.accept("this machine " + each.text()));
-            }
             Thread.sleep(POLL_MILLIS);
         }
         return null;

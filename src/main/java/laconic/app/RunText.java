@@ -46,10 +46,10 @@ final class RunText {
         this.err = err;
     }
 
-    void introduce(Trial trial) throws IOException {
+    void introduce(Trial trial, List<String> notes) throws IOException {
         Experiment resolved = trial.experiment();
         out.println(trial.headline());
-        trial.notes().forEach(note -> out.println("  " + note));
+        notes.forEach(note -> out.println("  " + note));
         trial.warnings().forEach(note -> out.println("  " + note));
         if (resolved.workersMin() < trial.n()) {
             out.println("  " + absence(resolved));

@@ -58,6 +58,7 @@ final class Training {
     private final PrintWriter out;
     private final PrintWriter err;
     private final RunText text;
+    private boolean isContinued;
     private volatile Recorder recorder;
     private volatile ProgressLine progress;
     private volatile Checkpoint activeCheckpoint;
@@ -152,6 +153,7 @@ final class Training {
 
     /** Follows a run on a cluster from this directory's last row. */
     int resumeOnCluster(Reconnector cluster) throws Exception {
+        isContinued = true;
         return interruptible(() -> {
             Trial trial = trial(null);
             try (ClusterSubmission run = cluster.after(RoundsCsv.lastRound(folder.file("rounds.csv")))) {
@@ -340,7 +342,7 @@ final class Training {
         progress = new ProgressLine(err, ProgressLine.onTerminal(), resolved.stop(), waitReason(resolved), virtual);
         progress.expect(resolved.hasLoop(), resolved.gossips());
         if (!options.quiet()) {
-            text.introduce(trial);
+            text.introduce(trial, isContinued ? trial.notesOfContinuedRun() : trial.notes());
         }
         Consumer<Report> shown =
                 options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);

@@ -283,6 +283,11 @@ public record Trial(
         return TrialNotes.computed(experiment, sharedProblem, script, memory, optimumNote);
     }
 
+    /** Without the need of memory. A stored experiment has the last choice as fixed settings, which need more than the run does. */
+    public List<String> notesOfContinuedRun() {
+        return TrialNotes.computed(experiment, sharedProblem, script, null, optimumNote);
+    }
+
     /**
      * Refuses a script's model if this machine has no room for its nodes. For a large one it sets the heap's policy.
      *
