@@ -19,8 +19,7 @@ class Host:
         self.settings: dict[str, str] = order["settings"]
         self.trainer = Trainer(Path(order["text"]), order["seed"], order["steps"], rank)
         self.rank = rank
-        self.is_unequal: bool = order["link"] == UNEQUAL
-        self._speed = SPEEDS[rank] if self.is_unequal else 1
+        self._speed = SPEEDS[rank] if order["link"] == UNEQUAL else 1
         self._folder = folder
         self._padded = order["link"] != FREE
         self._start = self._overrun = 0.0

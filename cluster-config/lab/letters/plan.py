@@ -44,7 +44,7 @@ power-sgd 2 520 rank=4
 power-sgd 0.2-unequal 620 rank=2
 """
 
-LACONIC_STEPS = {"0.04": 1800, "0.2": 640, "2": 540, UNEQUAL: 3700}
+LACONIC_STEPS = {"0.04": 7200, "0.2": 2560, "2": 2160, UNEQUAL: 2560}  # of all hosts together
 
 
 def _orders(lines: str, seed: int) -> list[Order]:

@@ -8,7 +8,7 @@ import laconic
 from host import Host
 
 host = Host(Path(sys.argv[1]), int(os.environ["LACONIC_RANK"]))
-with laconic.sync(host.trainer.model, host.trainer.optimizer, pace="own" if host.is_unequal else "common") as run:
+with laconic.sync(host.trainer.model, host.trainer.optimizer, pace="own") as run:
     host.start()
     for _ in run.steps(host.trainer.budget):
         host.step()

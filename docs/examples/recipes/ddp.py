@@ -22,7 +22,7 @@ loader = DataLoader(data, batch_size=16, sampler=sampler)
 model = DistributedDataParallel(torch.nn.Linear(20, 3).to(device))
 optimizer = torch.optim.AdamW(model.parameters(), lr=0.03)
 
-with laconic.sync(model, optimizer) as run:
+with laconic.sync(model, optimizer, pace="own") as run:
     for epoch in run.epochs(3):
         sampler.set_epoch(epoch)
         for x, y in run.shard(loader):

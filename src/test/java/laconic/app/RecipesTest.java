@@ -149,8 +149,8 @@ class RecipesTest {
     @Test
     void aGroupOfProcessesWithTheAutomaticSettings() throws Exception {
         assertThat(printed("ddp.py", "--processes-per-worker 2 --set local.steps=auto"))
-                .contains("2 workers of 2 processes; 64 batches of 16")
-                .containsPattern("accuracy 0\\.9\\d+ after 192 steps");
+                .contains("2 workers of 2 processes")
+                .containsPattern("accuracy 0\\.9\\d+ after 384 steps");
     }
 
     @Test
