@@ -27,6 +27,11 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
     private static final int SMALLEST_ENTRIES = 1024;
 
+    /** A fragment takes memory. A round of several steps has more entries of a slice only if that divides the lateness by {@link #LARGE_GAIN}. */
+    private static final int LARGE_ENTRIES = 25_000_000;
+
+    private static final double LARGE_GAIN = 1.3;
+
     /** The choice with the smallest messages, for slices of this length. */
     static AutomaticChoice smallest(int steps, int sliceLength) {
         return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
@@ -38,7 +43,8 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
         AutomaticChoice signs = IntStream.iterate(fewest, count -> count <= most, count -> count + 1 + count / 32)
                 .mapToObj(fragments -> new AutomaticChoice(costs.fewestSteps(fragments), fragments, 1))
-                .min(Comparator.comparingDouble(each -> each.lateness(costs)))
+                .min(Comparator.comparingDouble(each -> each.lateness(costs)
+                        * (each.steps > 1 && sliceLength / each.fragments > LARGE_ENTRIES ? LARGE_GAIN : 1)))
                 .orElseThrow();
         return IntStream.of(DENSE, 4, 2)
                 .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))

@@ -463,4 +463,14 @@ class CalibrationTest {
         assertThat(longestExchange).isLessThan(step);
         assertThat(disagreements).isZero();
     }
+
+    @Test
+    void aLargeModelHasLargeFragmentsOnlyIfTheyGainMuch() {
+        RoundCosts shortSteps = new RoundCosts(0.25, 0.25, 5, 0, 0);
+        RoundCosts longSteps = new RoundCosts(10, 0.25, 5, 0, 0);
+
+        assertThat(AutomaticChoice.of(shortSteps, 20_000_000, 32).fragments()).isLessThan(12);
+        assertThat(AutomaticChoice.of(shortSteps, 300_000_000, 32).fragments()).isGreaterThanOrEqualTo(12);
+        assertThat(AutomaticChoice.of(longSteps, 300_000_000, 32).fragments()).isEqualTo(1);
+    }
 }
