@@ -27,6 +27,7 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
     assert all(result.rows[19, row] == 1 for row in range(task.ROWS))
 
 
+@pytest.mark.slow
 def test_gossip_survives_a_peer_that_stays_away_one_that_returns_and_a_power_cut(tmp_path):
     faults = [kill(2), again(2), steps(40), sigterm(1), steps(80), kill(0, 2, 3), again(0, 1, 2, 3), steps(40), kill(3), steps(40)]
 
