@@ -121,6 +121,11 @@ public final class Source {
         Kernels.of(remaining() / 4).add(bytes, position + 4 * index, count, rate, v, to);
     }
 
+    /** Adds ± a step for each bit of a block's {@link #mask}. The cursor does not move. */
+    public void addSigns(Kernels kernels, int at, float step, float[] v, int to) {
+        kernels.addSigns(bytes, at, step, v, to);
+    }
+
     public double float64() throws DecodeException {
         require(8);
         position += 8;

@@ -18,7 +18,7 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
     public static final int BITS_MAX = 8;
 
     /** The entries that share a scale. With 4096, plain SGD trains clearly worse. */
-    static final int BLOCK = 256;
+    static final int BLOCK = Kernels.SIGNS;
 
     /** The bits of a message for each bit of an entry, with the scale's share. */
     public static final double OVERHEAD = 1 + (double) Short.SIZE / BLOCK;
@@ -76,10 +76,14 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         private final Sink sink = new Sink();
         private final double[] rest = new double[BLOCK];
         private final double[] largest = new double[BLOCK];
-        private final double[] sums = new double[4];
+        private final double[] sums = new double[2 * Kernels.LANES];
         private final int[] below = new int[BlockSignsCode.WORDS];
         private final int[] zero = new int[BlockSignsCode.WORDS];
-        private int nonZeros;
+        private int nonZeros = BLOCK;
+
+        /** No entry of the last block has a larger square. */
+        private double squareMax;
+
         private boolean any;
 
         Piece(Kernels kernels, int length, Output out) {
@@ -107,7 +111,8 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         /** Writes one plane and returns its scale. x has a whole block at {@code from}, zero beyond {@code count} entries. */
         private double writeSigns(double[] x, int from, int count) {
             double mean = findSigns(x, from);
-            if (sendsOutliers && kernels.exceeds(x, from, BLOCK, OUTLIER * mean)) {
+            double bound = OUTLIER * mean;
+            if (sendsOutliers && squareMax >= bound * bound && kernels.exceeds(x, from, BLOCK, bound)) {
                 keepLargest(x, from);
                 mean = findSigns(largest, 0);
             }
@@ -120,10 +125,17 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         /** Sets the masks of a block, and returns the mean magnitude of its entries that are not zero. */
         private double findSigns(double[] x, int from) {
             Arrays.fill(sums, 0);
-            kernels.signs(x, from, 0, below.length, below, zero, sums);
-            nonZeros = BLOCK;
-            for (int word : zero) {
-                nonZeros -= Integer.bitCount(word);
+            // Zeros come in runs, so the last block is a good guess.
+            if (nonZeros == BLOCK && kernels.signsWithoutZeros(x, from, below, sums)) {
+                squareMax = Math.max(Math.max(sums[4], sums[5]), Math.max(sums[6], sums[7]));
+            } else {
+                squareMax = Double.POSITIVE_INFINITY;
+                Arrays.fill(sums, 0);
+                kernels.signs(x, from, 0, below.length, below, zero, sums);
+                nonZeros = BLOCK;
+                for (int word : zero) {
+                    nonZeros -= Integer.bitCount(word);
+                }
             }
             return out.finite((float) ((sums[0] + sums[1] + sums[2] + sums[3]) / Math.max(1, nonZeros)));
         }

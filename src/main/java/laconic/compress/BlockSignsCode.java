@@ -135,6 +135,27 @@ final class BlockSignsCode implements Code {
             return sum;
         }
 
+        /** The sum of two float32 numbers has the same bits as their float64 sum, rounded. So one plane needs no float64. */
+        @Override
+        public void addTo(float[] v, int at, double rate, int from, int to) {
+            Kernels kernels = Kernels.of(m);
+            int done = from;
+            for (int b = -Math.floorDiv(-from, BLOCK); bits == 1 && Math.abs(rate) == 1 && b < to / BLOCK; b++) {
+                int head = head(source, starts[b]);
+                if (head != 0 && head < HAS_ZEROS) {
+                    if (done < b * BLOCK) {
+                        Ranged.super.addTo(v, at + done - from, rate, done, b * BLOCK);
+                    }
+                    float step = (float) (rate * scale(head));
+                    source.addSigns(kernels, starts[b] + Short.BYTES, step, v, at + b * BLOCK - from);
+                    done = (b + 1) * BLOCK;
+                }
+            }
+            if (done < to) {
+                Ranged.super.addTo(v, at + done - from, rate, done, to);
+            }
+        }
+
         @Override
         public void addTo(double[] v, int at, double rate, int from, int to) {
             Kernels kernels = Kernels.of(m);

@@ -55,6 +55,14 @@ final class FragmentCode implements Code {
         }
 
         @Override
+        public void addTo(float[] v, int at, double rate, int from, int to) {
+            Span both = span.and(new Span(from, to));
+            if (!both.isEmpty()) {
+                part.addTo(v, at + both.from() - from, rate, both.from() - span.from(), both.to() - span.from());
+            }
+        }
+
+        @Override
         public double squaredNorm(int from, int to) {
             Span both = span.and(new Span(from, to));
             return both.isEmpty() ? 0 : part.squaredNorm(both.from() - span.from(), both.to() - span.from());

@@ -122,6 +122,11 @@ public final class Payload {
         ranged.addTo(v, at, rate, from, to);
     }
 
+    /** The same, with each sum rounded to float32. */
+    public void addTo(float[] v, int at, double rate, int from, int to) {
+        ranged.addTo(v, at, rate, from, to);
+    }
+
     /** The sum of those coordinates' squares; NaN if only decoding them can tell. */
     public double squaredNorm(int from, int to) {
         return ranged.squaredNorm(from, to);

@@ -24,6 +24,9 @@ public interface Kernels {
     /** The partial sums of each of {@link #project}'s results. */
     int LANES = 4;
 
+    /** The entries of a block of signs. A loop with a constant length is faster. */
+    int SIGNS = 256;
+
     /** The portable kernels, which need no option of the JVM. */
     Kernels PLAIN = new PlainKernels();
 
@@ -81,11 +84,23 @@ public interface Kernels {
      */
     void addSigns(int[] below, int[] zero, int from, int count, long step, double[] v, int to);
 
+    /** The same in float32, for {@link #SIGNS} entries without zeros, whose bits are in a message's bytes. */
+    void addSigns(byte[] below, int at, float step, float[] v, int to);
+
     /**
      * Sets the bits of {@link #addSigns} for {@code count} words from the {@code first} on, and adds the magnitudes to four sums in turn.
      * The lowest bit of word 0 belongs to {@code x[from]}.
      */
     void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums);
+
+    /**
+     * A faster {@link #signs} for {@link #SIGNS} entries and sums that are zero. Four further sums get the squares.
+     *
+     * @return false if an entry is zero, or if these kernels have no faster way. The results are then not valid
+     */
+    default boolean signsWithoutZeros(double[] x, int from, int[] below, double[] sums) {
+        return false;
+    }
 
     /**
      * Adds the inner products of {@code count} entries of x with each row of a matrix, and then with themselves, to the sums from {@code to}

@@ -14,6 +14,10 @@ public final class ParallelPasses {
     /** The fewest pieces for which a parallel pass is faster than a single thread. */
     private static final int SHARED_FROM = 4;
 
+    /** Whether more than one core is free. Beside a script on two cores, a second thread makes no exchange shorter. */
+    private static final boolean HAS_CORES =
+            Runtime.getRuntime().availableProcessors() - Integer.getInteger("laconic.script-cores", 0) > 1;
+
     /** What is done with the coordinates from {@code from} to {@code to} − 1. */
     public interface Pass {
         void over(int from, int to);
@@ -44,6 +48,15 @@ public final class ParallelPasses {
         }
     }
 
+    /** Runs a pass over a span, in calls that are so short that their entries stay in the processor's first-level cache. */
+    public static void inBlocks(Span span, Pass pass) {
+        each(span.length(), (start, end) -> {
+            for (int at = start; at < end; at += StateVector.BLOCK) {
+                pass.over(span.from() + at, span.from() + Math.min(end, at + StateVector.BLOCK));
+            }
+        });
+    }
+
     /** The sum of the pieces' results mod 2^64, which does not depend on their order. */
     public static long sum(int length, Sum sum) {
         return sum(length, LENGTH, sum);
@@ -58,6 +71,7 @@ public final class ParallelPasses {
     }
 
     private static IntStream pieces(int length, int size) {
-        return IntStream.range(0, (length + size - 1) / size).parallel();
+        IntStream pieces = IntStream.range(0, (length + size - 1) / size);
+        return HAS_CORES ? pieces.parallel() : pieces;
     }
 }

@@ -239,6 +239,17 @@ final class PlainKernels implements Kernels {
         }
     }
 
+    @Override
+    public void addSigns(byte[] below, int at, float step, float[] v, int to) {
+        float[] term = {step, -step};
+        for (int k = 0; k < SIGNS / Byte.SIZE; k++) {
+            int signs = below[at + k];
+            for (int b = 0; b < Byte.SIZE; b++) {
+                v[to + k * Byte.SIZE + b] += term[signs >> b & 1];
+            }
+        }
+    }
+
     /** Subtracting 1 from the bits of a double flips its sign bit only if it is ±0. So two words of sign bits also give the zeros. */
     @Override
     public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {

@@ -4,7 +4,7 @@ package laconic.math;
 public final class StateVector {
 
     /** So many widened entries fit the processor's first-level cache. */
-    private static final int BLOCK = 2048;
+    static final int BLOCK = 2048;
 
     private final double[] wide;
     private final float[] packed;
@@ -17,6 +17,10 @@ public final class StateVector {
     /** The array is not copied. */
     public static StateVector of(double[] values) {
         return new StateVector(values, null);
+    }
+
+    public static StateVector of(float[] values) {
+        return new StateVector(null, values);
     }
 
     public static StateVector packedZeros(int length) {

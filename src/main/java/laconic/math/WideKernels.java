@@ -65,6 +65,15 @@ final class WideKernels implements Kernels {
             .mapToDouble(i -> (i / 64 >> i % 4 & 1) == 1 ? -0.0 : (i / 4 >> i % 4 & 1) == 1 ? -1 : 1)
             .toArray();
 
+    /** Those without zeros, in float32. */
+    private static final float[] NARROW_FACTORS = new float[4 * 16];
+
+    static {
+        for (int i = 0; i < NARROW_FACTORS.length; i++) {
+            NARROW_FACTORS[i] = (float) FACTORS[i];
+        }
+    }
+
     /** Room for a digest's unfinished hashes. It fits the first-level cache. */
     private static final ThreadLocal<long[]> HASHES = ThreadLocal.withInitial(() -> new long[512]);
 
@@ -386,6 +395,22 @@ final class WideKernels implements Kernels {
         }
     }
 
+    @Override
+    public void addSigns(byte[] below, int at, float step, float[] v, int to) {
+        for (int k = 0; k < SIGNS / Byte.SIZE; k++) {
+            int signs = below[at + k];
+            int j = to + k * Byte.SIZE;
+            FloatVector.fromArray(FLOATS, NARROW_FACTORS, signs << 2 & 0x3C)
+                    .mul(step)
+                    .add(FloatVector.fromArray(FLOATS, v, j))
+                    .intoArray(v, j);
+            FloatVector.fromArray(FLOATS, NARROW_FACTORS, signs >> 2 & 0x3C)
+                    .mul(step)
+                    .add(FloatVector.fromArray(FLOATS, v, j + N))
+                    .intoArray(v, j + N);
+        }
+    }
+
     /** The method of {@link PlainKernels#signs}, with one lane for each of the four sums. */
     @Override
     public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
@@ -407,6 +432,31 @@ final class WideKernels implements Kernels {
             zero[w] = (int) (both ^ both >>> Integer.SIZE);
         }
         sum.intoArray(sums, 0);
+    }
+
+    @Override
+    public boolean signsWithoutZeros(double[] x, int from, int[] below, double[] sums) {
+        DoubleVector sum = DoubleVector.fromArray(DOUBLES, sums, 0);
+        DoubleVector squares = sum;
+        LongVector less = sum.reinterpretAsLongs();
+        for (int w = 0; w < SIGNS / Long.SIZE; w++) {
+            LongVector signs = LongVector.zero(LONGS);
+            for (int b = 0; b < Long.SIZE; b += N) {
+                DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + w * Long.SIZE + b);
+                DoubleVector magnitude = value.abs();
+                sum = magnitude.add(sum);
+                squares = value.mul(value).add(squares);
+                signs = signs.lanewise(VectorOperators.LSHR, N)
+                        .or(value.reinterpretAsLongs().and(Long.MIN_VALUE));
+                less = magnitude.reinterpretAsLongs().sub(1).or(less);
+            }
+            long words = signs.lanewise(VectorOperators.LSHR, TO_LAST).reduceLanes(VectorOperators.OR);
+            below[2 * w] = (int) words;
+            below[2 * w + 1] = (int) (words >>> Integer.SIZE);
+        }
+        NOTHING.add(sum).intoArray(sums, 0);
+        NOTHING.add(squares).intoArray(sums, LANES);
+        return NO_BITS.or(less).reduceLanes(VectorOperators.OR) >= 0;
     }
 
     @Override

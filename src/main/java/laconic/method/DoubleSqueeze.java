@@ -5,6 +5,7 @@ import laconic.compress.Compressor;
 import laconic.compress.FragmentCompressor;
 import laconic.compress.Payload;
 import laconic.math.Formula;
+import laconic.math.ParallelPasses;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.math.Vectors;
@@ -141,10 +142,19 @@ public record DoubleSqueeze(
         return (t, responders) -> {
             Span answered = ((FragmentCompressor) x.compressor()).span().apply(t);
             Span span = messages.of(responders).stream().map(Payload::span).reduce(answered, Span::hull);
-            stored.read(span.from(), span.length(), wide, span.from());
+            ParallelPasses.inBlocks(span, (from, to) -> stored.read(from, to - from, wide, from));
             combined.of(t, responders).addTo(wide, 1);
-            answers.write(t, wide).addTo(wide, -1);
-            stored.write(span.from(), span.length(), wide, span.from());
+            Payload answer = answers.write(t, wide);
+            boolean byParts = answer.hasParts();
+            if (!byParts) {
+                answer.addTo(wide, -1);
+            }
+            ParallelPasses.inBlocks(span, (from, to) -> {
+                if (byParts) {
+                    answer.addTo(wide, from, -1, from, to);
+                }
+                stored.write(from, to - from, wide, from);
+            });
         };
     }
 }

@@ -249,11 +249,17 @@ final class LoopVector {
             counted.addTo(rest.doubles(), -1);
         }
         Pass pass = (block, from, count, numbers, at) -> {
-            rest.read(from - offset, count, block.wide, 0);
-            if (byParts) {
-                counted.addTo(block.wide, 0, -1, from - offset, from - offset + count);
+            int first = from - offset;
+            if (byParts && z.isPacked() && precision == Precision.FLOAT32) {
+                z.read(first, count, block.narrow, 0);
+                counted.addTo(block.narrow, 0, -1, first, first + count);
+            } else {
+                rest.read(first, count, block.wide, 0);
+                if (byParts) {
+                    counted.addTo(block.wide, 0, -1, first, first + count);
+                }
+                precision.round(kernels, block, count);
             }
-            precision.round(kernels, block, count);
             precision.put(numbers, at, block, count);
         };
         if (detached == null) {

@@ -23,8 +23,14 @@ final class PackedDigest {
 
     /** Reads a span again, and returns the checksum of the whole state. The first span must be all of it. */
     long after(Span changed) {
+        return after(changed, (from, to) -> {});
+    }
+
+    /** The same with a pass that makes the change. Each part is then read while it is in the processor's cache. */
+    long after(Span changed, ParallelPasses.Pass change) {
         int first = changed.from() / PIECE * PIECE;
         ParallelPasses.each(changed.to() - first, (start, end) -> {
+            change.over(Math.max(changed.from(), first + start), first + end);
             ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * PIECE).order(ByteOrder.LITTLE_ENDIAN);
             for (int from = first + start; from < first + end; from += PIECE) {
                 int count = Math.min(PIECE, state.length - from);

@@ -284,15 +284,17 @@ public class Replica implements Reader {
     }
 
     private void movePacked(Payload payload, double rate) {
-        if (payload.hasParts()) {
-            state.change(payload.span(), (block, from, count, at) -> payload.addTo(block, from, rate, at, at + count));
-        } else {
+        Span span = payload.span();
+        ParallelPasses.Pass add = (from, to) -> payload.addTo(state.floats(), from, rate, from, to);
+        if (!payload.hasParts()) {
             double[] sum = state.copy();
             payload.addTo(sum, rate);
             state.set(StateVector.of(sum));
-        }
-        if (digestKnown) {
-            digest = packedDigest.after(payload.span());
+            digest = digestKnown ? packedDigest.after(span) : digest;
+        } else if (digestKnown) {
+            digest = packedDigest.after(span, add);
+        } else {
+            ParallelPasses.inBlocks(span, add);
         }
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests signs in blocks, alone and for a fragment. */
-class BlockSignsTest {
+public class BlockSignsTest {
 
     private static Draw draw(long round) {
         return new SeededRandomness(1, 2).draw(Purpose.UP, 0, round);
@@ -99,5 +99,53 @@ class BlockSignsTest {
         expected[400] = -32;
 
         assertThat(values(sent(new BlockSigns(1, true), x, 0))).containsExactly(expected);
+    }
+
+    /** Normal entries with single zeros, whole blocks of zeros, outliers, and entries that are subnormal in float32. */
+    private static double[] uneven() {
+        double[] x = normal(300 * 256 + 77);
+        Random random = new Random(1);
+        random.ints(30, 0, x.length).forEach(j -> x[j] *= 0);
+        random.ints(60, 0, x.length).forEach(j -> x[j] *= 16);
+        Arrays.fill(x, 5000, 6000, 0);
+        IntStream.range(9000, 10_000).forEach(j -> x[j] *= 1e-39);
+        return x;
+    }
+
+    /** {@code WideKernelsTest} repeats this test and the next in a JVM in which the long vector has the SIMD kernels. */
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    public void aLongVectorHasTheValuesOfItsBlocksAlone(int bits) throws DecodeException {
+        double[] x = uneven();
+        double[] expected = new double[x.length];
+        for (int from = 0; from < x.length; from += 256) {
+            double[] block = Arrays.copyOfRange(x, from, Math.min(x.length, from + 256));
+            System.arraycopy(values(sent(new BlockSigns(bits, true), block, 0)), 0, expected, from, block.length);
+        }
+
+        assertThat(values(sent(new BlockSigns(bits, true), x, 0))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 1, 1", "1, -1, 1", "1, -1, 3", "1, 0.7, 1", "2, -1, 3"})
+    public void aSumInFloat32IsTheFloat64SumRounded(int bits, double rate, int fragments) throws DecodeException {
+        double[] x = uneven();
+        Compressor fragment = new Fragments(new int[] {0, x.length}, round -> fragments)
+                .compressor(Span.all(x.length), round -> new BlockSigns(bits, true));
+        Payload payload = sent(fragment, x, 1);
+        double[] wide = Arrays.stream(x).map(value -> (float) (1000 * value)).toArray();
+        float[] narrow = new float[x.length];
+        IntStream.range(0, x.length).forEach(j -> narrow[j] = (float) wide[j]);
+        payload.addTo(wide, rate);
+        float[] expected = new float[x.length];
+        IntStream.range(0, x.length).forEach(j -> expected[j] = (float) wide[j]);
+
+        assertThat(payload.hasParts()).isTrue();
+        for (int from = 0; from < x.length; from += 1000) {
+            int to = Math.min(x.length, from + 1000);
+            float[] part = Arrays.copyOfRange(narrow, from, to);
+            payload.addTo(part, 0, rate, from, to);
+            assertThat(part).isEqualTo(Arrays.copyOfRange(expected, from, to));
+        }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
+import laconic.compress.BlockSignsTest;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, with the launcher's option for the vector module. */
@@ -52,11 +53,15 @@ class WideKernelsTest {
         assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
     }
 
-    public static void main(String[] none) throws ClassNotFoundException {
+    public static void main(String[] none) throws Exception {
         if (Kernels.WIDE == Kernels.PLAIN) {
             Class.forName(MODULE + ".DoubleVector"); // The module must be loaded even so.
             System.out.print("none\n");
             return;
+        }
+        for (int bits = 1; bits <= 2; bits++) {
+            new BlockSignsTest().aLongVectorHasTheValuesOfItsBlocksAlone(bits);
+            new BlockSignsTest().aSumInFloat32IsTheFloat64SumRounded(bits, -1, 1);
         }
         int compared = 0;
         for (int seed = 0; seed < 600; seed++) {

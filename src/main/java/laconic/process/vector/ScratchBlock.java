@@ -20,7 +20,7 @@ public final class ScratchBlock {
 
     public final double[] wide = new double[LENGTH];
     final double[] otherWide = new double[LENGTH];
-    final float[] narrow = new float[LENGTH];
+    public final float[] narrow = new float[LENGTH];
     final float[] other = new float[LENGTH];
 
     private ScratchBlock() {}
