@@ -38,6 +38,7 @@ def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_
     assert {step.number for each, count in zip(job.machines, before) for step in each.steps()[count:]} == {*range(500, 1000)}
     assert all([step.epoch - 1 for step in each.steps()] == [*range(len(each.steps()))] for each in job.machines)
     assert [(each["steps_asked"], each["steps_trained"]) for each in summaries] == [(500, 500), (1000, 1000)]
+    assert "the finished run trains on" in job.first.printed()
 
 
 def is_calm(seed):

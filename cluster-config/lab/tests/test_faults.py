@@ -25,6 +25,7 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
     assert result.loss < task.GOOD_LOSS
     assert result.steps_lost == [0, 0, 0]
     assert all(result.rows[19, row] == 1 for row in range(task.ROWS))
+    assert "this machine has the model, and worker" in job.machines[2].printed()
 
 
 @pytest.mark.slow

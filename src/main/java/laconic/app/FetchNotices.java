@@ -16,9 +16,9 @@ final class FetchNotices {
     /** Goes on until the command ends. */
     static void start(ClusterProgram workers, Consumer<String> notices) {
         workers.loops()
-                .map(TrainingLoop::takeFetchProgress)
+                .map(TrainingLoop::takeReturnNotice)
                 .filter(Objects::nonNull)
-                .forEach(each -> notices.accept("this machine " + each.text()));
+                .forEach(notices);
         CompletableFuture.delayedExecutor(EVERY_SECONDS, TimeUnit.SECONDS).execute(() -> start(workers, notices));
     }
 }

@@ -194,6 +194,8 @@ final class FirstMachine {
                 came = System.nanoTime();
                 if (told < members.min()) {
                     notices.accept(Roster.waiting(members.min(), told));
+                } else if (told > 1) {
+                    notices.accept(told + " members are here; their scripts start");
                 }
             }
             boolean settled = here.size() >= members.max() || System.nanoTime() - came > NEXT_MEMBER_TIMEOUT.toNanos();

@@ -145,7 +145,9 @@ final class JoinCommand extends Subcommand {
         Experiment given = asked().read();
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         if (takesOver) {
-            notices.accept("this machine becomes the first, with its checkpoint in "
+            notices.accept((takeover.run().hasEnded()
+                            ? "the finished run trains on, from this machine's checkpoint in "
+                            : "this machine becomes the first, with its checkpoint in ")
                     + takeover.run().folder() + "; the run waits for " + members.min() + " of its "
                     + members.max() + (members.max() == 1 ? " machine" : " machines") + ", which --members can change");
         }

@@ -40,6 +40,9 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
     /** The number of lines retained for each worker. */
     private static final int RECENT = 6;
 
+    /** A worker's loss is the mean of at least so many steps. A run's last line may have only one. */
+    private static final int LOSS_STEPS = 10;
+
     /** A worker is slow if its steps take this many times as long as the others'. */
     private static final double SLOW_STEP = 1.5;
 
@@ -236,7 +239,23 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
                 all.set(field, latest ? line.get(field) : sum / weights);
             }
         }
-        return all.set(Field.WINDOW_S, new LoopProgress(own).sum(Field.WINDOW_S));
+        double loss = recentLoss(own);
+        return all.set(Field.WINDOW_S, new LoopProgress(own).sum(Field.WINDOW_S))
+                .set(Field.TRAIN_LOSS, Double.isNaN(loss) ? all.get(Field.TRAIN_LOSS) : loss);
+    }
+
+    /** NaN if no line has both a loss and its steps. */
+    private static double recentLoss(List<Line> own) {
+        double sum = 0;
+        long steps = 0;
+        for (int k = own.size() - 1; k >= 0 && steps < LOSS_STEPS; k--) {
+            Line line = own.get(k);
+            if (!Double.isNaN(line.get(Field.TRAIN_LOSS))) {
+                sum += Math.round(line.steps()) * line.get(Field.TRAIN_LOSS);
+                steps += Math.round(line.steps());
+            }
+        }
+        return sum / steps;
     }
 
     private DoubleStream known(Field field) {

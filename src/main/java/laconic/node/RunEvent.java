@@ -110,7 +110,7 @@ public sealed interface RunEvent
         }
     }
 
-    /** Further batches of lost workers were trained twice, or are missed. {@code soFar} counts those of one hub. */
+    /** Further batches of lost or silent workers were trained twice, or are missed. {@code soFar} counts those of one hub. */
     record Batches(boolean areMissed, long more, long soFar) implements Trouble {
         @Override
         public String text() {

@@ -28,7 +28,8 @@ public final class StoredText {
     static final String SLICE_LOST =
             "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s, from its model of round %s."
                     + ANEW;
-    static final String REPEATED = "Batches of a lost worker were trained again, because the model may lack them: ";
+    static final String REPEATED =
+            "Batches of a lost or silent worker were trained again, because the model may lack them: ";
     static final String MISSED = "The model may lack batches of a lost worker, whose epoch the others had left: ";
 
     /** In the order of {@link WentBack.After}. */
@@ -37,8 +38,8 @@ public final class StoredText {
 
     private static final String NUMBER = "(\\d{1,9})";
     private static final Pattern OF_SLICE = Pattern.compile(SLICE_LOST.replace("%s", NUMBER));
-    private static final Pattern OF_BATCHES =
-            Pattern.compile("(" + REPEATED + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
+    private static final Pattern OF_BATCHES = Pattern.compile("(" + REPEATED.replace(" or silent", "(?: or silent)?")
+            + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
     private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
             + String.join("|", RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
 

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.IntFunction;
 import laconic.loop.choice.Calibration;
@@ -76,7 +77,8 @@ public final class TrainingLoop implements Loop {
     private final Peers peers;
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
-    private final AtomicReference<FetchProgress> fetchProgress = new AtomicReference<>();
+    private final AtomicReference<String> returnNotice = new AtomicReference<>();
+    private final AtomicBoolean isCatchingUp = new AtomicBoolean();
     private boolean isHopeless;
     private volatile boolean leaving;
     private volatile boolean hasLastState;
@@ -168,16 +170,17 @@ public final class TrainingLoop implements Loop {
 
     /** A worker that cannot catch up is also named in the run's warnings. */
     void onFetch(FetchProgress progress) {
-        fetchProgress.set(progress);
+        returnNotice.set("this machine " + progress.text());
+        isCatchingUp.set(true);
         if (progress.isHopeless() && !isHopeless) {
             isHopeless = true;
             published.notices.add(new RunEvent.Warning("Worker " + worker + " " + progress.text() + "."));
         }
     }
 
-    /** Null if the worker has fetched nothing since the last call. */
-    public FetchProgress takeFetchProgress() {
-        return fetchProgress.getAndSet(null);
+    /** How far a returning worker has got, as a sentence about its machine; null if nothing has changed since the last call. */
+    public String takeReturnNotice() {
+        return returnNotice.getAndSet(null);
     }
 
     /** This machine's folder of the run's states; null for none. */
@@ -221,7 +224,9 @@ public final class TrainingLoop implements Loop {
         }
         published.away = false;
         long now = System.nanoTime();
-        fetchProgress.set(null);
+        if (isCatchingUp.getAndSet(false) || settings.returning() && !hasTrained()) {
+            returnNotice.set("this machine has the model, and worker " + worker + " takes part in the rounds");
+        }
         roundNanos = hasTrained() ? now - askedNanos : QUICK_ROUND_NANOS;
         askedNanos = now;
         JsonNode times = published.times.getAndSet(null);

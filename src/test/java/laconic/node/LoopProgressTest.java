@@ -72,4 +72,13 @@ class LoopProgressTest {
 
         assertThat(lines.secondsLeft()).isCloseTo(80, within(1e-9));
     }
+
+    /** The lines have 20, 9 and 1 steps. */
+    @Test
+    void theLossIsNotThatOfOneLastStep() {
+        LoopProgress last = LoopProgress.parse(
+                "20,0,20,,,,9,,,1,1,0,0,0,20\n29,0,29,,,,2,,,1,1,0,0,0,9\n30,0,30,,,,7,,,1,1,0,0,0,1\n");
+
+        assertThat(last.merged().mean(Field.TRAIN_LOSS)).isEqualTo(2.5);
+    }
 }

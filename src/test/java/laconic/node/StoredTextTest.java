@@ -38,6 +38,9 @@ class StoredTextTest {
         }
         RunEvent first = new RunEvent.Batches(false, 4, 4);
         assertThat(StoredText.warning(first.text())).isEqualTo(first);
+        assertThat(StoredText.warning(
+                        "Batches of a lost worker were trained again, because the model may lack them: 4 so far."))
+                .isEqualTo(first);
     }
 
     /** A server's log has these bytes: a flag before each object, a length before each text, and a number n as 2n. */

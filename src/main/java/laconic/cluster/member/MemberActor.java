@@ -299,7 +299,9 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 && folder != null
                 && program.factory().hasLoopCheckpoints()
                 && !WorkerFolders.hasCheckpoint(folder)) {
-            NOTICES.info("this machine has found no checkpoint of the run in {}", folder);
+            NOTICES.info(
+                    "this machine has found no checkpoint of the run in {}, so it asks the others for the model",
+                    folder);
         }
         return new Prepared(host, program, nodes, null);
     }
