@@ -30,7 +30,7 @@ def race_job(text: Path, out: Path, total: int, step_seconds: float, link: str) 
 
 
 def finish(job: Job, total: int) -> Result:
-    job.wait("the last step", lambda: any(each.steps() and each.steps()[-1].number == total - 1 for each in job.machines))
+    job.wait("the last step", lambda: any(step.number == total - 1 for each in job.machines for step in each.steps()))
     return job.finish()
 
 
@@ -40,12 +40,12 @@ def main() -> None:
     parser.add_argument("out", type=Path, help="a new folder for the logs and the machines' disks")
     parser.add_argument("fault", choices=VICTIMS, help="who is killed after two fifths of the steps")
     parser.add_argument("--link", choices=LINKS, default="2", help="bits for each parameter and step (default: 2)")
-    parser.add_argument("--steps", type=int, default=1000, help="(default: 1000)")
+    parser.add_argument("--steps", type=int, default=2400, help="of all machines together (default: 2400)")
     args = parser.parse_args()
     with race_job(args.text, args.out, args.steps, STEP_SECONDS, args.link) as job:
-        job.inject([steps(2 * args.steps // 5), kill(*VICTIMS[args.fault]), again(*VICTIMS[args.fault])])
+        job.inject([steps(2 * args.steps // 5 // HOSTS), kill(*VICTIMS[args.fault]), again(*VICTIMS[args.fault])])
         result = finish(job, args.steps)
-    print(f"{args.fault}: {result}")
+    print(f"{args.fault}: {result}; {sum(len(each.steps()) for each in job.machines) - args.steps} steps were repeated")
     sys.exit(any(result.exit_codes))
 
 

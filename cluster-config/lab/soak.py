@@ -56,7 +56,7 @@ def main() -> None:
     parser.add_argument("--calm", action="store_true", help="nothing fails")
     parser.add_argument("--failures", type=int, default=20, choices=range(8, 1000), metavar="N", help="at least 8 (default: 20)")
     parser.add_argument("--every", type=float, default=180, help="seconds between two failures (default: 180)")
-    parser.add_argument("--steps", type=int, default=3500, help="of a second each (default: 3500)")
+    parser.add_argument("--steps", type=int, default=14000, help="of all hosts together, of a second each (default: 14000)")
     parser.add_argument("--seed", type=int, default=1, help="of the failures (default: 1)")
     args = parser.parse_args()
     with race_job(args.text, args.out, args.steps, STEP_SECONDS, "2") as job:

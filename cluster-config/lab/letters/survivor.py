@@ -9,7 +9,7 @@ import witness
 from model import Trainer
 
 trainer = Trainer(Path(sys.argv[1]), 1, int(sys.argv[2]), int(os.environ["LACONIC_RANK"]))
-with laconic.sync(trainer.model, trainer.optimizer) as run:
+with laconic.sync(trainer.model, trainer.optimizer, pace="own") as run:
     for step in run.steps(trainer.budget):
         trainer.seek(step)
         trainer.backward(trainer.loss())
