@@ -246,7 +246,7 @@ final class FirstMachine {
     private Experiment completed(Experiment checked, JoinState state) {
         if (state.isResumed()) {
             notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
-            return Experiment.read(state.folder().file("experiment.conf"), List.of());
+            return state.experiment();
         }
         if (!checked.needsScript()) {
             return checked;

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import laconic.cluster.site.Invitation;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.node.StoredText;
 import laconic.store.RunLogs;
 import laconic.store.TemporaryFolder;
 
@@ -200,6 +201,17 @@ final class JoinState implements AutoCloseable {
                 new RunFolder(folder.path(), folder.made() || folder.path().startsWith(RunFolder.RUNS), false)
                         .abandon();
             }
+        }
+    }
+
+    /** The stored experiment. Its last automatic choice is left out, because the run goes on choosing. */
+    Experiment experiment() {
+        Path file = folder().file("experiment.conf").toAbsolutePath();
+        try {
+            return Experiment.parse(
+                    StoredText.withoutChoice(Files.readString(file)), file.toString(), file.getParent(), List.of());
+        } catch (IOException e) {
+            throw new BadInputException(file + " cannot be read, so the run cannot continue; --new begins another");
         }
     }
 }
