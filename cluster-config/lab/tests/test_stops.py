@@ -112,6 +112,23 @@ def test_a_run_waits_for_its_checkpoints_and_its_model_and_takes_another_initial
     assert result.loss < task.GOOD_LOSS
 
 
+@pytest.mark.slow
+def test_a_signal_to_all_machines_at_once_waits_for_no_handover(tmp_path, monkeypatch):
+    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
+
+    with Job(tmp_path, 2, OWN_LOOP, ["3", "own"]) as job:
+        job.inject([again(0, 1), steps(60)])
+        for machine in job.machines:
+            machine.commands[-1].terminate()
+        job.await_end(job.machines)
+        assert "the handover is not complete" not in job.machines[1].printed()
+        assert re.search(r"the checkpoint of step \d+ is written", job.first.printed())
+        result = job.run([])
+
+    assert result.exit_codes == [0, 0]
+    assert set(result.rows) == {(epoch, row) for epoch in range(3) for row in range(task.ROWS)}
+
+
 def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp_path, monkeypatch):
     monkeypatch.setenv("LACONIC_SERVER_TIMEOUT", "10s")
 

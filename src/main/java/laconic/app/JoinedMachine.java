@@ -36,6 +36,7 @@ final class JoinedMachine {
     private final String takeover;
     private final Consumer<String> notices;
     private boolean isRescued;
+    private boolean isStopRecorded;
 
     /** Whether this machine's part has ended without a signal. */
     private volatile boolean hasEnded;
@@ -73,8 +74,7 @@ final class JoinedMachine {
         int code = end.join();
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
             String reason = dismissal.join().reason();
-            if (StoredText.isStopOfFirst(reason)) {
-                workers.recordStop(reason);
+            if (recordIfStopped(reason)) {
                 advise("if the first machine will not come back");
             }
             throw new ClusterException(dismissal.join().exitCode(), reason);
@@ -84,6 +84,15 @@ final class JoinedMachine {
             notices.accept("the run has ended; the first machine has the result");
         }
         return code;
+    }
+
+    /** Returns whether a dismissal is for a stop of the first machine. */
+    private synchronized boolean recordIfStopped(String reason) {
+        if (!isStopRecorded && StoredText.isStopOfFirst(reason)) {
+            workers.recordStop(reason);
+            isStopRecorded = true;
+        }
+        return isStopRecorded;
     }
 
     /** Waits for the end of this machine's part. Returns why it gives up on the server; null for another end. */
@@ -158,10 +167,16 @@ final class JoinedMachine {
         if (takesPart && member.isReady()) {
             notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
             try {
-                CompletableFuture.allOf(
-                                workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new))
-                        .join();
-                notices.accept("this machine is leaving, and may be switched off");
+                CompletableFuture<Void> handover = CompletableFuture.allOf(
+                        workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new));
+                // A scheduler signals all machines at once. The first one then stops the run, and nobody takes a
+                // handover.
+                if (CompletableFuture.anyOf(handover, member.dismissal()).join() instanceof Control.Dismiss end) {
+                    recordIfStopped(end.reason());
+                    notices.accept("nothing is handed over: " + end.reason());
+                } else {
+                    notices.accept("this machine is leaving, and may be switched off");
+                }
             } catch (CompletionException e) {
                 notices.accept(
                         "leaving, although the handover is not complete: the model may lack this machine's last steps");
