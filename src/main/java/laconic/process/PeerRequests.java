@@ -65,8 +65,12 @@ final class PeerRequests implements JsonChannel.Listener {
             reply.copy()
                     .completeOnTimeout(null, POLL_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
-            if (timeout.ready(0)) { // A waiting loop sends nothing, so the channel has closed.
-                throw new IOException("the loop has ended");
+            if (timeout.ready(0)) { // The channel has closed, or the thread that completes a checkpoint has news.
+                JsonChannel.Line news = lines.next();
+                if (!news.fields().path("progress").isBoolean() || news.fields().has("ask")) {
+                    throw new IOException("the loop has stopped waiting");
+                }
+                published.onProgress(news);
             }
         }
         return reply.join() == null ? JsonChannel.NO_BYTES : reply.join();

@@ -125,7 +125,8 @@ public final class JsonChannel implements Closeable {
         }
     }
 
-    private Line next() throws IOException, ProcessGoneException {
+    /** Blocks until the next line. */
+    public Line next() throws IOException, ProcessGoneException {
         long startNanos = System.nanoTime();
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         for (byte next = fillBuffer().get(); next != '\n'; next = fillBuffer().get()) {
