@@ -124,7 +124,7 @@ class Result:
     def __str__(self) -> str:
         return (
             f"exit codes {self.exit_codes}, {len(set(self.models))} final model(s) on {len(self.models)} machines, loss {self.loss};"
-            f" {sum(self.steps_lost)} steps lost; {len(self.rows)} rows trained, {sum(n > 1 for n in self.rows.values())} more than once;"
+            f" step numbers went back by {sum(self.steps_lost)}; {len(self.rows)} rows trained, {sum(n > 1 for n in self.rows.values())} more than once;"
             f" {self.seconds:.0f} s from the first step to the last"
         )
 

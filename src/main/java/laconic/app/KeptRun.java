@@ -94,13 +94,14 @@ record KeptRun(Path folder, long session, Command command, String text) {
                     + "; type it on a machine that has trained in the run"
                     + ", or without slices on the first machine of a run that has ended");
         }
-        throw new BadInputException(
-                "--continue has found " + (fitting.isEmpty() ? "no checkpoint" : "several checkpoints") + " of "
-                        + (name != null
-                                ? "run " + name
-                                : training + " in " + Path.of(project).getParent()) + "; choose one of these runs:"
-                        + (fitting.isEmpty() ? all : fitting)
-                                .stream().limit(LISTED_MAX).map(KeptRun::line).collect(Collectors.joining()));
+        throw new BadInputException("--continue has found "
+                + (fitting.isEmpty() ? "no checkpoint" : "several checkpoints") + " of "
+                + (name != null
+                        ? "run " + name
+                        : training + " in " + Path.of(project).getParent() + " with these options and arguments")
+                + "; choose one of these runs:"
+                + (fitting.isEmpty() ? all : fitting)
+                        .stream().limit(LISTED_MAX).map(KeptRun::line).collect(Collectors.joining()));
     }
 
     /** The newest first. */

@@ -418,7 +418,8 @@ public final class Recorder implements Consumer<Report> {
         }
         Row first = rows.get(0);
         Row end = rows.get(rows.size() - 1);
-        worse = end.loss() > first.loss();
+        // The directory of --continue has no row of the start.
+        worse = first.round() == 0 && end.loss() > first.loss();
         if (worse) {
             warnings.add(new Warning("The loss is higher than at the start: a smaller step may help."));
         }

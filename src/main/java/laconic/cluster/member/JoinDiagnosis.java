@@ -55,7 +55,7 @@ final class JoinDiagnosis {
     static Finding unreachable(ClusterEvent.CurrentClusterState state) {
         String silent = state.getUnreachable().stream().map(Addresses::hostPort).collect(Collectors.joining(", "));
         return new Finding(
-                "the cluster knows this member, and lets it in when all others have heard of it; unreachable: "
+                "the cluster knows this member, and lets it in when all others have heard of it, which after a restart takes a while; unreachable: "
                         + (silent.isEmpty() ? "none" : silent),
                 !silent.isEmpty());
     }

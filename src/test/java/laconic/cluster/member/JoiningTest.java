@@ -126,8 +126,9 @@ class JoiningTest {
                         Duration.ofSeconds(1),
                         ALL_AT_ONCE))
                 .isInstanceOf(ClusterException.class)
-                .hasMessageStartingWith("no cluster let this member in within 10 s; the cluster knows this member,"
-                        + " and lets it in when all others have heard of it; unreachable: none")
+                .hasMessageStartingWith(
+                        "no cluster let this member in within 10 s; the cluster knows this member,"
+                                + " and lets it in when all others have heard of it, which after a restart takes a while; unreachable: none")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.NOT_FINISHED);
     }
