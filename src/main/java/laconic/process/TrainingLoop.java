@@ -214,7 +214,11 @@ public final class TrainingLoop implements Loop {
 
     /** Why the script cannot take part in a run that has begun without this machine; null if it can. */
     public String refusalOfReturn() {
-        return settings != null && settings.returning() ? script.errors.refusal() : null;
+        return isReturning() ? script.errors.refusal() : null;
+    }
+
+    private boolean isReturning() {
+        return settings != null && settings.returning();
     }
 
     /** As {@link ModelProcess#ask}. */
@@ -224,7 +228,7 @@ public final class TrainingLoop implements Loop {
         }
         published.away = false;
         long now = System.nanoTime();
-        if (isCatchingUp.getAndSet(false) || settings.returning() && !hasTrained()) {
+        if (isCatchingUp.getAndSet(false) || isReturning() && !hasTrained()) {
             returnNotice.set("this machine has the model, and worker " + worker + " takes part in the rounds");
         }
         roundNanos = hasTrained() ? now - askedNanos : QUICK_ROUND_NANOS;
