@@ -7,6 +7,7 @@ spans to report, so a round with a fragment touches no other coordinate. `LoopVe
 from __future__ import annotations
 
 import hashlib
+import math
 import mmap
 import tempfile
 from collections.abc import Generator, Iterator
@@ -29,6 +30,9 @@ Common = Callable[[], Generator[tuple[Piece, torch.Tensor], None, None]]
 OnPiece = Callable[[Piece, torch.Tensor], None]
 """Gets each piece of the common model, in the worker's first process."""
 
+CACHED = 1 << 17
+"""So many numbers of a report stay in one core's cache until they are checked. A pass of its own would lengthen the loop's pause, and so the turn."""
+
 
 class Exchange:
     """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same calls.
@@ -41,6 +45,7 @@ class Exchange:
         self.copies = WeightCopies(trained)
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
+        self.is_finite = True  # of all that this process has written for the last report
         self._rounding_errors: dict[int, torch.Tensor] = {}
         """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
         self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
@@ -78,6 +83,7 @@ class Exchange:
     def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
         self.restore_residual()
         self.copies.take_masters()
+        self.is_finite = True
         self.trained.await_holders()  # The leader may still read the merged spans, which overlap these in the window.
         for piece in self.trained.pieces(spans):
             if self.trained.is_first_holder[piece.parameter]:
@@ -86,10 +92,10 @@ class Exchange:
         self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
-        if self.merges:
-            part.copy_(values)
-        else:
-            part.sub_(values.to(part.dtype))
+        length = CACHED * torch.get_num_threads()
+        for block, own in zip(part.split(length), values.split(length)):
+            written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
+            self.is_finite &= math.isfinite(written.sum())
 
     def merge(self, spans: Spans) -> None:
         """Adds these spans of the vector to the model, without waiting for a GPU."""

@@ -5,7 +5,6 @@ from __future__ import annotations
 from collections import deque
 from typing import Callable
 
-from laconic._exchange.trained_parameters import Spans
 from laconic._loop.checkpoint import Position, SavedState
 from laconic._loop.connection import Connection
 from laconic._loop.lanes import Lanes
@@ -29,12 +28,12 @@ class Accidents:
         """Whether the other workers take this one's steps from now on. Without a dealer, the server leaves out its reports instead."""
         return self._is_dealt and self._soundness.is_given_up
 
-    def heals(self, reported: Spans) -> bool:
+    def heals(self) -> bool:
         """As `Events.heals`."""
         self._turn.append(self._rounds.taken)
         while len(self._turn) > self._rounds.fragments:
             self._turn.popleft()
-        if self._soundness.is_sound(reported, self._rounds.taken):
+        if self._soundness.is_sound(self._rounds.taken):
             return False
         steps = sum(self._turn)
         self._turn.clear()

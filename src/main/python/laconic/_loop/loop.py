@@ -26,7 +26,6 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
-from laconic._exchange.trained_parameters import Spans
 from laconic._loop import moments, optimizers
 from laconic._loop.accidents import Accidents
 from laconic._loop.averages import Averages
@@ -278,8 +277,8 @@ class Loop:
 
         return collected
 
-    def _heals(self, reported: Spans) -> bool:
-        if not self._accidents.heals(reported):
+    def _heals(self) -> bool:
+        if not self._accidents.heals():
             return False
         self._merge_check.cancel()
         self.logged.take()

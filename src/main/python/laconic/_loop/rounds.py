@@ -14,7 +14,6 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
-from laconic._exchange.trained_parameters import Spans
 from laconic._loop.connection import LEFT, Connection, Request
 from laconic._loop.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
 from laconic._loop.round_timer import RoundTimer
@@ -35,8 +34,8 @@ class Events(NamedTuple):
     is_left_behind: Callable[[], bool]
     collect: Callable[[_device.Downloads], Callable[[], tuple[Numbers, Numbers]]]
     """Starts collecting a report's data. After the downloads, the returned function gives the logged numbers and the progress."""
-    heals: Callable[[Spans], bool]
-    """Gets the spans of a report. Returns whether they were not finite, and the worker has a sound state again."""
+    heals: Callable[[], bool]
+    """Returns whether the last report was not finite, and the worker has a sound state again."""
     reported: Callable[[], None]
     merging: Callable[[], AbstractContextManager[None]]
     merged: Callable[[Request], None]
@@ -193,7 +192,7 @@ class Rounds:
         connection, exchange = self._connection, self._exchange
         with self._timer.counting("copied"), connection.reporting_errors():
             collected = self._write_report()
-            if self._events.heals(self._request["report"]):
+            if self._events.heals():
                 collected, self.residual_check = self._write_report(), None
             if self.residual_check:
                 self.residual_check.reported(exchange.vector, self._request["report"])

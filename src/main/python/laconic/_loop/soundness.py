@@ -14,7 +14,6 @@ from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._exchange.buffers import STATISTICS, Buffers
 from laconic._exchange.exchange import Exchange
-from laconic._exchange.trained_parameters import Spans, in_window
 from laconic._loop.averages import Averages
 from laconic._loop.saved_objects import SavedObjects
 
@@ -37,10 +36,9 @@ class Soundness:
         for tensor in _moments(states[self._looks % len(states)]) if states else ():
             downloads.add(tensor.amax(), lambda each: self._maxima.append(float(each)))
 
-    def is_sound(self, reported: Spans, steps: int) -> bool:
+    def is_sound(self, steps: int) -> bool:
         """Call it after the report's downloads. steps: those of the round."""
-        sums = [*self._maxima, *(float(self._exchange.vector[in_window(span)].sum()) for span in reported if not group.current.process)]
-        if all(self._exchange.trained.on_holders(lambda: all(map(math.isfinite, sums)))):
+        if all(self._exchange.trained.on_holders(lambda: self._exchange.is_finite and all(map(math.isfinite, self._maxima)))):
             self._sound_steps += steps
             return True
         self.accidents, self._sound_steps = 1 + self.accidents * (self._sound_steps < FORGOTTEN_AFTER), 0

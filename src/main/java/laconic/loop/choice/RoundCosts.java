@@ -14,7 +14,7 @@ import laconic.compress.BlockSigns;
 public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
 
     /** The share of its training time that a loop may spend on copying and merging. */
-    static final double PAUSE_SHARE = 0.08;
+    static final double PAUSE_SHARE = 0.1;
 
     /** Exchanges take up to this share more or less than their median. */
     private static final double SPREAD = 0.08;

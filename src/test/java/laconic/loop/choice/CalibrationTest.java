@@ -155,7 +155,7 @@ class CalibrationTest {
     @CsvSource({"400e6, 1", "1e9, 2"})
     void moreBitsNeedMuchRoom(double link, int bits) {
         rate = link;
-        pausePerModel = 0.07;
+        pausePerModel = 0.0875;
 
         assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 4, bits));
     }
@@ -169,11 +169,11 @@ class CalibrationTest {
         assertThat(machines.get(0).compressor(round)).isEqualTo(new Identity());
     }
 
-    /** Copying the model takes 0.2 s, which is 8 % of 10 steps. */
+    /** Copying the model takes 0.25 s, which is 10 % of 10 steps. */
     @Test
     void slowCopiesLengthenTheTurnAndTheLinkCarriesMoreBits() {
         rate = 1e9;
-        pausePerModel = 0.2;
+        pausePerModel = 0.25;
 
         AutomaticChoice choice = train(60);
 
@@ -233,7 +233,7 @@ class CalibrationTest {
 
     @Test
     void choosesAgainWhenCopyingGetsFaster() {
-        pausePerModel = 0.4;
+        pausePerModel = 0.5;
         AutomaticChoice before = train(60);
         pausePerModel = 0.05;
 
