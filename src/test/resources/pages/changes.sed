@@ -7,7 +7,6 @@
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
 /\/(race|letters|worth)\.sh /d        # They take from 20 minutes to hours.
 /\/(busy|lossy|speeds)\.py/d          # They take minutes, and a machine to themselves.
-/^STOPS=20 /d                         # ".ci/run --all" runs it.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 / # zsh$/d                            # It is for another shell.
 /^HTTPS_PROXY=/d                      # Its proxy is only an example.

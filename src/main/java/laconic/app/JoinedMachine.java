@@ -169,8 +169,7 @@ final class JoinedMachine {
             try {
                 CompletableFuture<Void> handover = CompletableFuture.allOf(
                         workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new));
-                // A scheduler signals all machines at once. The first one then stops the run, and nobody takes a
-                // handover.
+                // A scheduler signals all machines at once. The run then stops, and nobody takes a handover.
                 if (CompletableFuture.anyOf(handover, member.dismissal()).join() instanceof Control.Dismiss end) {
                     recordIfStopped(end.reason());
                     notices.accept("nothing is handed over: " + end.reason());

@@ -93,7 +93,7 @@ class Exchange:
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
         length = CACHED * torch.get_num_threads()
-        for block, own in zip(part.split(length), values.split(length)):
+        for block, own in zip(torch.split(part, length), torch.split(values, length)):
             written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
             self.is_finite &= math.isfinite(written.sum())
 
