@@ -40,7 +40,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
         double perLoad = work / BlockSigns.OVERHEAD
                 + 2.0 * (trial.n() - 1) / trial.n() * trial.dimension() / Math.min(link.up(), link.down());
         AutomaticChoice choice = AutomaticChoice.of(
-                new RoundCosts(step, fixed, perLoad, 0, PAUSE_SECONDS * trial.dimension()),
+                new RoundCosts(step, 0, fixed, perLoad, 0, PAUSE_SECONDS * trial.dimension()),
                 (trial.dimension() - 1) / trial.n() + 1,
                 Double.POSITIVE_INFINITY);
         return new LoopAdvice(choice, trial.n(), step, fixed + perLoad * choice.load());

@@ -88,7 +88,7 @@ public final class Calibration {
             return null;
         }
         measuredNanos = nanos;
-        measure(end, told.newestRound);
+        measure(end, told.newestRound, ownPace);
         Measurement news = chooser.takeNews();
         return news == null
                 ? null
@@ -97,10 +97,10 @@ public final class Calibration {
                         news.choice().keys(rule));
     }
 
-    private void measure(long end, long newestRound) {
+    private void measure(long end, long newestRound, boolean ownPace) {
         int onlyHost = slices.count() == slices.parts() ? slices.hosts().get(0) : -1;
         Measurement measured = RecentTimes.combine(
-                decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost);
+                decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost, ownPace);
         AutomaticChoice next = Double.isNaN(measured.exchange()) ? decision.choice : chooser.next(measured);
         decide(next.equals(decision.choice) ? end : newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
     }

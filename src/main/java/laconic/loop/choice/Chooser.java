@@ -64,7 +64,10 @@ final class Chooser {
 
     private static final int PERSISTENT_MAX = 12;
 
-    /** A better choice is tried after as many measurements. Each trial that ends where it began doubles that, up to this number. */
+    /**
+     * A better choice is tried after one measurement at first, because costs fall while a run warms up. Each search doubles that wait, up to
+     * the wait for a change. Searches that end where they began double it up to this number.
+     */
     private static final int PATIENCE_MAX = 48;
 
     private enum Phase {
@@ -166,7 +169,7 @@ final class Chooser {
         phase = Phase.CHOSEN;
         Measurement found = best == null || now.meeting() ? now : best;
         boolean isFutile = chosen != null && found.choice().equals(chosen.choice());
-        patience = isFutile ? Math.min(2 * patience, PATIENCE_MAX) : PERSISTENT;
+        patience = chosen == null ? 1 : Math.min(2 * patience, isFutile ? PATIENCE_MAX : persistent);
         chosen = found;
         doubts = false;
         changes = 0;
@@ -198,7 +201,8 @@ final class Chooser {
 
     private AutomaticChoice sizedForLink() {
         double perLoad = transferPerLoad + sliceLength * ASSUMED_ENTRY;
-        RoundCosts costs = new RoundCosts(expectedStep(), smallest.exchange(), perLoad, smallest.pause(), 0);
+        RoundCosts costs =
+                new RoundCosts(expectedStep(), smallest.skew(), smallest.exchange(), perLoad, smallest.pause(), 0);
         return AutomaticChoice.of(costs, sliceLength, trialSeconds() / perLoad);
     }
 
@@ -235,7 +239,7 @@ final class Chooser {
         boolean changed = now.atMost(now.quickest()).exchangeShare() > Math.max(1, SLOWER * chosen.exchangeShare())
                 || now.step() < SHORTER * chosen.step() && now.pauseShare() > TOLERANCE * RoundCosts.PAUSE_SHARE;
         changes = changed || gain(proposal, now) > BETTER ? changes + 1 : 0;
-        if (changes < (changed ? persistent : Math.max(persistent, patience))) {
+        if (changes < (changed ? persistent : patience)) {
             return now.choice();
         }
         phase = changed ? Phase.SMALLEST : Phase.TRYING;

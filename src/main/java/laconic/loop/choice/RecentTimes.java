@@ -19,6 +19,9 @@ final class RecentTimes {
     /** An exchange counts as at most this many times the only host's. A longer one has waited for that worker's steps. */
     private static final double HIDDEN_MAX = 3;
 
+    /** At their own pace the workers never wait to align their steps. The skew is then so many steps of the second slowest worker. */
+    private static final double SKEW_STEPS = 0.5;
+
     private static final int RETAINED = 8 * ROUNDS;
 
     private final TreeMap<Long, Times> rounds = new TreeMap<>();
@@ -46,17 +49,19 @@ final class RecentTimes {
 
     /** Takes medians over the rounds before {@code to}. {@code onlyHost} is the worker that serves the whole model; −1 for none. */
     static Measurement combine(
-            AutomaticChoice choice, Map<Integer, RecentTimes> all, long from, long to, int onlyHost) {
+            AutomaticChoice choice, Map<Integer, RecentTimes> all, long from, long to, int onlyHost, boolean ownPace) {
         List<List<Times>> workers = all.values().stream()
                 .map(own -> List.copyOf(own.rounds.subMap(from, to).values()))
                 .toList();
         double[] exchanges = known(LongStream.range(from, to).mapToDouble(round -> exchange(all, round, onlyHost)));
+        double[] steps = medians(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps());
         return new Measurement(
                 choice,
-                slowest(workers, times -> times.steps() == 0 ? Double.NaN : times.trained() / times.steps()),
+                last(steps),
+                ownPace && steps.length > 1 ? SKEW_STEPS * steps[steps.length - 2] : 0,
                 median(Arrays.stream(exchanges)),
                 exchanges.length == 0 ? Double.NaN : exchanges[0],
-                slowest(workers, Times::pause),
+                last(medians(workers, Times::pause)),
                 workers.stream()
                         .allMatch(
                                 own -> own.isEmpty() || own.get(own.size() - 1).steps() == 0));
@@ -78,12 +83,13 @@ final class RecentTimes {
         return ofHost < ofOthers ? Math.min((ofHost + ofOthers) / 2, HIDDEN_MAX * ofHost) : ofOthers;
     }
 
-    private static double slowest(List<List<Times>> workers, ToDoubleFunction<Times> of) {
-        return workers.stream()
-                .mapToDouble(own -> median(own.stream().mapToDouble(of)))
-                .filter(seconds -> !Double.isNaN(seconds))
-                .max()
-                .orElse(Double.NaN);
+    /** Each worker's median, ascending. */
+    private static double[] medians(List<List<Times>> workers, ToDoubleFunction<Times> of) {
+        return known(workers.stream().mapToDouble(own -> median(own.stream().mapToDouble(of))));
+    }
+
+    private static double last(double[] values) {
+        return values.length == 0 ? Double.NaN : values[values.length - 1];
     }
 
     /** The median of the known values; the lower of two middle values. */

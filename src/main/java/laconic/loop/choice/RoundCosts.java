@@ -6,12 +6,14 @@ import laconic.compress.BlockSigns;
  * A linear model of a round's times, in seconds, as functions of the size of its messages.
  *
  * @param step one step of the script
+ * @param skew as {@link Measurement#skew}
  * @param exchange an exchange of empty messages: latency, headers and Laconic's own work
  * @param exchangePerLoad the extra time of an exchange for each unit of {@link AutomaticChoice#load}
  * @param pause the loop's pause in a round with empty messages
  * @param pausePerModel the extra pause to copy and merge the whole model
  */
-public record RoundCosts(double step, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
+public record RoundCosts(
+        double step, double skew, double exchange, double exchangePerLoad, double pause, double pausePerModel) {
 
     /** The share of its training time that a loop may spend on copying and merging. */
     static final double PAUSE_SHARE = 0.1;
@@ -37,6 +39,7 @@ public record RoundCosts(double step, double exchange, double exchangePerLoad, d
                 1.0 / large.choice().fragments() - 1.0 / small.choice().fragments());
         return new RoundCosts(
                 step,
+                large.skew(),
                 Math.max(0, large.exchange() - perLoad * large.choice().load()),
                 perLoad,
                 Math.max(0, large.pause() - perModel / large.choice().fragments()),
@@ -61,7 +64,7 @@ public record RoundCosts(double step, double exchange, double exchangePerLoad, d
     /** The mean steps of a round, which goes on until the step in which its answer arrives has ended. */
     double expectedSteps(int planned, double load) {
         double from = (1 - SPREAD) * stepsOfExchange(load);
-        double to = (1 + SPREAD) * stepsOfExchange(load);
+        double to = (1 + SPREAD) * stepsOfExchange(load) + skew / step;
         if (to <= planned) {
             return planned;
         }

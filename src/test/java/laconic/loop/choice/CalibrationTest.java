@@ -447,7 +447,7 @@ class CalibrationTest {
             replies.put(replies.size(), times);
         }
 
-        assertThat(RecentTimes.combine(new AutomaticChoice(2, 4, 1), replies, 7, 8, onlyHost)
+        assertThat(RecentTimes.combine(new AutomaticChoice(2, 4, 1), replies, 7, 8, onlyHost, false)
                         .exchange())
                 .isCloseTo(expected, within(1e-6));
     }
@@ -466,11 +466,40 @@ class CalibrationTest {
 
     @Test
     void aLargeModelHasLargeFragmentsOnlyIfTheyGainMuch() {
-        RoundCosts shortSteps = new RoundCosts(0.25, 0.25, 5, 0, 0);
-        RoundCosts longSteps = new RoundCosts(10, 0.25, 5, 0, 0);
+        RoundCosts shortSteps = new RoundCosts(0.25, 0, 0.25, 5, 0, 0);
+        RoundCosts longSteps = new RoundCosts(10, 0, 0.25, 5, 0, 0);
 
         assertThat(AutomaticChoice.of(shortSteps, 20_000_000, 32).fragments()).isLessThan(12);
         assertThat(AutomaticChoice.of(shortSteps, 300_000_000, 32).fragments()).isGreaterThanOrEqualTo(12);
         assertThat(AutomaticChoice.of(longSteps, 300_000_000, 32).fragments()).isEqualTo(1);
+    }
+
+    /** The first row is from busy.py. Workers that align their steps, or a much faster worker, do not delay the slowest one. */
+    @ParameterizedTest
+    @CsvSource({"true, 0.25, 2.45", "false, 0.25, 2", "true, 0.025, 2"})
+    void stepsThatDoNotEndTogetherLengthenARound(boolean ownPace, double otherStep, double expected) {
+        SortedMap<Integer, RecentTimes> replies = new TreeMap<>();
+        for (double own : new double[] {0.25, otherStep}) {
+            RecentTimes times = new RecentTimes();
+            times.add(new RoundSettings.Times(7, 2, 2 * own, 0, 0.46));
+            replies.put(replies.size(), times);
+        }
+        AutomaticChoice choice = new AutomaticChoice(2, 8, 1);
+        Measurement measured = RecentTimes.combine(choice, replies, 7, 8, 0, ownPace);
+
+        assertThat(RoundCosts.through(measured, measured, 0.25).expectedSteps(2, choice.load()))
+                .isCloseTo(expected, within(0.1));
+    }
+
+    @Test
+    void theFirstChoiceIsSoonCorrectedWhenTheRunHasWarmedUp() {
+        rate = 70e6;
+        while (announced.isEmpty()) {
+            oneRound();
+        }
+        double cold = oneRound().turn();
+        rate = 100e6;
+
+        assertThat(train(6).turn()).isLessThan(cold);
     }
 }
