@@ -233,7 +233,10 @@ record MemoryPlan(
         long own = Math.max(0, scripts.bytes - SHARED_BYTES);
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
         long offHeap = (long) shared * dimension;
-        if (need - workers * offHeap <= heap && need + scripts.count * own <= machine) {
+        long planned = planned(hub, workers, alone);
+        // A container ends a JVM without a word, so the JVM's overhead must fit, too.
+        long resident = packed && dimension > RangeRules.LARGE ? planned : need;
+        if (need - workers * offHeap <= heap && resident + scripts.count * own <= machine) {
             return;
         }
         long fitting = IntStream.range(1, workers)
@@ -242,7 +245,6 @@ record MemoryPlan(
                     return bytes - fewer * offHeap <= heap && bytes + Math.min(fewer, scripts.count) * own <= machine;
                 })
                 .count();
-        long planned = planned(hub, workers, alone);
         boolean heapAlone = planned + scripts.count * own <= machine;
         // A smaller model makes the scripts smaller, too.
         double share = Math.min(

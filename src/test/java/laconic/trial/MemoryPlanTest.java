@@ -137,9 +137,9 @@ class MemoryPlanTest {
                 4,
                 true);
 
-        plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 17 * GB);
+        plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 18 * GB);
 
-        assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 12_000_000_000L))
-                .hasMessageContainingAll("need 17.6 GB", "has 12.0 GB");
+        assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 17_000_000_000L))
+                .hasMessageContainingAll("need 17.6 GB", "has 17.0 GB");
     }
 }
