@@ -83,9 +83,11 @@ def losses_after_a_return(seed):
 
     first = nn.Sequential(nn.Embedding(128, 16), nn.Flatten(), nn.Linear(128, 128), nn.GELU(), nn.Linear(128, 128))
     peer = torch.optim.AdamW(first.parameters(), 0.01)
-    train(first, peer, batches[:300])
+    train(first, peer, batches[:150])
+    old = copy.deepcopy(peer.state_dict()["state"])
+    train(first, peer, batches[150:300])
     losses = {}
-    for name, state in {"exact": peer.state_dict()["state"], "coded": copied(peer)[0], "none": {}}.items():
+    for name, state in {"exact": peer.state_dict()["state"], "coded": copied(peer)[0], "of step 150": old, "none": {}}.items():
         model = copy.deepcopy(first)
         optimizer = torch.optim.AdamW(model.parameters())
         optimizer.load_state_dict({**peer.state_dict(), "state": state})
@@ -98,3 +100,4 @@ def test_coded_moments_train_as_well_as_exact_ones_and_better_than_none(seed):
     losses = losses_after_a_return(seed)
     print(losses)
     assert losses["coded"] < min(1.005 * losses["exact"], losses["none"])
+    assert losses["of step 150"] < min(1.02 * losses["exact"], losses["none"])

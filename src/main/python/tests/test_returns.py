@@ -27,7 +27,7 @@ ADAM = """
 
 
 def adam(interface="sync", recent=50):
-    imports = f"\n    import laconic._loop.recovery\n    laconic._loop.recovery.RECENT_ROUNDS = {recent}"
+    imports = f"\n    import laconic._loop.moments\n    laconic._loop.moments.RECENT_ROUNDS = {recent}"
     return script(imports + ADAM, interface=interface, loader="range(0, 64, 4)")
 
 
@@ -62,6 +62,16 @@ def test_a_returning_worker_reads_its_recent_state_before_its_first_round(new_ru
     (run.folder / "worker-1.state-1").unlink()
     run.train().finish()
     assert not run.pieces and first(run.rounds[3], 1, "before") == first(run.rounds[1], 1, "before")
+
+
+@pytest.mark.parametrize(("fragments", "saved", "copies"), [(2, 3, False), (1, 3, True), (2, 1, True)])
+def test_own_moments_last_some_turns_unless_they_are_from_the_runs_first_half(new_run, fragments, saved, copies):
+    text = adam(recent=0).replace("RECENT_ROUNDS = 0", "RECENT_ROUNDS, laconic._loop.moments.RECENT_TURNS = 0, 1")
+    run = new_run(text, fragments=fragments).start().train(saved)
+    run.request("keep")
+    run.train(2).kill(1)
+    run.start(1, returning=True).prepare_return(1).train().finish()
+    assert bool(run.pieces) == copies
 
 
 def test_a_live_worker_with_old_moments_copies_a_peers(new_run):

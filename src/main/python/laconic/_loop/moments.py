@@ -30,6 +30,13 @@ Moments = dict[str, dict[str, Any]]
 Part = tuple[str, int, str, str, int, int]
 """An optimizer's name, a parameter's index, a key of its state, a code, and the bounds of a range in that tensor."""
 
+RECENT_ROUNDS, RECENT_TURNS = 50, 30
+
+
+def are_recent(saved_round: int, round: int, fragments: int) -> bool:
+    """Whether a worker keeps its own moments, and copies none. Moments change fastest early in a run, so turns count only in its later half."""
+    return round - saved_round <= max(RECENT_ROUNDS, min(RECENT_TURNS * fragments, saved_round))
+
 
 def answer(optimizers: Mapping[str, Optimizer], request: bytes) -> bytes:
     """The values of a list of parts, or the layout for an empty list. No bytes for a state that is not plain tensors and numbers."""

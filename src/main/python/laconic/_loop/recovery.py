@@ -33,9 +33,6 @@ from laconic._loop.saved_objects import SavedObjects
 from laconic._loop.script_checks import short_list
 from laconic.errors import UsageError
 
-RECENT_ROUNDS = 50
-"""The greatest age at which a worker reuses its own optimizer moments instead of copying a peer's."""
-
 SAVED_PER_SECOND = 50e6
 """The assumed number of parameters whose moments are saved in a second, until a save has been timed."""
 
@@ -85,6 +82,7 @@ class Recovery:
             "round": self._connection.round,
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
+            "fragments": self._rounds.fragments,
             "position": asdict(self._position),
             "surplus": self._rounds.level.surplus,
             "pace": pace,
@@ -198,7 +196,7 @@ class Recovery:
             return {}
         self._check_return(round)
         if connection.joined:
-            own, is_recent = None, round - connection.round <= RECENT_ROUNDS
+            own, is_recent = None, moments.are_recent(connection.round, round, self._rounds.fragments)
             if self.needs_restart and round - connection.round > self._rounds.fragments:
                 self._save()
                 self._files.wait()
@@ -206,7 +204,7 @@ class Recovery:
         else:
             self._use_folder(request.get("folder"))
             own = self._files.newest(round, self._peers.devices)
-            self._read, is_recent = (round, own), bool(own and round - own["round"] <= RECENT_ROUNDS)
+            self._read, is_recent = (round, own), bool(own and moments.are_recent(own["round"], round, own.get("fragments", 1)))
         self._prepared = (own["states"], "its own") if own and is_recent else None
         if not is_recent:
             self._copy_moments(own)
@@ -255,7 +253,7 @@ class Recovery:
         if own and exact:
             self._restore(own)
         compare_start()
-        recent = own["states"] if own and round - own["round"] <= RECENT_ROUNDS else None
+        recent = own["states"] if own and moments.are_recent(own["round"], round, own.get("fragments", 1)) else None
         if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
             self._copy_moments(own)
         if not exact and not self._copy_peer(recent, lambda position: True):
