@@ -234,7 +234,7 @@ record MemoryPlan(
         long need = (long) (each * dimension) + (ranged && dimension > RangeRules.LARGE ? SCRATCH_BYTES : 0);
         long offHeap = (long) shared * dimension;
         long planned = planned(hub, workers, alone);
-        // A container ends a JVM without a word, so the JVM's overhead must fit, too.
+        // The kernel kills a JVM that exceeds its container's limit, so the JVM's overhead must fit, too.
         long resident = packed && dimension > RangeRules.LARGE ? planned : need;
         if (need - workers * offHeap <= heap && resident + scripts.count * own <= machine) {
             return;

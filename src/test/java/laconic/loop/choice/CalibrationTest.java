@@ -495,6 +495,7 @@ class CalibrationTest {
     void theFirstChoiceIsSoonCorrectedWhenTheRunHasWarmedUp() {
         rate = 70e6;
         while (announced.isEmpty()) {
+            assertThat(seconds).isLessThan(60);
             oneRound();
         }
         double cold = oneRound().turn();
