@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, Callable, NamedTuple
 
 import numpy as np
 
-from laconic._loop import source
+from laconic._script import source
 from laconic._trainers import versions
 
 if TYPE_CHECKING:

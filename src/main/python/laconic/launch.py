@@ -16,7 +16,7 @@ from typing import Any, Callable
 
 from laconic._channel import group, sigterm
 from laconic._data import generators
-from laconic._loop import source
+from laconic._script import source
 
 RANKS = {"RANK": "LACONIC_RANK", "WORLD_SIZE": "LACONIC_WORKERS", "LOCAL_RANK": "LACONIC_LOCAL_RANK"}
 

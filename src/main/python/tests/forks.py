@@ -75,12 +75,12 @@ def _serve():
     import gpu  # noqa: F401
     import toy
 
-    import laconic._loop.checkpoint
     import laconic._loop.worker_block
     import laconic._loop.worker_steps
+    import laconic._recovery.checkpoint
     import laconic.launch
 
-    laconic._loop.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
+    laconic._recovery.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
     toy.warm_up()
     sys.path.append(sys.path[0])  # A script's folder replaces the first entry.
     gc.collect()

@@ -211,8 +211,8 @@ def test_an_unfrozen_parameter_that_one_worker_never_moves_is_averaged_over_all(
 def with_limit(limit, changes=True, **parts):
     """A script with an EMA of 55 parameters, or 220 bytes."""
     before = f"""
-        import laconic._loop.buffer_rounds
-        laconic._loop.buffer_rounds.MESSAGE_BYTES = {limit}
+        import laconic._rounds.buffer_rounds
+        laconic._rounds.buffer_rounds.MESSAGE_BYTES = {limit}
         model[0][2].eval()
         ema = toy.ema_of(model)
         toy.step = lambda optimizer, step=toy.step: (step(optimizer), {changes} and toy.follow(ema, model))

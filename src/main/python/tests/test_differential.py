@@ -12,7 +12,7 @@ from dealer import Rota
 
 RANGES = [[*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..20,252,386,535,879").split(",")]
 
-IN_STEP = "laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True\n"
+IN_STEP = "laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True\n"
 """The loops wait for each answer, so that a stop comes at the same steps on any machine."""
 
 

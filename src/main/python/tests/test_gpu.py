@@ -16,7 +16,8 @@ from plain import assert_close, replayed
 from scripts import script
 
 from laconic import _device, doctor
-from laconic._loop import checkpoint
+from laconic._recovery import checkpoint
+from laconic._script import object_states
 
 
 @pytest.fixture
@@ -67,7 +68,7 @@ STEADY = """
     import json
     from types import SimpleNamespace
     from laconic._channel.channel import Channel
-    from laconic._loop import round_timer
+    from laconic._rounds import round_timer
 
     if "WORLD_SIZE" in os.environ:
         torch.distributed.init_process_group("gloo")
@@ -136,7 +137,7 @@ def test_a_round_of_bfloat16_synchronises_once(new_run):
 
 def test_the_steps_that_a_gpu_takes_while_an_answer_is_late_count_as_training(new_run):
     late = """
-    from laconic._loop.connection import Connection
+    from laconic._rounds.connection import Connection
     def receive(self, receive=Connection.receive):
         gpus.now, gpus.queued = gpus.now + 2, max(0, gpus.queued - 2)
         return receive(self)
@@ -211,11 +212,11 @@ def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_p
     model(torch.ones(2, device="cuda")).sum().backward()
     optimizer.step()
     files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail)
-    files.save_beside_checkpoint({"round": 1, "states": {**checkpoint.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}})
+    files.save_beside_checkpoint({"round": 1, "states": {**object_states.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}})
 
     states = files.newest(1, [model.bias.device])["states"]
     assert [states["SGD"]["state"][1]["momentum_buffer"].device.type, states["own"]["mean"].device.type] == ["cpu", "cuda"]
-    assert not checkpoint.load({"SGD": optimizer}, states)
+    assert not object_states.load({"SGD": optimizer}, states)
     assert optimizer.state[model.bias]["momentum_buffer"].device.type == "cuda"
     assert optimizer.state[model.bias]["momentum_buffer"].tolist() == [1, 1]
     assert _device.allow_threads([model.bias.device]) and not _device.allow_threads([torch.device("mps")])

@@ -10,14 +10,20 @@ from pathlib import Path
 ROOT = Path(__file__).parent.parent / "laconic"
 
 BASE = {"errors", "tensorfile"}
+SHARED = {*BASE, "_device", "_channel", "_data", "_exchange"}
 MAY_USE = {
     "_device": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},
     "_exchange": {*BASE, "_device", "_channel"},
-    "_serve": {*BASE, "_device", "_channel", "_data", "_exchange"},
-    "_loop": {*BASE, "_device", "_channel", "_data", "_exchange"},
-    "_trainers": {*BASE, "_device", "_channel", "_data", "_exchange", "_loop"},
+    "_serve": SHARED,
+    "_script": SHARED,
+    "_rounds": {*SHARED, "_script"},
+    "_checks": {*SHARED, "_script", "_rounds"},
+    "_pace": {*SHARED, "_script", "_rounds"},
+    "_recovery": {*SHARED, "_script", "_rounds", "_checks", "_pace"},
+    "_loop": {*SHARED, "_script", "_rounds", "_checks", "_pace", "_recovery"},
+    "_trainers": {*SHARED, "_script", "_rounds", "_pace", "_loop"},
 }
 
 DEVICE_CODE = re.compile(r"torch\.cuda|\.is_cuda|\.cuda\(|\.cpu\(\)|\.to\(\"cpu\"|pin_memory\(|non_blocking|\._version")
@@ -44,7 +50,7 @@ def test_the_top_has_at_most_twelve_modules():
 
 def test_no_imports_form_a_circle():
     order = [*TopologicalSorter({module: imports(module) for module in FILES}).static_order()]
-    assert order.index("_loop.connection") < order.index("_loop.loop") < order.index("__init__")
+    assert order.index("_rounds.connection") < order.index("_loop.loop") < order.index("__init__")
 
 
 def test_a_package_uses_only_those_below_it():

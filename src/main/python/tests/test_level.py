@@ -8,8 +8,8 @@ from types import SimpleNamespace
 
 import pytest
 
-from laconic._loop.checkpoint import Position
-from laconic._loop.level import Level
+from laconic._rounds.level import Level
+from laconic._script.position import Position
 
 
 class Worker:

@@ -7,7 +7,7 @@ from textwrap import indent
 import pytest
 from scripts import script
 
-from laconic._loop.logged_metrics import LoggedMetrics
+from laconic._rounds.logged_metrics import LoggedMetrics
 
 BOTH = pytest.mark.parametrize("interface", ["sync", "steps"])
 

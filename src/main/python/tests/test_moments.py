@@ -12,7 +12,7 @@ import pytest
 from nets import torch
 
 # isort: split
-from laconic._loop import moment_codes, moments
+from laconic._recovery import moment_codes, moments
 
 
 def stepped(kind, count=100_000):

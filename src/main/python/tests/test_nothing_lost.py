@@ -9,12 +9,12 @@ import numpy as np
 import pytest
 from nets import torch
 
-from laconic._loop.checkpoint import StateFiles
+from laconic._recovery.checkpoint import StateFiles
 
 AUTO = {"delay": -1, "fragments": 2}
 
 ACCIDENT = """
-    laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
     model = toy.network()
     optimizer, ema = {optimizer}, toy.ema_of(model)
     with laconic.sync(model, optimizer, pace="{pace}", state=dict(ema=ema)) as run:
@@ -72,7 +72,7 @@ def test_a_failed_save_leaves_no_file_and_the_next_one_works(tmp_path):
 
 
 LATE = """
-    laconic._loop.rounds.Rounds._is_far_ahead = lambda _: True
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
     model = toy.network()
     optimizer, loader = torch.optim.SGD(model.parameters(), 0.1), {late} if toy.rank() else DataLoader(range(16), 2)
     with laconic.sync(model, optimizer, pace="{pace}") as run:

@@ -10,7 +10,7 @@ from dealer import Rota
 from nets import torch
 
 import laconic
-from laconic._loop import own_counts
+from laconic._checks import own_counts
 
 AUTO = {"delay": -1, "fragments": 2}
 

@@ -10,7 +10,7 @@ from nets import torch
 from scripts import script
 
 from laconic._data import deal
-from laconic._loop.multiples import Multiples
+from laconic._pace.multiples import Multiples
 
 AUTO = {"delay": -1, "fragments": 2}
 

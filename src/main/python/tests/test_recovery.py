@@ -30,7 +30,7 @@ def moments(round, rank):
     "saved, whose, chunk", [(False, "that worker's", 1 << 20), (False, "that worker's", 100), (True, "its own", 1 << 20)]
 )
 def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, saved, whose, chunk):
-    chunks = f"    import laconic._loop.peers\n    laconic._loop.peers.CHUNK_BYTES = {chunk}\n"
+    chunks = f"    import laconic._rounds.peers\n    laconic._rounds.peers.CHUNK_BYTES = {chunk}\n"
     run = new_run(script(MOMENTS + chunks, epochs=3)).start().train(1)
     if saved:
         run.request("keep")
@@ -91,7 +91,7 @@ def test_a_worker_without_any_state_warns(new_run):
 
 
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
-    often = "saving = laconic._loop.checkpoint; saving.EVERY_SECONDS = saving.COST = 0; save = saving.StateFiles.save_periodically"
+    often = "saving = laconic._recovery.checkpoint; saving.EVERY_SECONDS = saving.COST = 0; save = saving.StateFiles.save_periodically"
     often += "; saving.StateFiles.save_periodically = lambda files, saved: (save(files, saved), files.wait())"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
     run.request("look")  # The worker saves after it has answered the round.

@@ -9,14 +9,14 @@ import threading
 import pytest
 from nets import torch
 
-from laconic._loop import live_state
-from laconic._loop.checkpoint import StateFiles
+from laconic._recovery import live_state
+from laconic._recovery.checkpoint import StateFiles
 
 # isort: split
 from scripts import script
 
 ADAM = """
-    laconic._loop.moments.PIECE_BYTES = 40
+    laconic._recovery.moments.PIECE_BYTES = 40
     optimizer = torch.optim.Adam(model.parameters())
     step = toy.step
     def recording(optimizer):
@@ -27,7 +27,7 @@ ADAM = """
 
 
 def adam(interface="sync", recent=50):
-    imports = f"\n    import laconic._loop.moments\n    laconic._loop.moments.RECENT_ROUNDS = {recent}"
+    imports = f"\n    import laconic._recovery.moments\n    laconic._recovery.moments.RECENT_ROUNDS = {recent}"
     return script(imports + ADAM, interface=interface, loader="range(0, 64, 4)")
 
 
@@ -66,7 +66,7 @@ def test_a_returning_worker_reads_its_recent_state_before_its_first_round(new_ru
 
 @pytest.mark.parametrize(("fragments", "saved", "copies"), [(2, 3, False), (1, 3, True), (2, 1, True)])
 def test_own_moments_last_some_turns_unless_they_are_from_the_runs_first_half(new_run, fragments, saved, copies):
-    text = adam(recent=0).replace("RECENT_ROUNDS = 0", "RECENT_ROUNDS, laconic._loop.moments.RECENT_TURNS = 0, 1")
+    text = adam(recent=0).replace("RECENT_ROUNDS = 0", "RECENT_ROUNDS, laconic._recovery.moments.RECENT_TURNS = 0, 1")
     run = new_run(text, fragments=fragments).start().train(saved)
     run.request("keep")
     run.train(2).kill(1)
@@ -143,7 +143,7 @@ def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run)
 
 def test_a_group_comes_late_and_departs(new_run):
     ddp = "    torch.distributed.init_process_group('gloo')\n    model = nn.parallel.DistributedDataParallel(model)\n"
-    text = script("\n    import laconic._loop.moments" + ADAM + ddp, loader="DataLoader(toy.numbered(64), 2)")
+    text = script("\n    import laconic._recovery.moments" + ADAM + ddp, loader="DataLoader(toy.numbered(64), 2)")
     run = new_run(text, processes=2, forks_followers=True).start(0).train(2).start(1, returning=True).prepare_return(1).train(2)
     assert_copied(run, 3, 2)
     assert run.train(1, departing=[1]).departed == {1}
@@ -168,7 +168,7 @@ def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_r
 
 
 def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
-    run = new_run(script(ADAM.replace("laconic._loop.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")), workers=1)
+    run = new_run(script(ADAM.replace("laconic._recovery.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")), workers=1)
     os.mkfifo(run.folder / "disk")
     run.start().train(1).train(1, keep=True).train(2)
     assert not run.workers[0].kept and not (run.folder / "worker-0.state-1").exists()

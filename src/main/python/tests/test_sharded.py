@@ -16,7 +16,7 @@ SCRIPT = """
     from torch.distributed.device_mesh import init_device_mesh
     from torch.distributed.fsdp import fully_shard
     from torch.distributed.tensor import Shard
-    laconic._loop.moments.PIECE_BYTES = 40
+    laconic._recovery.moments.PIECE_BYTES = 40
     torch.manual_seed(1)
     model = nn.Sequential(nn.Linear(4, 7), nn.Tanh(), nn.Linear(7, 4), nn.Tanh(), nn.Linear(4, 2))  # uneven and empty shards
     size = int(os.environ.get("WORLD_SIZE", 1))

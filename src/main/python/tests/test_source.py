@@ -7,7 +7,7 @@ import sys
 
 import pytest
 
-from laconic._loop import source
+from laconic._script import source
 
 EPOCH = "def epoch():\n    for _ in steps(): pass\n"
 

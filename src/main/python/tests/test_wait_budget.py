@@ -4,7 +4,7 @@ from functools import partial
 
 import pytest
 
-from laconic._loop.wait_budget import WaitBudget
+from laconic._rounds.wait_budget import WaitBudget
 
 
 def waits(lateness):

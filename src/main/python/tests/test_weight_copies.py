@@ -71,7 +71,7 @@ def test_an_evaluation_and_a_resume_change_no_bit(finished, new_run, kind):
 @pytest.mark.parametrize(("limit", "averaged"), [(8, False), (9, True)])
 def test_copies_that_are_too_large_to_travel_stay_each_workers_own(new_run, limit, averaged):
     """The copy has two numbers, or 8 bytes."""
-    before = f"import laconic._loop.buffer_rounds; laconic._loop.buffer_rounds.MESSAGE_BYTES = {limit}"
+    before = f"import laconic._rounds.buffer_rounds; laconic._rounds.buffer_rounds.MESSAGE_BYTES = {limit}"
     run = new_run(script(**KINDS["schedule-free"], before=before), local_steps=4).start().train(2)
     assert any("copies of the weights will not be averaged" in str(each) for each in run.warnings) != averaged
     first, second = run.train().finish().values("weights")

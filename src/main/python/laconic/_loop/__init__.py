@@ -1,1 +1,1 @@
-"""Runs a script's own training loop, for `laconic.sync` and `laconic.steps`: rounds, meetings and recovery. Begin with `loop`."""
+"""Runs a script's own training loop, for `laconic.sync` and `laconic.steps`. Begin with `loop`."""

@@ -8,7 +8,7 @@ from types import TracebackType
 from typing import TYPE_CHECKING, Any, TypeVar
 
 from laconic._data.sized_iterable import SizedIterable
-from laconic._loop.multiples import Multiples
+from laconic._pace.multiples import Multiples
 from laconic.errors import UsageError
 
 if TYPE_CHECKING:
@@ -30,7 +30,7 @@ class Block:
     def __init__(self, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool = False) -> None:
         from torch.optim import Optimizer
 
-        from laconic._loop.optimizers import unwrapped
+        from laconic._script.optimizers import unwrapped
 
         given = [unwrapped(each) for each in (optimizer if isinstance(optimizer, Sequence) else [optimizer])]
         for each in given or [optimizer]:
@@ -97,7 +97,7 @@ class Block:
         """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
 
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
-        from laconic._loop.optimizers import hook_steps
+        from laconic._script.optimizers import hook_steps
 
         # Hooks on the optimizer itself would go into its copies and pickles.
         self._hooks = hook_steps(self._pre_hook, self._post_hook)

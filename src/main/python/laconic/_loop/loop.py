@@ -20,40 +20,41 @@ from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.deal_channel import DealChannel
 from laconic._channel.protocol import check, memory
+from laconic._checks.first_steps import FirstSteps
+from laconic._checks.merge_check import MergeCheck
+from laconic._checks.script_checks import ScriptChecks
+from laconic._checks.start_comparison import StartComparison
+from laconic._checks.step_check import StepCheck
 from laconic._data.admission import Admission
 from laconic._data.shard import Sharing
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
-from laconic._loop import moments, optimizers
-from laconic._loop.accidents import Accidents
-from laconic._loop.averages import Averages
-from laconic._loop.buffer_rounds import BufferRounds
-from laconic._loop.checkpoint import Position
-from laconic._loop.common_model import CommonModel, Evaluate, Weights
-from laconic._loop.connection import Connection, Request
-from laconic._loop.first_steps import FirstSteps
-from laconic._loop.lanes import Lanes
-from laconic._loop.level import Level
-from laconic._loop.logged_metrics import LoggedMetrics
-from laconic._loop.meetings import Meetings
-from laconic._loop.merge_check import MergeCheck
-from laconic._loop.multiples import Multiples
-from laconic._loop.own_pace import OwnPace
-from laconic._loop.peers import Peers
-from laconic._loop.rate_scale import RateScale
-from laconic._loop.recovery import Recovery
-from laconic._loop.rounds import Events, Numbers, Rounds
-from laconic._loop.saved_objects import SavedObjects
-from laconic._loop.schedules import Schedules
-from laconic._loop.script_checks import ScriptChecks
-from laconic._loop.script_model import ScriptModel
-from laconic._loop.soundness import Soundness
-from laconic._loop.start_comparison import StartComparison
-from laconic._loop.status import Status
-from laconic._loop.step_check import StepCheck
-from laconic._loop.timeline import Timeline
+from laconic._pace.averages import Averages
+from laconic._pace.lanes import Lanes
+from laconic._pace.multiples import Multiples
+from laconic._pace.own_pace import OwnPace
+from laconic._pace.rate_scale import RateScale
+from laconic._pace.schedules import Schedules
+from laconic._pace.timeline import Timeline
+from laconic._recovery import moments
+from laconic._recovery.accidents import Accidents
+from laconic._recovery.recovery import Recovery
+from laconic._recovery.soundness import Soundness
+from laconic._rounds.buffer_rounds import BufferRounds
+from laconic._rounds.common_model import CommonModel, Evaluate, Weights
+from laconic._rounds.connection import Connection, Request
+from laconic._rounds.level import Level
+from laconic._rounds.logged_metrics import LoggedMetrics
+from laconic._rounds.meetings import Meetings
+from laconic._rounds.peers import Peers
+from laconic._rounds.rounds import Events, Numbers, Rounds
+from laconic._rounds.status import Status
+from laconic._script import optimizers
+from laconic._script.position import Position
+from laconic._script.saved_objects import SavedObjects
+from laconic._script.script_model import ScriptModel
 from laconic.errors import UsageError
 
 current: Loop | None = None

@@ -20,11 +20,11 @@ from laconic._data import generators
 from laconic._data.comparison import DataComparison, Facts
 from laconic._data.deal import END
 from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
-from laconic._loop import source
-from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
-from laconic._loop.own_pace import Pass
-from laconic._loop.rounds import AUTO
+from laconic._pace.own_pace import Pass
+from laconic._rounds.rounds import AUTO
+from laconic._script import source
+from laconic._script.position import Position
 from laconic.errors import UsageError
 
 

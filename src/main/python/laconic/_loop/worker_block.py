@@ -14,16 +14,17 @@ from torch.utils.data import DataLoader
 
 from laconic import _device
 from laconic._channel import group
+from laconic._checks import own_counts
+from laconic._checks.step_check import REMEDY
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
-from laconic._loop import own_counts, source
 from laconic._loop.block import Block, Range
-from laconic._loop.checkpoint import Position
 from laconic._loop.loop import Loop
-from laconic._loop.optimizers import variables
-from laconic._loop.own_pace import OwnPace
 from laconic._loop.passes import Passes
-from laconic._loop.step_check import REMEDY
+from laconic._pace.own_pace import OwnPace
+from laconic._script import source
+from laconic._script.optimizers import variables
+from laconic._script.position import Position
 from laconic.errors import UsageError
 
 T = TypeVar("T")

@@ -10,12 +10,12 @@ from types import FrameType
 from typing import Any, Callable
 
 from laconic._data.sized_iterable import SizedIterable
-from laconic._loop import checkpoint, source
 from laconic._loop import loop as loops
-from laconic._loop.common_model import Evaluate
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
-from laconic._loop.script_model import modules_of
+from laconic._rounds.common_model import Evaluate
+from laconic._script import object_states, source
+from laconic._script.script_model import modules_of
 from laconic.errors import UsageError
 
 EMPTY_PASSES_MAX = 100_000
@@ -40,7 +40,7 @@ def steps(
     elif not _steps.loop.ended:
         with _steps.loop.reporting_errors():
             _steps.check_model(model)
-            _steps.loop.objects.named.update(checkpoint.check(state))  # A script may make a new optimizer for each epoch.
+            _steps.loop.objects.named.update(object_states.check(state))  # A script may make a new optimizer for each epoch.
     return _Loader(_steps, loader, source.in_loop(caller))
 
 

@@ -18,8 +18,8 @@ import torch
 from torch.utils.data import DataLoader
 
 from laconic._channel import group
-from laconic._loop import source
-from laconic._loop.script_model import SHARDED
+from laconic._script import source
+from laconic._script.script_model import SHARDED
 from laconic._trainers.accelerate_collectives import Collectives
 from laconic._trainers.accelerate_loaders import Loaders
 from laconic._trainers.accelerate_meetings import PREPARE_FIRST, AccelerateMeetings

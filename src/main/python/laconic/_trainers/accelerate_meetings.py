@@ -15,7 +15,7 @@ import torch
 from laconic._channel import group
 from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.model_file import unwrapped
-from laconic._loop.optimizers import parameters, variables
+from laconic._script.optimizers import parameters, variables
 from laconic._trainers.trainer_loop import INTERFACE, TrainerLoop
 from laconic.errors import UsageError
 

@@ -8,9 +8,9 @@ from importlib import import_module
 from typing import Any
 from weakref import WeakSet
 
-from laconic._loop import optimizers, source
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._script import optimizers, source
 from laconic.errors import UsageError
 
 

@@ -18,7 +18,7 @@ from laconic._channel import group
 from laconic._data.shard import length
 from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
-from laconic._loop.script_model import SHARDED
+from laconic._script.script_model import SHARDED
 from laconic._trainers.best_checkpoint import BestCheckpoint
 from laconic._trainers.run_loss import RunLoss
 from laconic._trainers.target_counts import TargetCounts

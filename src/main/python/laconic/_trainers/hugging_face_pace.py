@@ -14,7 +14,7 @@ import torch
 
 from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
-from laconic._loop.own_pace import OwnPace, Pass
+from laconic._pace.own_pace import OwnPace, Pass
 from laconic._trainers.hugging_face import HuggingFaceLoop
 from laconic._trainers.trainer_loop import Method, wrap
 

@@ -9,7 +9,7 @@ from typing import Any
 import torch
 
 from laconic._channel import group
-from laconic._loop.script_model import SHARDED
+from laconic._script.script_model import SHARDED
 from laconic._trainers.lightning_averages import LightningAverages
 from laconic._trainers.lightning_checkpoints import LightningCheckpoints
 from laconic._trainers.lightning_metrics import LightningMetrics

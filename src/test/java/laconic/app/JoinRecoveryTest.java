@@ -298,7 +298,7 @@ class JoinRecoveryTest {
     void aWorkerLeavesInOrderAndGetsTheModelIfTheRunEndsDuringItsReturn() throws Exception {
         PythonScripts.assumePython("torch");
         String gates = """
-                from laconic._loop.recovery import Recovery
+                from laconic._recovery.recovery import Recovery
                 def wait_for(file):
                     while not os.path.exists(file):
                         time.sleep(0.05)

@@ -298,9 +298,9 @@ class LoopRunTest {
     void aProcessThatIsKilledContinuesWithItsOptimizer() throws Exception {
         String killed = LOOP.replace("import laconic\n", """
                 import laconic
-                import laconic._loop.checkpoint
-                laconic._loop.checkpoint.EVERY_SECONDS = 0
-                laconic._loop.checkpoint.COST = 0
+                import laconic._recovery.checkpoint
+                laconic._recovery.checkpoint.EVERY_SECONDS = 0
+                laconic._recovery.checkpoint.COST = 0
                 """).replace("        optimizer.step()\n", """
                         optimizer.step()
                         if os.environ["RANK"] == "1" and inputs is not None and not os.path.exists("killed"):

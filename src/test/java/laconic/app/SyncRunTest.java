@@ -80,7 +80,7 @@ class SyncRunTest {
 
     /** A periodic save goes by the clock. One of the very round of a kill would leave nothing to copy. */
     private static final String NEVER_SAVES =
-            "import laconic._loop.checkpoint; laconic._loop.checkpoint.EVERY_SECONDS = 1e9";
+            "import laconic._recovery.checkpoint; laconic._recovery.checkpoint.EVERY_SECONDS = 1e9";
 
     @TempDir
     private Path directory;

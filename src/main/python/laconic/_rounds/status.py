@@ -11,7 +11,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import TrainedParameters, as_real
-from laconic._loop.logged_metrics import LoggedMetrics
+from laconic._rounds.logged_metrics import LoggedMetrics
 from laconic.errors import UsageError
 
 COUNTS = "samples", "tokens"

@@ -10,10 +10,10 @@ from collections import deque
 from dataclasses import asdict
 from typing import Any, Callable
 
-from laconic._loop.averages import Averages
-from laconic._loop.checkpoint import Position
-from laconic._loop.counters import Clock, Counter, Rhythm
-from laconic._loop.schedules import Counts, Schedules
+from laconic._pace.averages import Averages
+from laconic._pace.counters import Clock, Counter, Rhythm
+from laconic._pace.schedules import Counts, Schedules
+from laconic._script.position import Position
 
 HELD_MAX = 16
 """The most steps that a script is expected to take after the end of a pass."""

@@ -7,9 +7,9 @@ from dataclasses import asdict, dataclass
 from typing import Any, Callable
 from weakref import WeakKeyDictionary
 
-from laconic._loop import schedulers
-from laconic._loop.counters import Clock, Counter
-from laconic._loop.saved_objects import SavedObjects
+from laconic._pace.counters import Clock, Counter
+from laconic._script import schedulers
+from laconic._script.saved_objects import SavedObjects
 
 SNAPSHOTS = 64
 

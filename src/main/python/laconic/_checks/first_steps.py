@@ -13,9 +13,9 @@ from torch.optim import Optimizer
 from laconic import _device
 from laconic._exchange import sharded
 from laconic._exchange.trained_parameters import as_real, sample
-from laconic._loop import optimizers
-from laconic._loop.connection import Connection
-from laconic._loop.peers import Peers
+from laconic._rounds.connection import Connection
+from laconic._rounds.peers import Peers
+from laconic._script import optimizers
 
 STEPS = 4
 

@@ -18,8 +18,8 @@ from laconic._channel import group
 from laconic._exchange import packing, sharded
 from laconic._exchange.buffers import COUNTER, Buffers
 from laconic._exchange.weight_copies import WeightCopies
-from laconic._loop.connection import Connection, Request
-from laconic._loop.rounds import Rounds
+from laconic._rounds.connection import Connection, Request
+from laconic._rounds.rounds import Rounds
 from laconic.errors import UsageError
 
 SMALL_BYTES = 1 << 20

@@ -12,7 +12,7 @@ import torch
 
 from laconic._channel import group
 from laconic._exchange import sharded, transfer
-from laconic._loop.connection import Connection, Request
+from laconic._rounds.connection import Connection, Request
 
 NO_ROUND = -2
 """Earlier than every round, so a gather waits for no worker."""

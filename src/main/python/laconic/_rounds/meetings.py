@@ -10,11 +10,11 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from laconic._loop.buffer_rounds import BufferRounds, Occasion
-from laconic._loop.checkpoint import Position
-from laconic._loop.connection import Connection
-from laconic._loop.peers import Peers
-from laconic._loop.rounds import AUTO, Rounds
+from laconic._rounds.buffer_rounds import BufferRounds, Occasion
+from laconic._rounds.connection import Connection
+from laconic._rounds.peers import Peers
+from laconic._rounds.rounds import AUTO, Rounds
+from laconic._script.position import Position
 
 Status = dict[str, Any]
 """The `round` after a worker's last report, its `step` and `pass`, whether it has `missed` rounds, and the step at which it was

@@ -11,7 +11,7 @@ import torch
 from torch.optim import Optimizer
 
 from laconic._data.places import Places
-from laconic._loop import checkpoint, optimizers
+from laconic._script import object_states, optimizers
 
 SEARCHES_MAX = 20
 """Limits the searches of the process's objects: each takes a tenth of a second, and a script may make an optimizer for each batch."""
@@ -19,7 +19,7 @@ SEARCHES_MAX = 20
 
 class SavedObjects:
     def __init__(self, state: Mapping[str, Any] | None) -> None:
-        self.named = checkpoint.check(state)  # the script's argument `state`
+        self.named = object_states.check(state)  # the script's argument `state`
         self.places = Places(self.named)
         self.schedulers: list[Any] = []
         self.tensors: list[torch.Tensor] = []  # the model's parameters, and those of `outside`

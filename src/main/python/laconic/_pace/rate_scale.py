@@ -9,7 +9,7 @@ from typing import Any
 import torch
 from torch.optim import Optimizer
 
-from laconic._loop.connection import Connection
+from laconic._rounds.connection import Connection
 from laconic.errors import UsageError
 
 FACTOR_MAX = 2

@@ -1,4 +1,4 @@
-"""Saves and loads a training loop's state apart from the common model: its position, optimizers and schedulers."""
+"""The files of a training loop's state apart from the common model: its position, optimizers and schedulers."""
 
 from __future__ import annotations
 
@@ -8,22 +8,19 @@ import os
 import shutil
 import threading
 import time
-from collections.abc import Mapping, Sequence
+from collections.abc import Sequence
 from contextlib import AbstractContextManager, nullcontext, suppress
-from dataclasses import dataclass, field
 from functools import partial
 from importlib import import_module
 from typing import Any, Callable
 
 import torch
-from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
-from laconic._loop import live_state, schedulers
-from laconic._loop.optimizers import parameters
-from laconic.errors import UsageError
+from laconic._recovery import live_state
+from laconic._script.position import Position
 
 EVERY_SECONDS = 5
 QUICK_SECONDS = 1
@@ -43,108 +40,11 @@ WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
 """Replaces what only the worker that has saved a state can use."""
 
 
-@dataclass
-class Position:
-    """A script's step, epoch and batch. The field names are keys of the saved state."""
-
-    step: int = 0
-    epoch: tuple[int, int] | None = None  # the number of the call of `run.epochs`, and the epoch's index in it
-    passes: int = 0  # the passes begun in this epoch; without `run.epochs`, in the whole run
-    passes_before: int = 0  # the passes of the previous epoch
-    batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
-    unfinished: str | None = None
-    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`. `nothing` after the block."""
-    verdicts: list[dict[str, Any]] = field(default_factory=list)  # how each loader is shared; see `comparison`
-
-    def skips_epoch(self) -> bool:
-        """Whether a script that continues from here would find no batch in this epoch."""
-        return self.epoch is not None and not self.batches and self.passes >= max(1, self.passes_before)
-
-
 def position_of(saved: SavedState) -> Position:
     """Also reads the states of release 467f363, which counted finished passes and no steps."""
     if "position" in saved:
         return Position(**copy.deepcopy(saved["position"]))
     return Position(passes=saved["passes"] + 1, batches={saved["passes"]: saved["batches"]})
-
-
-def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
-    """Returns the user's `state` as a dict. Raises a UsageError for an entry that cannot be saved."""
-    if state is not None and not isinstance(state, Mapping):
-        raise UsageError(f'state is a {type(state).__name__}: it must be a dict, as in state={{"schedule": schedule}}')
-    for name, each in (state or {}).items():
-        if not isinstance(each, dict) and not (hasattr(each, "state_dict") and hasattr(each, "load_state_dict")):
-            raise UsageError(
-                f'state["{name}"] is a {type(each).__name__}, which has no state_dict: give state what has one,'
-                ' as in state={"optimizer": optimizer, "schedule": schedule}, or a dict'
-            )
-    return dict(state or {})
-
-
-def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
-    return {name: each if isinstance(each, dict) else each.state_dict() for name, each in objects.items()}
-
-
-def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
-    """Loads each object's state. Returns the names of the objects whose state is missing or does not fit."""
-    failed, replayed = [name for name in objects if name not in states], edited(objects, states)
-    for name, each in objects.items():
-        if isinstance(each, dict):
-            each.update(copy.deepcopy(states.get(name, {})))
-        elif name in states and name not in replayed:
-            try:
-                _load(each, states[name])
-            except (ValueError, KeyError, RuntimeError) as error:  # as for an optimizer that got more parameters in a skipped epoch
-                if _device.is_out_of_memory(error):
-                    raise
-                failed.append(name)
-    for name in replayed:
-        if schedulers.saved_count(states[name]):  # Else it has not begun, and another schedule has set the rate.
-            schedulers.replay(objects[name], states[name])
-    for name in objects.keys() - failed:
-        schedulers.refresh(objects[name])
-    return failed
-
-
-def edited(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
-    """The schedules whose length the script has changed. Their saved states would bring the old length back."""
-    return [name for name, each in objects.items() if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))]
-
-
-def _load(each: Any, state: Any) -> None:
-    if isinstance(each, Optimizer):
-        _load_optimizer(each, state)
-    elif isinstance(each, torch.nn.Module) and sharded.units(each):
-        sharded.load_state(each, state)
-    else:
-        each.load_state_dict(state)
-
-
-def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
-    """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
-    sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
-    if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
-        optimizer.state.clear()
-        saved = {**saved, "state": dict(saved["state"])}
-        for index, p in enumerate(parameters(optimizer)):
-            if sharded.is_sharded(p) and index in saved["state"]:
-                saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
-    # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
-    optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
-    for index, p in enumerate(parameters(optimizer)):
-        for key, loaded in (optimizer.state.get(p) or {}).items():
-            value = saved.get("state", {}).get(index, {}).get(key)
-            if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
-                optimizer.state[p][key] = value.to(loaded.device)
-
-
-def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> None:
-    """Takes the `schedule.step()` that the script had not reached when its state was saved, and will not reach now."""
-    for scheduler in filter(schedulers.counts_steps, found):
-        count = schedulers.count(scheduler)
-        lags_step = position.unfinished == "iteration" and count == position.step - 1 and not is_dealt
-        if lags_step or position.epoch and position.skips_epoch() and count == position.epoch[1] and position.unfinished != "nothing":
-            schedulers.advance(scheduler, count + 1)
 
 
 def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:

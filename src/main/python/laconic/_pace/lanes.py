@@ -10,8 +10,8 @@ from typing import Any, Callable
 
 from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, OVER, WAIT, DealChannel
-from laconic._loop.connection import Connection
-from laconic._loop.rounds import AUTO, Rounds
+from laconic._rounds.connection import Connection
+from laconic._rounds.rounds import AUTO, Rounds
 from laconic.errors import UsageError
 
 PASS = 1 << 32

@@ -8,9 +8,9 @@ import torch
 from torch.optim import Optimizer
 
 from laconic._exchange.buffers import Buffers
-from laconic._loop import optimizers
-from laconic._loop.connection import Connection
-from laconic._loop.saved_objects import SavedObjects
+from laconic._rounds.connection import Connection
+from laconic._script import optimizers
+from laconic._script.saved_objects import SavedObjects
 
 
 class ScriptChecks:

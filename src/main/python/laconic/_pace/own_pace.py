@@ -9,10 +9,10 @@ from typing import Any, Callable
 
 from laconic._data.deal import END, Deal
 from laconic._data.shard import Address, Shard
-from laconic._loop.checkpoint import Position
-from laconic._loop.counters import Clock
-from laconic._loop.lanes import FIRST_LOADER, PASS, STEPS, Lanes
-from laconic._loop.timeline import Timeline
+from laconic._pace.counters import Clock
+from laconic._pace.lanes import FIRST_LOADER, PASS, STEPS, Lanes
+from laconic._pace.timeline import Timeline
+from laconic._script.position import Position
 from laconic.errors import UsageError
 
 Load = Callable[[Iterator[Any]], Any]

@@ -6,10 +6,10 @@ import sys
 from dataclasses import asdict
 from typing import Any
 
-from laconic._loop.checkpoint import Position
-from laconic._loop.counters import Clock, Counter, Rhythm
-from laconic._loop.lanes import FIRST_LOADER, PASS, STEPS
-from laconic._loop.own_pace import Phases
+from laconic._pace.counters import Clock, Counter, Rhythm
+from laconic._pace.lanes import FIRST_LOADER, PASS, STEPS
+from laconic._pace.own_pace import Phases
+from laconic._script.position import Position
 
 
 def converted(saved: dict[str, Any], position: Position, is_trainer: bool) -> dict[str, Any]:

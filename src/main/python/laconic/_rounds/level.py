@@ -13,8 +13,8 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any
 
-from laconic._loop.checkpoint import Position
-from laconic._loop.connection import Connection, Request
+from laconic._rounds.connection import Connection, Request
+from laconic._script.position import Position
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
 """A loop waits for a late answer after this many rounds' steps plus this many steps. That also limits its lead over another worker."""

@@ -12,8 +12,8 @@ import torch
 
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
-from laconic._loop.connection import Connection, Request
-from laconic._loop.peers import Peers
+from laconic._rounds.connection import Connection, Request
+from laconic._rounds.peers import Peers
 from laconic.errors import UsageError
 
 

@@ -14,10 +14,10 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
-from laconic._loop.connection import LEFT, Connection, Request
-from laconic._loop.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
-from laconic._loop.round_timer import RoundTimer
-from laconic._loop.wait_budget import WaitBudget
+from laconic._rounds.connection import LEFT, Connection, Request
+from laconic._rounds.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
+from laconic._rounds.round_timer import RoundTimer
+from laconic._rounds.wait_budget import WaitBudget
 
 AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""

@@ -14,8 +14,8 @@ from laconic._data.generators import preserving_generators
 from laconic._exchange import model_file, packing, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
-from laconic._loop.connection import Connection, Request
-from laconic._loop.rounds import Rounds
+from laconic._rounds.connection import Connection, Request
+from laconic._rounds.rounds import Rounds
 from laconic.errors import UsageError
 
 Evaluate = Callable[[], Mapping[str, Any]]

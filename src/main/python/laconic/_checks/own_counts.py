@@ -7,7 +7,7 @@ import os
 import re
 from collections.abc import Iterable, Iterator
 
-from laconic._loop import source
+from laconic._script import source
 
 EVENTS = {"average", "save", "save_pretrained", "eval"}
 """A call with such a name shows that a condition is no accumulation."""

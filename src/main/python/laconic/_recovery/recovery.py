@@ -16,21 +16,24 @@ from typing import Any, Callable
 
 from laconic import _device
 from laconic._channel import group
+from laconic._checks.script_checks import short_list
 from laconic._data import admission, generators
 from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
-from laconic._loop import checkpoint, earlier_pace, moments
-from laconic._loop.buffer_rounds import BufferRounds
-from laconic._loop.checkpoint import Position, SavedState, StateFiles
-from laconic._loop.connection import Connection, Request
-from laconic._loop.meetings import Meetings
-from laconic._loop.multiples import Multiples
-from laconic._loop.own_pace import OwnPace
-from laconic._loop.peers import Peers
-from laconic._loop.rounds import AUTO, Rounds
-from laconic._loop.saved_objects import SavedObjects
-from laconic._loop.script_checks import short_list
+from laconic._pace import earlier_pace
+from laconic._pace.multiples import Multiples
+from laconic._pace.own_pace import OwnPace
+from laconic._recovery import checkpoint, moments
+from laconic._recovery.checkpoint import SavedState, StateFiles
+from laconic._rounds.buffer_rounds import BufferRounds
+from laconic._rounds.connection import Connection, Request
+from laconic._rounds.meetings import Meetings
+from laconic._rounds.peers import Peers
+from laconic._rounds.rounds import AUTO, Rounds
+from laconic._script import object_states
+from laconic._script.position import Position
+from laconic._script.saved_objects import SavedObjects
 from laconic.errors import UsageError
 
 SAVED_PER_SECOND = 50e6
@@ -89,7 +92,7 @@ class Recovery:
             "newest_first": self._objects.newest_first,
             "loaders": self._admitted.saved(),
             "multiples": self.multiples.told,
-            "states": {**checkpoint.states_of(self._objects.all), **self._objects.places.before_batch},
+            "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
             "places": sorted(self._objects.places.known),
             "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
@@ -213,7 +216,7 @@ class Recovery:
     def _copy_moments(self, stale: SavedState | None) -> None:
         optimizers = self._objects.optimizers
         for peer in () if self._objects.sharded else self._peers.others:
-            old = stale["states"] if stale else checkpoint.states_of(optimizers)
+            old = stale["states"] if stale else object_states.states_of(optimizers)
             if copied := moments.copy(partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress):
                 self._prepared = copied, f"worker {peer}'s"
                 break
@@ -295,7 +298,7 @@ class Recovery:
         if is_due:
             connection.missed = connection.joined = False
             with self._rounds.waiting():
-                self._copy_peer(None if self._objects.sharded else checkpoint.states_of(self._objects.all), is_ahead)
+                self._copy_peer(None if self._objects.sharded else object_states.states_of(self._objects.all), is_ahead)
             connection.joined, self._prepared = True, None
             self._load_buffers()
             self._save_kept()
@@ -379,7 +382,7 @@ class Recovery:
     def _keep_averaged_mirrors(self) -> None:
         """Stores the averaged mirrors in the restored state. Else `reload_states` would replace an EMA's mean by the saved worker's own."""
         owners = {name: self._objects.named[name] for name in self._mirrors_in_states().values()}
-        self._restored["states"] = {**self._restored["states"], **copy.deepcopy(checkpoint.states_of(owners))}
+        self._restored["states"] = {**self._restored["states"], **copy.deepcopy(object_states.states_of(owners))}
 
     def load_new_objects(self) -> None:
         """Loads the saved state of a scheduler that the script has created inside the block."""
@@ -395,14 +398,14 @@ class Recovery:
         for p, requires_grad in zip(objects.tensors, self._restored.get("requires_grad", ())):
             p.requires_grad_(requires_grad or p.requires_grad and not self.may_freeze)
         objects.add_groups(self._restored.get("groups", {}), self._restored["states"])
-        failed = checkpoint.load(objects.all, self._restored["states"])
+        failed = object_states.load(objects.all, self._restored["states"])
         if self._restored.get("copies"):
             self._copies.restore(self._restored["copies"], objects.optimizers)
-        checkpoint.finish_schedules(objects.schedulers, self.target, self.pace is not None)
+        object_states.finish_schedules(objects.schedulers, self.target, self.pace is not None)
         if self.pace:
             self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
-        edited = short_list(checkpoint.edited(objects.all, self._restored["states"]))
+        edited = short_list(object_states.edited(objects.all, self._restored["states"]))
         self._remarks = [{"remark": f"The run goes on with the script's new length of {edited}."}] * bool(edited)
         self._remarks += [{"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}] * bool(failed)
 

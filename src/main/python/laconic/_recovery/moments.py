@@ -16,8 +16,8 @@ from torch.optim import Optimizer
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded, transfer
-from laconic._loop import moment_codes
-from laconic._loop.optimizers import parameters
+from laconic._recovery import moment_codes
+from laconic._script.optimizers import parameters
 
 PIECE_BYTES = 4 << 20
 

@@ -5,11 +5,12 @@ from __future__ import annotations
 from collections import deque
 from typing import Callable
 
-from laconic._loop.checkpoint import Position, SavedState
-from laconic._loop.connection import Connection
-from laconic._loop.lanes import Lanes
-from laconic._loop.rounds import AUTO, Rounds
-from laconic._loop.soundness import ACCIDENTS_MAX, Soundness
+from laconic._pace.lanes import Lanes
+from laconic._recovery.checkpoint import SavedState
+from laconic._recovery.soundness import ACCIDENTS_MAX, Soundness
+from laconic._rounds.connection import Connection
+from laconic._rounds.rounds import AUTO, Rounds
+from laconic._script.position import Position
 
 
 class Accidents:

@@ -14,8 +14,8 @@ from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._exchange.buffers import STATISTICS, Buffers
 from laconic._exchange.exchange import Exchange
-from laconic._loop.averages import Averages
-from laconic._loop.saved_objects import SavedObjects
+from laconic._pace.averages import Averages
+from laconic._script.saved_objects import SavedObjects
 
 ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
 """A worker is given up at its third accident, unless it has taken so many sound steps between two of them."""
