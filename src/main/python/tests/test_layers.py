@@ -61,5 +61,10 @@ def test_a_package_uses_only_those_below_it():
             assert {each.split(".")[0] for each in imports(module)} <= {package, *MAY_USE[package]}, module
 
 
+def test_only_modules_that_read_this_machines_own_bytes_unpickle():
+    unpickling = {module for module, path in FILES.items() if re.search(r"pickle\.(loads?|Unpickler)|torch\.load\(|allow_pickle", path.read_text())}
+    assert unpickling == {"_device", "_recovery.checkpoint", "_recovery.live_state", "_trainers.best_checkpoint", "_trainers.lightning_checkpoints"}
+
+
 def test_only_one_module_touches_a_device():
     assert {module for module, path in FILES.items() if DEVICE_CODE.search(path.read_text())} == {"_device"}

@@ -199,3 +199,23 @@ def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_on
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):
     run = new_run(adam(), workers=1).start().train(2, folder=str(tmp_path / "missing")).resume().train(folder=str(tmp_path / "missing")).finish()
     assert {each.partition(",")[0] for each in run.warnings} == {f"Worker 0 cannot write to {tmp_path / 'missing'}"} and len(run.rounds) == 16
+
+
+def test_a_follower_does_not_unpickle_what_a_peer_sends(new_run):
+    marked = """
+    import numpy
+    if not toy.rank():
+        makes_a_folder = numpy.frombuffer(b"cos\\nmkdir\\n(Vunpickled\\ntR.", numpy.uint8)
+        laconic._recovery.checkpoint.WITHOUT_RANK["followers_drawn"] = [makes_a_folder]
+    torch.distributed.init_process_group("gloo")
+    model = nn.parallel.DistributedDataParallel(toy.network())
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer) as run:
+        for step in run.steps(12):
+            optimizer.step()
+    """
+    run = new_run(marked, processes=2, forks_followers=True).start().train(2)
+    run.kill(1)
+    run.start(1, returning=True).train().finish()
+    assert not (run.folder / "unpickled").exists()
+    assert run.codes == {0: 0, 1: 0} and "as worker 0 does" in run.warnings[-1]

@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 import glob
 import os
+import pickle
 import shutil
 import threading
 import time
@@ -54,6 +55,8 @@ def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
         return [each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
 
     saved: SavedState = _device.load(path, devices, moments, maps)
+    # Only this machine's own processes have made these bytes: a state from a peer cannot hold the type `bytes`.
+    saved["followers_drawn"] = [pickle.loads(each) if type(each) is bytes else each for each in saved.get("followers_drawn", ())]
     return saved
 
 

@@ -318,6 +318,7 @@ class Recovery:
             finished |= bool(saved and "left" in saved)
             if not saved or "left" in saved:
                 continue
+            saved.update(checkpoint.WITHOUT_RANK)
             if not is_ahead(checkpoint.position_of(saved)):
                 return True
             for name in saved.get("without_moments", ()):
@@ -348,7 +349,7 @@ class Recovery:
     def _restore(self, saved: SavedState) -> None:
         if group.current.process:
             drawn = saved.get("followers_drawn", [])[group.current.process - 1 :]
-            saved = {**saved, "drawn": pickle.loads(drawn[0]) if drawn else None}
+            saved = {**saved, "drawn": drawn[0] if drawn else None}
         self._restored = saved
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts

@@ -37,7 +37,7 @@ class LightningCheckpoints:
             path, kept = callback.best_model_path, copy.step
             on_disk = group.current.from_leader(lambda: self._owner.writes_files and os.path.isfile(path))  # noqa: B023 (called at once)
             from_disk = (lambda path=path: self._slim(torch.load(path, "cpu", weights_only=False))) if on_disk else None
-            if not copy.agree(step, from_disk, self._hyperparameters() if kept != step else {}):
+            if not copy.agree(step, from_disk, self._hyperparameters()):
                 continue
             if not self._owner.writes_files:
                 callback.best_model_path = copy.path
@@ -55,9 +55,9 @@ class LightningCheckpoints:
         return {**{key: value for key, value in checkpoint.items() if key != "optimizer_states"}, "callbacks": callbacks}
 
     def _hyperparameters(self) -> dict[str, Any]:
-        """This worker's own hyperparameters. They may be arbitrary objects, which no worker sends to another."""
+        """This worker's own hyperparameters. A peer's could name a function that `load_from_checkpoint` would call."""
         module = self._trainer.lightning_module
-        return {module.CHECKPOINT_HYPER_PARAMS_KEY: dict(module.hparams)} if module.hparams else {}
+        return {module.CHECKPOINT_HYPER_PARAMS_KEY: dict(module.hparams), "hparams": {}, "module_arguments": {}}  # with its former names
 
     def _select(self, select: Method, *arguments: Any, **named: Any) -> Any:
         """This worker has no other checkpoint than the best ones, so it tests the run's model in place of any other."""
