@@ -4,6 +4,8 @@ import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.lab.bench.KernelBench;
 import laconic.lab.bench.LargeBench;

@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.app.terminal.ProgressLine;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.report.JsonLine;
 import laconic.report.directory.Run;

@@ -1,5 +1,7 @@
 package laconic.app;
 
+import laconic.app.training.ExitCodes;
+import laconic.app.training.Subcommand;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 

@@ -11,6 +11,8 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.Subcommand;
 import laconic.data.Classes;
 import laconic.data.DataException;
 import laconic.data.SampleFile;

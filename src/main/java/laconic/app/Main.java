@@ -1,19 +1,15 @@
 package laconic.app;
 
-import java.io.IOException;
 import java.io.PrintWriter;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.InvalidPathException;
 import java.util.Arrays;
 import java.util.List;
+import laconic.app.join.JoinCommand;
 import laconic.app.terminal.TerminalLog;
-import laconic.cluster.protocol.ClusterException;
-import laconic.experiment.BadInputException;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.ExperimentOptions;
 import laconic.experiment.Settings;
 import laconic.report.Version;
-import laconic.report.directory.InvalidRunException;
-import laconic.store.CheckpointException;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -91,7 +87,7 @@ public final class Main {
                     + command.getCommandSpec().qualifiedName() + " --help");
             return ExitCodes.BAD_INPUT;
         });
-        line.setExecutionExceptionHandler((e, command, result) -> failed(e, err));
+        line.setExecutionExceptionHandler((e, command, result) -> ExitCodes.failed(e, err));
         try {
             return line.execute(arguments);
         } catch (OutOfMemoryError e) {
@@ -102,34 +98,6 @@ public final class Main {
             out.flush();
             err.flush();
         }
-    }
-
-    /** Prints the error and returns the exit code. */
-    static int failed(Exception e, PrintWriter err) {
-        if (e instanceof BadInputException || e instanceof InvalidRunException || e instanceof CheckpointException) {
-            err.println("laconic: " + e.getMessage());
-            return ExitCodes.BAD_INPUT;
-        }
-        if (e instanceof InvalidPathException path) {
-            err.println("laconic: '" + path.getInput()
-                    + "' is no file name in this locale; LC_ALL=C.UTF-8 allows all characters");
-            return ExitCodes.BAD_INPUT;
-        }
-        if (e instanceof ClusterException cluster) {
-            err.println("laconic: " + e.getMessage());
-            return cluster.exitCode();
-        }
-        if (e instanceof UncheckedIOException unchecked) {
-            return failed(unchecked.getCause(), err);
-        }
-        if (e instanceof IOException) {
-            String reason = e.getClass() == IOException.class ? e.getMessage() : e.toString();
-            err.println("laconic: the run could not finish: " + reason);
-            return ExitCodes.UNFINISHED;
-        }
-        err.println("laconic: internal error: " + e);
-        e.printStackTrace(err);
-        return ExitCodes.UNFINISHED;
     }
 
     /** Says how to pass the unknown words to a script, for a command that takes no arguments after its script. */

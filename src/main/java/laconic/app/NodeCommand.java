@@ -1,6 +1,8 @@
 package laconic.app;
 
 import java.nio.file.Path;
+import laconic.app.join.ClusterProgram;
+import laconic.app.training.Subcommand;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;

@@ -2,6 +2,8 @@ package laconic.app;
 
 import java.nio.file.Path;
 import java.time.Clock;
+import laconic.app.training.RunFolder;
+import laconic.app.training.ShowOptions;
 import picocli.CommandLine.Option;
 
 /** The command-line options for a run's output directory and printed output. */

@@ -7,6 +7,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import laconic.app.terminal.ProgressLine;
+import laconic.app.training.ClusterRun;
+import laconic.app.training.ResumeOverrides;
+import laconic.app.training.RunFolder;
+import laconic.app.training.ShowOptions;
+import laconic.app.training.Subcommand;
+import laconic.app.training.Training;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -56,8 +62,8 @@ final class ResumeCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         RunFolder folder = RunFolder.interrupted(directory, !changes.isEmpty());
-        if (JoinState.isIn(folder)) {
-            throw new BadInputException(directory + " is of a run of laconic join: " + JoinState.RESUME_HINT);
+        if (folder.isOfJoin()) {
+            throw new BadInputException(directory + " is of a run of laconic join: " + RunFolder.JOIN_HINT);
         }
         if (!changes.isEmpty()) {
             if (ClusterRun.isIn(folder)) {

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import laconic.app.training.ExperimentOptions;
 import laconic.experiment.Experiment;
 import laconic.experiment.LocalConfig;
 import laconic.loop.choice.ServerRule;

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.Members;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;

@@ -12,6 +12,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import laconic.Ports;
+import laconic.app.join.ClusterProgram;
+import laconic.app.training.ExitCodes;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import org.awaitility.Awaitility;

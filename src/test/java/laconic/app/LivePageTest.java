@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.Set;
 import java.util.TreeSet;
 import javax.imageio.ImageIO;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.Members;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import laconic.ChildProcess;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;
 import laconic.process.PythonScripts;

@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.Ports;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;

@@ -10,6 +10,8 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import laconic.app.training.RunFolder;
+import laconic.app.training.Training;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.Experiment;

@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 import laconic.Ports;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import org.awaitility.Awaitility;

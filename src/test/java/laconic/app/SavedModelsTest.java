@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.Members;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.ChildProcess;
 import laconic.Laconic;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.member.Members;
 import laconic.experiment.Experiment;

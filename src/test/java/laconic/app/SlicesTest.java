@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import laconic.app.join.ClusterProgram;
 import laconic.check.Invariants;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.member.Members;

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
 import laconic.Ports;
+import laconic.app.join.ClusterProgram;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.process.PythonScripts;

@@ -14,6 +14,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import laconic.ChildProcess;
+import laconic.app.join.ClusterProgram;
+import laconic.app.training.ExitCodes;
 import laconic.cluster.member.Members;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;

@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import laconic.app.training.ExperimentOptions;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;

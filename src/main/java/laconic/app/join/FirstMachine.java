@@ -1,0 +1,329 @@
+package laconic.app.join;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import laconic.app.terminal.ProgressLine;
+import laconic.app.training.ClusterRun;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.RunFolder;
+import laconic.app.training.ShowOptions;
+import laconic.app.training.Subcommand;
+import laconic.app.training.Training;
+import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
+import laconic.cluster.rules.Roster;
+import laconic.cluster.site.FirstSite;
+import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import laconic.process.TrainingLoop;
+import laconic.report.Version;
+import laconic.store.RunLogs;
+
+/** Runs {@code laconic join} on the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
+final class FirstMachine {
+
+    /** How long a run that fails at once waits for the other machines, to notify them. */
+    private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
+
+    /** A run with enough members waits this long after each arrival, for machines that were started together. */
+    private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
+
+    private static final long POLL_MILLIS = 200;
+
+    private final Subcommand command;
+    private final JoinTraining asked;
+    private final MemberRange members;
+    private final JoinMembers settings;
+    private final ClusterProgram workers;
+    private final TrainingCheck check;
+    private final FirstSite site;
+    private final boolean strict;
+    private final Consumer<String> notices;
+    private Path stateFolder;
+
+    /** The record of the last stop, which a refusal puts back; null for none. */
+    private String lastStop;
+
+    /** What a stop by a signal has cost, as the end of a sentence; empty if that is not known. */
+    private volatile String stopCost = "";
+
+    /** Whether a signal has stopped the first machine. */
+    private volatile boolean isStopped;
+
+    /** @param site null without a token */
+    FirstMachine(
+            Subcommand command,
+            JoinTraining asked,
+            JoinMembers settings,
+            ClusterProgram workers,
+            FirstSite site,
+            boolean strict) {
+        this.command = command;
+        this.asked = asked;
+        this.settings = settings;
+        this.workers = workers;
+        this.site = site;
+        this.strict = strict;
+        members = asked.members();
+        check = workers.survey();
+        if (site != null) {
+            check.onToken();
+        }
+        notices = ProgressLine.notices(false, command.err());
+    }
+
+    /**
+     * Runs the server and this process's workers.
+     *
+     * @param choosesSlices whether the slices follow the machines that are there, and with a token their links
+     */
+    int serve(Experiment checked, boolean choosesSlices, JoinState state) throws Exception {
+        notices.accept(JoinLog.open(settings.worker().recovery().workers()));
+        if (site == null) {
+            notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
+        }
+        stateFolder = state.folder().checkpoint();
+        lastStop = OrderlyStop.read(stateFolder);
+        // The script starts while the cluster forms.
+        CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
+                () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
+        ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
+                .in(site)
+                .ofJoin(members.max(), workers, OrderlyStop.take(stateFolder));
+        if (site != null) { // A continued run may place its workers before this machine's member has its port.
+            hubs.assignFirstWorkers(List.of(site.name()));
+        }
+        if (site != null && choosesSlices) {
+            hubs.seat(new ServingMachines(stateFolder.resolve("machines"), site::addressOf));
+        }
+        ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
+        long listens = System.nanoTime();
+        Thread interruption = new Thread(() -> interrupted(hub), "laconic-leave");
+        Runtime.getRuntime().addShutdownHook(interruption);
+        ClusterMember own = null;
+        int code = ExitCodes.UNFINISHED;
+        try {
+            MemberConfig beside = settings.workerBesideServer();
+            own = ClusterMember.start(beside, Version.text(), workers);
+            notices.accept("this machine has joined as the first member" + hub.pageRemark());
+            FetchNotices.start(workers, notices);
+            hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
+            if ((choosesSlices || members.grows()) && !state.isResumed()) {
+                hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
+            }
+            // A failed script needs no shares, and a served model has no slices.
+            boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
+                    .getNow(true);
+            // The links are measured while the scripts start.
+            CompletableFuture<Void> measured = site != null && checked.isAutomatic() && needsShares
+                    ? site.measureLinks()
+                    : CompletableFuture.completedFuture(null);
+            Experiment placed = choosesSlices && !state.isResumed() && needsShares
+                    ? withShares(checked, hubs.firstMembers())
+                    : checked;
+            CompletableFuture<Experiment> ready = placed == checked
+                    ? complete
+                    : complete.thenApplyAsync(
+                            first -> first.isAutomatic() ? completedWithShares(placed, state) : first,
+                            task -> new Thread(task, "laconic-script").start());
+            if (placed.needsScript()
+                    && placed.localSteps() > 0
+                    && placed.workers() == members.max()
+                    && !state.isResumed()) {
+                startOtherScripts(hub, hubs.firstMembers(), placed, ready);
+            }
+            asked.options(List.of()).whyNotAutomatic(ready.join()).ifPresent(notices);
+            if (!state.isResumed()) {
+                measured.join();
+            }
+            code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
+        } catch (Exception e) {
+            if (!isStopped) { // The signal's handler has stopped the server, and has said so.
+                code = ExitCodes.failed(
+                        e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e,
+                        command.err());
+                awaitLatecomers(hub, listens);
+            }
+        } finally {
+            hub.dismissAll(new Control.Dismiss(
+                    code,
+                    code == ExitCodes.DONE
+                            ? "the run has ended"
+                            : "the run has ended with exit code " + code + "; the first machine says why"));
+            if (own != null) {
+                own.leave();
+                own.await();
+            }
+            hub.await();
+            Training.removed(interruption);
+        }
+        if (!isStopped && state.canContinue()) {
+            notices.accept("the run's state stays; " + RunFolder.JOIN_HINT
+                    + (checked.hasScript() && code != ExitCodes.UNFINISHED ? ", also with a corrected script" : ""));
+        } else if (!isStopped) {
+            ClusterRun.delete(state.folder());
+            try {
+                workers.keepServer(new RunLogs(state.server()));
+            } catch (IOException e) {
+                notices.accept("the server's last checkpoint cannot be kept: " + e);
+            }
+            workers.markEnded().ifPresent(notices);
+        }
+        return code;
+    }
+
+    /** The members with which the run begins, in the order of their workers. Returns early if this machine's script has failed. */
+    private List<String> awaitMembers(ClusterMember hub, List<String> first, CompletableFuture<?> script)
+            throws ClusterException, InterruptedException {
+        Duration timeout = settings.worker().membersTimeout();
+        long began = System.nanoTime();
+        long came = began;
+        int told = 0;
+        while (true) {
+            List<String> here = hub.workerMembers(first);
+            boolean enough = here.size() >= members.min() && here.containsAll(first);
+            if (here.size() > told) {
+                told = here.size();
+                came = System.nanoTime();
+                if (told < members.min()) {
+                    notices.accept(Roster.waiting(members.min(), told));
+                } else if (told > 1) {
+                    notices.accept(told + " members are here; their scripts start");
+                }
+            }
+            boolean settled = here.size() >= members.max() || System.nanoTime() - came > NEXT_MEMBER_TIMEOUT.toNanos();
+            if (enough && settled || script.isCompletedExceptionally()) {
+                return enough ? here.stream().limit(members.max()).toList() : first;
+            }
+            if (!enough && System.nanoTime() - began > timeout.toNanos()) {
+                throw new ClusterException(
+                        ClusterException.NOT_FINISHED,
+                        "only " + here.size() + " of " + members.min() + " members have come within "
+                                + timeout.toSeconds() + " s");
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Gives the slices to the present members. Returns {@code checked} if that changes nothing. */
+    private Experiment withShares(Experiment checked, List<String> present) {
+        if (site == null) {
+            return present.size() == members.max()
+                    ? checked
+                    : asked.sharing(SliceShares.ofPresent(present.size(), members.max(), checked.workers()), false);
+        }
+        List<Double> rates = new ArrayList<>(site.linkRates(present));
+        rates.addAll(Collections.nCopies(members.max() - present.size(), 0.0));
+        List<Integer> shares = SliceShares.of(rates, checked.workers());
+        return shares.equals(SliceShares.ofFirst(checked.workers())) ? checked : asked.sharing(shares, true);
+    }
+
+    private Experiment completedWithShares(Experiment placed, JoinState state) {
+        if (site != null) {
+            notices.accept("the workers serve the model in the shares "
+                    + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
+        }
+        return completed(placed, state);
+    }
+
+    /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
+    private void startOtherScripts(ClusterMember hub, List<String> first, Experiment placed, CompletableFuture<?> own)
+            throws InterruptedException {
+        int present = Math.max(members.min(), first.size());
+        while (!own.isDone() && !hub.resolveOnOthers(present, first, worker -> question(placed, worker))) {
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Completes the experiment with the script's model description. A resumed run uses its stored experiment. */
+    private Experiment completed(Experiment checked, JoinState state) {
+        if (state.isResumed()) {
+            notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
+            return state.experiment();
+        }
+        if (!checked.needsScript()) {
+            return checked;
+        }
+        notices.accept("starting the script and waiting for its first answer");
+        return Experiment.parse(
+                workers.resolve(question(checked, null)), "the script's answer", Path.of(""), List.of());
+    }
+
+    private String question(Experiment checked, Integer worker) {
+        String text = asked.options(List.of()).question(checked, worker).text();
+        if (site != null) {
+            site.announce(text);
+        }
+        return text;
+    }
+
+    private int train(Experiment complete, Path script, JoinState state, ClusterSubmission.Client client)
+            throws Exception {
+        Training training = new Training(complete, state.folder(), ShowOptions.of(strict), command)
+                .withNewestModel(this::checkpointAndExport)
+                .withScript(script)
+                .withWarnings(check::warnings);
+        String cluster = settings.seed();
+        if (state.isResumed()) {
+            long session = ClusterRun.of(state.folder()).session();
+            int code = training.resumeOnCluster(
+                    round -> ClusterSubmission.resume(cluster, client, session, round, notices));
+            if (training.wasRefused()) {
+                OrderlyStop.record(stateFolder, lastStop);
+            }
+            return code;
+        }
+        if (members.max() > complete.workers()) {
+            notices.accept("at most " + complete.workers() + " of the members get a worker or peer");
+        }
+        return training.onCluster(
+                cluster,
+                trial -> ClusterSubmission.submit(
+                        cluster, client, members.min(), trial.experiment().text(), !settings.isPersistent(), notices));
+    }
+
+    /** @param listens when the server began to listen */
+    private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
+        long until = listens + LATE_MEMBER_TIMEOUT.toNanos();
+        while (hub.workerMembers(List.of()).size() < members.min() && System.nanoTime() < until) {
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    /** Handles a signal. The script must write its newest model to the run directory before it is stopped. */
+    private void interrupted(ClusterMember hub) {
+        checkpointAndExport();
+        hub.dismissAll(new Control.Dismiss(
+                ExitCodes.UNFINISHED,
+                StoredText.FIRST_STOPPED
+                        + (settings.isPersistent()
+                                ? ", and the run with it" + stopCost + "; " + RunFolder.JOIN_HINT
+                                : "")));
+        hub.await();
+    }
+
+    /** After a signal: has the workers write a checkpoint, once. Returns the newest model; null for none. */
+    private synchronized Report.ModelFile checkpointAndExport() {
+        if (!isStopped) {
+            isStopped = true;
+            Optional<String> cost = workers.loops().findFirst().map(TrainingLoop::checkpoint);
+            cost.ifPresent(notices);
+            stopCost = cost.map(each -> "; " + each).orElse("");
+            OrderlyStop.record(stateFolder, stopCost);
+        }
+        return workers.newestModel();
+    }
+}

@@ -1,0 +1,222 @@
+package laconic.app.join;
+
+import java.net.BindException;
+import java.net.DatagramSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import laconic.app.terminal.ProgressLine;
+import laconic.app.training.ExperimentOptions;
+import laconic.app.training.ShowOptions;
+import laconic.app.training.Subcommand;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.Invitation;
+import laconic.cluster.site.JoinedSite;
+import laconic.cluster.site.Token;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.process.Scripts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/**
+ * {@code laconic join}: forms a cluster for one run when the same command is started on each machine. Each process hosts workers. The
+ * process that binds the server's address is the {@link FirstMachine}, and each other one a {@link JoinedMachine}.
+ */
+@Command(
+        name = "join",
+        description =
+                "Typed on each machine, starts and ends a cluster and its run. After a failure it continues the run.")
+public final class JoinCommand extends Subcommand {
+
+    @Mixin
+    private ExperimentOptions experiment;
+
+    @Parameters(index = "1..*", paramLabel = "ARGUMENT", description = "Arguments of the script.")
+    private List<String> arguments = new ArrayList<>();
+
+    @Mixin
+    private JoinPlace place;
+
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            description =
+                    "The number of join commands, this one included: usually one on each machine. With a range such as 2..8, the run"
+                            + " begins with two and takes in up to eight. With a token, only the first machine needs this option.")
+    private String typedMembers;
+
+    @Option(
+            names = "--out",
+            paramLabel = "DIR",
+            description =
+                    "On the first machine: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
+    private Path out;
+
+    @Option(names = "--strict", description = ShowOptions.STRICT)
+    private boolean strict;
+
+    @Option(
+            names = "--new",
+            description = "On the first machine: begins a new run even if this command has an unfinished one.")
+    private boolean anew;
+
+    @Option(
+            names = "--continue",
+            description =
+                    "With --invite: this machine becomes the first, and continues a run from its checkpoint. That trains a finished run longer,"
+                            + " or replaces a lost first machine. In the second case the run waits for one machine less.")
+    private boolean takesOver;
+
+    @Option(
+            names = "--from",
+            paramLabel = "RUN",
+            description =
+                    "With --continue: the run, as its last line or a list of candidates names it. The script may then have other arguments.")
+    private String from;
+
+    @Option(
+            names = "--allow-different",
+            description =
+                    "This machine runs its own script and arguments, even if the first machine has others. The run warns of the difference.")
+    private boolean allowDifferent;
+
+    /** The range of members. A machine with a token has null until the first machine has told it the range. */
+    private MemberRange members;
+
+    private Consumer<String> notices;
+    private TrainingCheck check;
+    private JoinMembers settings;
+
+    private ClusterProgram workers;
+
+    @Override
+    public Integer call() throws Exception {
+        place.check();
+        Token token = place.token();
+        if (takesOver && (place.invite() == null || anew)) {
+            throw new BadInputException(
+                    anew
+                            ? "--continue contradicts --new; give one of them"
+                            : "--continue needs --invite HOST:PORT, the address of this machine");
+        }
+        if (from != null && !takesOver) {
+            throw new BadInputException("--from " + from + " needs --continue");
+        }
+        if (typedMembers == null && token == null && !takesOver) {
+            throw new BadInputException("--members N is missing: the number of machines that the run waits for");
+        }
+        members = typedMembers == null ? null : MemberRange.parse(typedMembers);
+        notices = ProgressLine.notices(false, err());
+        return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
+    }
+
+    private JoinTraining asked() {
+        return new JoinTraining(experiment, arguments, allowDifferent, members);
+    }
+
+    private int joinByAddress() throws Exception {
+        Experiment checked = asked().read(); // Each machine validates its own input.
+        settings = new JoinMembers(place.server(), place.tls(), place.plaintext(), notices);
+        prepareWorkers(checked, settings.worker());
+        // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
+        try (DatagramSocket elected = new DatagramSocket(null)) {
+            try {
+                elected.bind(settings.address());
+            } catch (BindException e) {
+                return hostWorkers(checked, place.server(), new CompletableFuture<>());
+            }
+            try (JoinState state = JoinState.open(checked, asked().ifServed(), members, out, anew)) {
+                return new FirstMachine(this, asked(), settings, workers, null, strict)
+                        .serve(checked, members.grows() && JoinTraining.leavesSharesOpen(checked), state);
+            }
+        }
+    }
+
+    private int invite() throws Exception {
+        Takeover takeover = takesOver
+                ? new Takeover(KeptRun.find(
+                        JoinMembers.ofEnvironment().recovery().workers(), asked().training(), asked().project(), from))
+                : null;
+        members = takesOver ? takeover.members(members) : members;
+        Experiment given = asked().read();
+        prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
+        if (takesOver) {
+            notices.accept((takeover.run().hasEnded()
+                            ? "the finished run trains on, from this machine's checkpoint in "
+                            : "this machine becomes the first, with its checkpoint in ")
+                    + takeover.run().folder() + "; the run waits for " + members.min() + " of its "
+                    + members.max() + (members.max() == 1 ? " machine" : " machines") + ", which --members can change");
+        }
+        try (JoinState state = takesOver
+                ? takeover.open(given, members, out, place.invite())
+                : JoinState.open(given, asked().ifServed(), members, out, anew)) {
+            Invitation invitation = state.invitation();
+            try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
+                settings = JoinMembers.in(first);
+                workers.in(first);
+                if (members.max() > 1) {
+                    out().println("On each other machine, run:");
+                    out().println("  " + asked().commandOfOthers(invitation.token(place.invite())));
+                    out().flush();
+                }
+                FirstMachine machine = new FirstMachine(this, asked(), settings, workers, first, strict);
+                // The automatic settings would give a slice to every worker, also behind a router.
+                return JoinTraining.leavesSharesOpen(given)
+                        ? machine.serve(asked().sharing(SliceShares.ofFirst(given.workers()), true), true, state)
+                        : machine.serve(given, false, state);
+            }
+        }
+    }
+
+    private int joinWith(Token token) throws Exception {
+        MemberRange typed = members;
+        members = typed == null ? new MemberRange(2, 2) : typed;
+        asked().read(); // Bad input is refused before any wait. The number of members may still change it.
+        try (JoinedSite joined = JoinedSite.open(
+                token, place.listen(), JoinMembers.ofEnvironment().joinTimeout(), notices)) {
+            TrainingDescription first = TrainingDescription.parse(joined.terms());
+            members = first.members();
+            if (typed != null && !typed.equals(members)) {
+                throw new BadInputException(
+                        "--members " + typed + " differs from the first machine's " + members + "; leave it out");
+            }
+            settings = JoinMembers.in(joined);
+            Experiment checked = asked().read();
+            prepareWorkers(checked, settings.worker());
+            check.require(first);
+            workers.in(joined);
+            return hostWorkers(checked, token.address(), joined.refusal());
+        }
+    }
+
+    private void prepareWorkers(Experiment checked, MemberConfig config) {
+        check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
+        Scripts allowed = check.scripts();
+        workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing());
+        workers.ofJoin(check, new KeptRun.Command(members, takesOver, asked().training(), asked().project()));
+    }
+
+    /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
+    private static Scripts scripts(Experiment checked, MemberConfig config) {
+        Path script = checked.script();
+        if (script == null || !Files.exists(script) && config.scripts() != null) {
+            return config.scripts();
+        }
+        Path folder = checked.scripts().directory();
+        return Scripts.only(
+                String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
+    }
+
+    private int hostWorkers(Experiment checked, String server, CompletableFuture<String> refusal) throws Exception {
+        MemberConfig config = settings.worker().namingServer(server);
+        return new JoinedMachine(config, workers, checked.name(), asked().commandOfTakeover(), notices)
+                .run(server, refusal);
+    }
+}

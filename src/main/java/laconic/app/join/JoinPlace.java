@@ -1,0 +1,121 @@
+package laconic.app.join;
+
+import java.nio.file.Path;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.HostPort;
+import laconic.cluster.site.Token;
+import laconic.experiment.BadInputException;
+import picocli.CommandLine.Option;
+
+/** The options of {@code laconic join} that say how the machines find and trust each other. */
+final class JoinPlace {
+
+    static final String TOKEN_VARIABLE = "LACONIC_TOKEN";
+
+    private static final int PORT_MAX = 65_535;
+
+    @Option(
+            names = "--invite",
+            paramLabel = "HOST:PORT",
+            description =
+                    "On the first machine: how the others reach it, with an IPv6 address in brackets. It becomes the server, and"
+                            + " prints their command.")
+    private String invite;
+
+    @Option(
+            names = "--token",
+            paramLabel = "TOKEN",
+            description =
+                    "On every other machine: what the first has printed. LACONIC_TOKEN does the same, and ps does not show it.")
+    private String token;
+
+    @Option(
+            names = "--listen",
+            paramLabel = "PORT",
+            description =
+                    "With --invite: this machine's port, if a router maps PORT to another. With a token: opens a port, so that this"
+                            + " machine serves a part of the model.")
+    private Integer listen;
+
+    @Option(
+            names = "--server",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Without a token, where all machines reach each other: the machine that is also the server, and a free port there.")
+    private String server;
+
+    @Option(
+            names = "--tls",
+            paramLabel = "DIR",
+            description =
+                    "With --server: directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address.")
+    private Path tls;
+
+    @Option(
+            names = "--plaintext",
+            description =
+                    "With --server: allows connections without TLS. Everyone who can reach these machines is trusted.")
+    private boolean plaintext;
+
+    /** Refuses options that contradict each other. {@code LACONIC_TOKEN} counts only if no option names a way. */
+    void check() {
+        int ways = (invite == null ? 0 : 1) + (token == null ? 0 : 1) + (server == null ? 0 : 1);
+        if (ways > 1
+                || ways == 0 && System.getenv().getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
+            throw new BadInputException(
+                    "join needs exactly one of --invite HOST:PORT (the first machine), --token TOKEN (the others) and --server HOST:PORT");
+        }
+        if (server == null && (tls != null || plaintext)) {
+            throw new BadInputException((plaintext ? "--plaintext" : "--tls")
+                    + " is for --server: a run with a token is always encrypted, and needs no files");
+        }
+        if (listen != null && (server != null || listen < 1 || listen > PORT_MAX)) {
+            throw new BadInputException(
+                    "--listen " + listen + " is not allowed; it takes a port in 1 … 65535, with --invite or a token");
+        }
+        if (invite != null && HostPort.parse(invite) == null) {
+            throw new BadInputException("--invite " + invite
+                    + " is not of the form HOST:PORT or [IPV6-ADDRESS]:PORT, with a port in 1 … 65535");
+        }
+        if (invite != null && HostPort.parse(invite).isWildcard()) {
+            throw new BadInputException("--invite " + invite
+                    + " is no address that others can dial; give this machine's public address or name");
+        }
+    }
+
+    /** Null unless this is the first machine of a run with a token. */
+    String invite() {
+        return invite;
+    }
+
+    /** The port that the first machine opens. */
+    int invitePort() {
+        return listen != null ? listen : HostPort.parse(invite).port();
+    }
+
+    /** Null unless this machine joins with a token. */
+    Token token() throws ClusterException {
+        return invite != null || server != null
+                ? null
+                : Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
+    }
+
+    /** Null for none. */
+    Integer listen() {
+        return listen;
+    }
+
+    /** Null in a run with a token. */
+    String server() {
+        return server;
+    }
+
+    /** Null for none. */
+    Path tls() {
+        return tls;
+    }
+
+    boolean plaintext() {
+        return plaintext;
+    }
+}

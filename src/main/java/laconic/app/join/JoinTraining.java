@@ -1,0 +1,103 @@
+package laconic.app.join;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.stream.Collectors;
+import laconic.app.training.ExperimentOptions;
+import laconic.cluster.rules.Roster;
+import laconic.cluster.site.Token;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
+
+/** What a {@code laconic join} command says to train, as an experiment and as words. */
+record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
+
+    static boolean leavesSharesOpen(Experiment given) {
+        return given.isAutomatic()
+                && given.slices() == given.workers()
+                && given.settings().get(ExperimentKeys.SLICE_SHARES) == null;
+    }
+
+    String commandOfOthers(Token token) {
+        return ("laconic join --token " + token.text() + " " + training(experiment.typed())).strip();
+    }
+
+    String project() {
+        return Path.of(experiment.named() ? experiment.typed() : "")
+                .toAbsolutePath()
+                .normalize()
+                .toString();
+    }
+
+    /** What this command trains, wherever its file is. */
+    String training() {
+        String file =
+                experiment.named() ? Path.of(experiment.typed()).getFileName().toString() : "";
+        return training(file).replace('\n', ' ');
+    }
+
+    /** The words of this command that say what to train, with this name for its file. */
+    private String training(String file) {
+        List<String> words = new ArrayList<>(allowDifferent ? List.of("--allow-different") : List.of());
+        experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
+        if (experiment.named()) {
+            words.add(file);
+        }
+        words.addAll(arguments);
+        return words.stream()
+                .map(word -> word.matches("[\\w./:=,@%+-]+") ? word : "'" + word.replace("'", "'\\''") + "'")
+                .collect(Collectors.joining(" "));
+    }
+
+    Experiment read() {
+        return options(List.of()).readForCluster();
+    }
+
+    /** As {@link ExperimentOptions#ifServed}. */
+    Experiment ifServed() {
+        return options(List.of()).ifServed();
+    }
+
+    /** @param more overrides that follow the user's */
+    ExperimentOptions options(List<String> more) {
+        List<String> overrides = new ArrayList<>();
+        if (experiment.named() && ExperimentOptions.isScript(experiment.file())) {
+            overrides.add("workers=" + members.max());
+        }
+        if (!arguments.isEmpty()) {
+            overrides.add(ExperimentOptions.scriptArguments(arguments));
+        }
+        overrides.addAll(experiment.overrides());
+        if (members.grows()) {
+            Experiment given =
+                    ExperimentOptions.of(experiment.file(), overrides).readForCluster();
+            overrides.addAll(members.overrides(given.workers()));
+            checkSlices(given);
+        }
+        overrides.addAll(more);
+        return ExperimentOptions.of(experiment.file(), overrides);
+    }
+
+    /** Refuses a slice whose worker may never come. */
+    private void checkSlices(Experiment given) {
+        int certain = Roster.bounds(given.workers(), members.max())[members.min()];
+        if (!leavesSharesOpen(given) && Collections.max(given.sliceLayout().hosts()) >= certain) {
+            throw new BadInputException("--members " + members + " may begin with " + certain
+                    + (certain == 1 ? " worker, so only that one" : " workers, so only these")
+                    + " can serve slices; give the others 0 in slice-shares");
+        }
+    }
+
+    /** @param inParts whether the slices get parts, unless the user has given their number */
+    Experiment sharing(List<Integer> shares, boolean inParts) {
+        boolean isOpen = read().settings().get(ExperimentKeys.SLICE_PARTS) == null;
+        return options(SliceShares.overrides(shares, inParts && isOpen)).readForCluster();
+    }
+
+    String commandOfTakeover() {
+        return ("laconic join --invite ADDRESS --continue " + training(experiment.typed())).strip();
+    }
+}

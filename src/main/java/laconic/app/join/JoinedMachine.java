@@ -1,0 +1,191 @@
+package laconic.app.join;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.RunFolder;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
+import laconic.loop.message.RemoteCalls;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import laconic.process.TrainingLoop;
+import laconic.report.Version;
+import laconic.report.directory.AtomicFile;
+
+/** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
+final class JoinedMachine {
+
+    /** The member keeps its scripts this much longer than it waits for the server, so that they can still write their model. */
+    private static final Duration RESCUE = Duration.ofMinutes(30);
+
+    /** After this time without a server, the user learns what to do if the server is gone for good. */
+    private static final Duration ADVICE_AFTER = Duration.ofSeconds(30);
+
+    private static final long POLL_MILLIS = 200;
+
+    private final MemberConfig config;
+    private final ClusterProgram workers;
+    private final String name;
+    private final String takeover;
+    private final Consumer<String> notices;
+    private boolean isRescued;
+    private boolean isStopRecorded;
+
+    /** Whether this machine's part has ended without a signal. */
+    private volatile boolean hasEnded;
+
+    /**
+     * @param name the experiment's
+     * @param takeover the command that makes this machine the first
+     */
+    JoinedMachine(MemberConfig config, ClusterProgram workers, String name, String takeover, Consumer<String> notices) {
+        this.config = config;
+        this.workers = workers;
+        this.name = name;
+        this.takeover = takeover;
+        this.notices = notices;
+    }
+
+    /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
+    int run(String server, CompletableFuture<String> refusal) throws Exception {
+        notices.accept(JoinLog.open(config.recovery().workers()));
+        notices.accept("this machine looks for its cluster at " + server);
+        ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
+        notices.accept("this machine has joined; the first machine shows the progress");
+        FetchNotices.start(workers, notices);
+        CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        CompletableFuture<Integer> end =
+                CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
+        String serverGone = watch(member, dismissal, end, refusal);
+        if (serverGone != null) {
+            dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, serverGone));
+            rescue();
+        }
+        hasEnded = true;
+        member.leave();
+        int code = end.join();
+        if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
+            String reason = dismissal.join().reason();
+            if (recordIfStopped(reason)) {
+                advise("if the first machine will not come back");
+            }
+            throw new ClusterException(dismissal.join().exitCode(), reason);
+        }
+        if (dismissal.isDone()) {
+            workers.markEnded().ifPresent(notices);
+            notices.accept("the run has ended; the first machine has the result");
+        }
+        return code;
+    }
+
+    /** Returns whether a dismissal is for a stop of the first machine. */
+    private synchronized boolean recordIfStopped(String reason) {
+        if (!isStopRecorded && StoredText.isStopOfFirst(reason)) {
+            workers.recordStop(reason);
+            isStopRecorded = true;
+        }
+        return isStopRecorded;
+    }
+
+    /** Waits for the end of this machine's part. Returns why it gives up on the server; null for another end. */
+    private String watch(
+            ClusterMember member,
+            CompletableFuture<Control.Dismiss> dismissal,
+            CompletableFuture<?> end,
+            CompletableFuture<String> refusal)
+            throws InterruptedException {
+        Duration timeout = config.recovery().serverTimeout();
+        long served = System.nanoTime();
+        boolean advised = false;
+        while (!end.isDone() && !dismissal.isDone()) {
+            served = member.isReady() ? System.nanoTime() : served;
+            Duration silence = Duration.ofNanos(System.nanoTime() - served);
+            if (refusal.isDone()) {
+                return refusal.join();
+            }
+            if (silence.compareTo(timeout.plusSeconds(1)) > 0) {
+                return "there has been no server for " + timeout.toSeconds() + " s";
+            }
+            if (!advised && silence.compareTo(ADVICE_AFTER) > 0) {
+                notices.accept("the first machine does not answer; this one waits " + timeout.toSeconds()
+                        + " s in all (LACONIC_SERVER_TIMEOUT)."
+                        + " If the first machine is gone for good, Ctrl-C ends the wait");
+            }
+            advised = silence.compareTo(ADVICE_AFTER) > 0;
+            workers.loops()
+                    .map(TrainingLoop::refusalOfReturn)
+                    .filter(Objects::nonNull)
+                    .forEach(sentence -> dismissal.complete(new Control.Dismiss(ClusterException.BAD_INPUT, sentence)));
+            Thread.sleep(POLL_MILLIS);
+        }
+        return null;
+    }
+
+    /** Writes the newest common model, and says how the run can go on without its server. */
+    private synchronized void rescue() {
+        if (isRescued) {
+            return;
+        }
+        isRescued = true;
+        // Calls to other machines must fail at once, so that a script can still write its model.
+        workers.loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
+        Report.ModelFile model = workers.newestModel();
+        if (model != null) {
+            try {
+                Path file = RunFolder.named(name, Clock.systemUTC()).file("model.safetensors");
+                AtomicFile.write(file, out -> {
+                    for (byte[] chunk : model.content().arrays()) {
+                        out.write(chunk);
+                    }
+                });
+                notices.accept("the newest common model, of round " + model.round() + ", is in " + file);
+            } catch (IOException | RuntimeException e) {
+                notices.accept("the newest common model cannot be written: " + e.getMessage());
+            }
+        }
+        advise("to continue the run without the first machine");
+    }
+
+    private void advise(String when) {
+        if (workers.hasCheckpoint()) {
+            notices.accept(when + ", type this on one of the other machines, with its host and port for ADDRESS:\n  "
+                    + takeover);
+        }
+    }
+
+    /** Handles a signal. Leaving in order lets the other members continue at once. */
+    private void leave(ClusterMember member) {
+        boolean takesPart = !hasEnded && !member.dismissal().isDone();
+        if (takesPart && member.isReady()) {
+            notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
+            try {
+                CompletableFuture<Void> handover = CompletableFuture.allOf(
+                        workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new));
+                // A scheduler signals all machines at once. The run then stops, and nobody takes a handover.
+                if (CompletableFuture.anyOf(handover, member.dismissal()).join() instanceof Control.Dismiss end) {
+                    recordIfStopped(end.reason());
+                    notices.accept("nothing is handed over: " + end.reason());
+                } else {
+                    notices.accept("this machine is leaving, and may be switched off");
+                }
+            } catch (CompletionException e) {
+                notices.accept(
+                        "leaving, although the handover is not complete: the model may lack this machine's last steps");
+            }
+        } else if (takesPart) {
+            rescue();
+        }
+        member.leave();
+        member.await();
+    }
+}

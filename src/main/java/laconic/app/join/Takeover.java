@@ -1,0 +1,105 @@
+package laconic.app.join;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import laconic.app.training.ClusterRun;
+import laconic.app.training.ExperimentOptions;
+import laconic.cluster.member.ClusterMember;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Decimal;
+import laconic.experiment.Experiment;
+import laconic.report.directory.ParticipationCsv;
+import laconic.report.directory.RoundsCsv;
+import laconic.store.WorkerFolders;
+
+/**
+ * {@code laconic join --continue}: makes this machine the first machine of a run of which it has a checkpoint. The run gets a new token, so
+ * its former first machine cannot disturb it. It keeps its session, so every machine finds its own checkpoint. It also keeps its workers:
+ * the places of missing machines stay free.
+ */
+record Takeover(KeptRun run) {
+
+    private static final String FILE = "experiment.conf";
+
+    /** @param typed null for the machines of the run so far, without a lost first machine */
+    MemberRange members(MemberRange typed) {
+        MemberRange members = run.command().members();
+        boolean isComplete = run.command().takesOver() || run.hasEnded();
+        if (typed != null && typed.max() > members.max()) {
+            throw new BadInputException("--members " + typed
+                    + " is not allowed with --continue; the run has places for " + members.max() + " machines");
+        }
+        return new MemberRange(
+                typed == null ? Math.max(1, members.min() - (isComplete ? 0 : 1)) : typed.min(), members.max());
+    }
+
+    /**
+     * Opens the run directory. It is a new one, unless an earlier takeover has made one for this checkpoint.
+     *
+     * @param typed the experiment of this command, which has the quorum of its members
+     */
+    JoinState open(Experiment typed, MemberRange now, Path out, String cluster) throws Exception {
+        JoinState earlier = JoinState.open(typed, null, now, out, false);
+        if (earlier.isResumed() && ClusterRun.of(earlier.folder()).session() == run.session()) {
+            return earlier;
+        }
+        if (earlier.isResumed()) {
+            earlier.close();
+        }
+        JoinState state = earlier.isResumed() ? JoinState.open(typed, null, now, out, true) : earlier;
+        try {
+            store(adaptedTo(typed), now, state, cluster);
+            return state;
+        } catch (Exception e) {
+            state.close();
+            throw e;
+        }
+    }
+
+    /** The run's experiment, with this command's quorum, script and arguments. */
+    private Experiment adaptedTo(Experiment typed) {
+        List<String> overrides = new ArrayList<>(List.of(
+                "workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"),
+                "participation.quorum=" + Decimal.exact(typed.participation().quorum()),
+                "participation.lost="
+                        + typed.participation()
+                                .lost()
+                                .name()
+                                .toLowerCase(Locale.ROOT)
+                                .replace('_', '-')));
+        if (typed.gossips()) {
+            overrides.subList(1, overrides.size()).clear(); // Gossip has no quorum.
+        }
+        if (typed.hasScript()) {
+            overrides.add(ExperimentOptions.scriptArguments(
+                    typed.scriptIn(typed.scripts()).arguments()));
+        }
+        Experiment stored =
+                Experiment.parse(run.text(), run.folder().resolve(FILE).toString(), Path.of(""), overrides);
+        return typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored;
+    }
+
+    /** Leaves the state of a run that was stopped. */
+    private void store(Experiment adapted, MemberRange now, JoinState state, String cluster) throws Exception {
+        Path last = adapted.slices() == 0 ? run.folder().resolve(WorkerFolders.SERVER) : null;
+        if (last != null && !WorkerFolders.hasServer(run.folder())) {
+            throw new BadInputException(
+                    "this run has no slices, so --continue works only after its end, and on its first machine");
+        }
+        String experiment = adapted.text();
+        ClusterMember.storeContinued(
+                run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
+        Files.writeString(state.folder().file(FILE), experiment);
+        RoundsCsv.create(state.folder().file("rounds.csv")).close();
+        if (last != null && !adapted.gossips()) {
+            ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close();
+        }
+        new ClusterRun(run.session(), cluster).writeTo(state.folder());
+        OrderlyStop.record(
+                state.folder().checkpoint(), run.hasEnded() ? OrderlyStop.AT_END : OrderlyStop.read(run.folder()));
+        state.markResumed();
+    }
+}

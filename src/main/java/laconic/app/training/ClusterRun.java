@@ -1,0 +1,52 @@
+package laconic.app.training;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Properties;
+import laconic.experiment.BadInputException;
+
+/** The file in {@code checkpoint/} that locates a run on a cluster for resuming: its session number and a member's host:port. */
+public record ClusterRun(long session, String cluster) {
+
+    private static final String NAME = "cluster";
+
+    public static boolean isIn(RunFolder folder) {
+        return Files.exists(folder.checkpoint().resolve(NAME));
+    }
+
+    /** @throws BadInputException if the file is damaged */
+    public static ClusterRun of(RunFolder folder) throws IOException {
+        Path file = folder.checkpoint().resolve(NAME);
+        Properties properties = new Properties();
+        try (Reader in = Files.newBufferedReader(file)) {
+            properties.load(in);
+        }
+        String run = properties.getProperty("run", "");
+        String cluster = properties.getProperty("cluster", "");
+        if (!run.matches("[0-9a-f]{16}") || cluster.isEmpty()) {
+            throw new BadInputException(file + " does not name a run of 16 hexadecimal digits and a cluster");
+        }
+        return new ClusterRun(HexFormat.fromHexDigitsToLong(run), cluster);
+    }
+
+    public void writeTo(RunFolder folder) throws IOException {
+        Files.createDirectories(folder.checkpoint());
+        String text = "# The server of this cluster keeps the run; laconic resume goes on with it.\nrun = "
+                + HexFormat.of().toHexDigits(session) + "\ncluster = " + cluster + "\n";
+        Path temporary = folder.checkpoint().resolve(NAME + ".tmp");
+        Files.write(temporary, text.getBytes(StandardCharsets.UTF_8));
+        Files.move(temporary, folder.checkpoint().resolve(NAME), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Deletes the file when there is nothing left to resume. */
+    public static void delete(RunFolder folder) throws IOException {
+        Files.deleteIfExists(folder.checkpoint().resolve(NAME));
+        if (!folder.isOfJoin()) {
+            Files.deleteIfExists(folder.checkpoint());
+        }
+    }
+}

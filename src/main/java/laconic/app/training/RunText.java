@@ -1,0 +1,223 @@
+package laconic.app.training;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import laconic.app.terminal.LoopText;
+import laconic.experiment.Decimal;
+import laconic.experiment.Experiment;
+import laconic.experiment.MethodKeys;
+import laconic.node.Column;
+import laconic.node.LoopProgress;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.report.JsonLine;
+import laconic.report.Recorder;
+import laconic.report.Units;
+import laconic.report.directory.RunDirectory;
+import laconic.report.directory.Warning;
+import laconic.trial.Trial;
+
+/** Prints a run's description at its start and its result at its end. */
+final class RunText {
+
+    private final Experiment experiment;
+    private final RunFolder folder;
+    private final ShowOptions options;
+    private final PrintWriter out;
+    private final PrintWriter err;
+    private final Set<String> shown = new HashSet<>();
+    private final Set<Object> told = new HashSet<>();
+    private boolean isClockRestarted;
+    private final long began = System.nanoTime();
+
+    /** @param experiment as requested, before assembly */
+    RunText(Experiment experiment, RunFolder folder, ShowOptions options, PrintWriter out, PrintWriter err) {
+        this.experiment = experiment;
+        this.folder = folder;
+        this.options = options;
+        this.out = out;
+        this.err = err;
+    }
+
+    void introduce(Trial trial, List<String> notes) throws IOException {
+        Experiment resolved = trial.experiment();
+        out.println(trial.headline());
+        notes.forEach(note -> out.println("  " + note));
+        trial.warnings().forEach(note -> out.println("  " + note));
+        if (resolved.workersMin() < trial.n()) {
+            out.println("  " + absence(resolved));
+        }
+        if (resolved.hasScript()) {
+            out.println("  the script's output is in " + folder.scriptOutput()
+                    + ", and the run's log in log.txt beside it");
+            Warning.ofScript(folder.path()).forEach(each -> out.println("  " + each.text()));
+        }
+        if (!resolved.faults().none()) {
+            out.println("  the experiment injects faults");
+        }
+        out.flush();
+    }
+
+    private static String absence(Experiment resolved) {
+        int least = resolved.workersMin();
+        int all = resolved.workers();
+        return least + " of the " + all + (least == 1 ? " workers suffices. " : " workers suffice. ")
+                + (resolved.hasLoop()
+                        ? "With pace=\"own\" the others take an absent worker's batches; else they are skipped"
+                        : "An absent worker's data are left out");
+    }
+
+    /** Notes that the run's clock may have started again with this process. */
+    void onClockRestart() {
+        isClockRestarted = true;
+    }
+
+    /** Prints a script's output, but not to standard output under {@code --json}. */
+    void show(Report.Script script) {
+        PrintWriter lines = options.json() ? err : out;
+        RunEvent event = script.event();
+        if (event instanceof RunEvent.Output && script.worker() == 0) {
+            lines.print(event.text());
+        } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
+            lines.println("  " + event.text());
+        } else if (event instanceof RunEvent.Trouble && shown.add(event.text())) {
+            err.println("warning: " + event.text());
+        }
+        out.flush();
+        err.flush();
+    }
+
+    /** A worker or server that returns repeats its news. */
+    private boolean isNews(RunEvent event) {
+        return event instanceof RunEvent.News
+                && told.add(event instanceof RunEvent.PaceSetter it ? it.worker() : event);
+    }
+
+    /** Prints the result, and warnings on standard error. {@code virtual} is whether the run used virtual time. */
+    void conclude(Recorder recorder, double seconds, boolean virtual) throws IOException {
+        Row row = recorder.last();
+        Report.Finished finished = recorder.finished();
+        if (row == null) {
+            err.println("laconic: the run ended before its first evaluation: "
+                    + (finished == null ? "nothing was left to happen" : finished.reason()));
+            warn(recorder);
+            return;
+        }
+        if (options.json()) {
+            out.println(JsonLine.of(RunDirectory.read(folder.path()), folder.path()));
+            out.flush();
+            warn(recorder);
+            return;
+        }
+        if (options.quiet() && finished != null && finished.outcome() != Report.Outcome.STOPPED) {
+            err.println("laconic: the run " + finished.outcome().name().toLowerCase(Locale.ROOT) + ": "
+                    + finished.reason());
+        }
+        if (!options.quiet()) {
+            String end = finished == null
+                    ? "ended because nothing was left to happen"
+                    : finished.ending()
+                            + (experiment.hasLoop() && finished.outcome() != Report.Outcome.STOPPED
+                                    ? "; it has ended"
+                                    : finished.cause() == Report.Finished.Cause.DESERTED ? "," : "");
+            boolean diverged = finished != null && finished.outcome() == Report.Outcome.DIVERGED;
+            String computed = isClockRestarted
+                    ? Units.seconds((System.nanoTime() - began) / 1e9) + " since it was continued"
+                    : Units.seconds(seconds);
+            long rounds = Math.max(row.round(), recorder.modelRound());
+            String after = " after " + rounds + (isClockRestarted ? " rounds in all, and " : " rounds in ");
+            out.println(end
+                    + (diverged ? " in " : after)
+                    + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
+                    + computed
+                    + (diverged ? stepHint(row) : missed(finished, row)));
+            LoopProgress all = RunDirectory.progress(folder.path());
+            LoopProgress loops = all.current().without(finished == null ? List.of() : finished.absent());
+            if (!loops.lines().isEmpty()) {
+                List<String> parts = LoopText.position(loops, loops, Double.NaN);
+                parts.addAll(LoopText.speeds(loops, all.shares()));
+                out.println("  " + String.join(", ", parts));
+                loops.findings().values().forEach(each -> out.println("  " + each));
+            }
+            List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
+            if (!result.isEmpty()) {
+                out.println("  " + String.join(", ", result));
+            }
+            if (recorder.setbacks().rowsSentence() != null) {
+                out.println("  " + recorder.setbacks().rowsSentence());
+            }
+            if (recorder.mean() != null && !diverged) {
+                out.println("  " + recorder.mean().sentence());
+            }
+            if (recorder.best() != null) {
+                Map<String, Object> best = recorder.best();
+                out.println(
+                        "  best " + best.get("metric") + " " + best.get("value") + " after round " + best.get("round")
+                                + ": " + folder.file(best.get("file").toString()));
+            }
+        }
+        out.flush();
+        warn(recorder);
+        out.println("report: " + folder.file("report.html"));
+        out.flush();
+    }
+
+    private List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
+        Row row = recorder.last();
+        List<String> parts = new ArrayList<>();
+        if (diverged && !experiment.hasLoop()
+                || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
+            parts.add(String.format(Locale.ROOT, "loss %.10g", row.loss())
+                    + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : ""));
+        }
+        if (!Double.isNaN(row.gap())) {
+            parts.add(String.format(Locale.ROOT, "gap %.3g", row.gap()));
+        }
+        if (!Double.isNaN(row.get(Column.ACCURACY))) {
+            parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
+        }
+        String bits = Units.bits(row.totalBits()) + (experiment.hasLoop() ? " of updates" : "");
+        // A run in slices that gives up has counted its bits only until the last evaluation.
+        if (row.round() >= recorder.modelRound() && (row.round() > 0 || !experiment.hasLoop())) {
+            parts.add(bits);
+        } else if (row.round() > 0) {
+            parts.add(bits + " until round " + row.round());
+        }
+        if (!recorder.digest().isEmpty()) {
+            parts.add("digest " + recorder.digest());
+        }
+        return parts;
+    }
+
+    /** A remark for a run that another criterion stopped before it reached {@code stop.gap}; else empty. */
+    private String missed(Report.Finished finished, Row row) {
+        double asked = experiment.stop().gap();
+        return finished != null && finished.outcome() == Report.Outcome.STOPPED && asked > 0 && row.gap() > asked
+                ? "; the gap is still above stop.gap = " + Decimal.exact(asked)
+                : "";
+    }
+
+    private String stepHint(Row row) {
+        String momentum = MethodKeys.momentum(experiment.method().settings()) > 0 ? " or less momentum" : "";
+        return Double.isFinite(row.loss()) || row.round() > 0 ? "; a smaller step" + momentum + " may help" : "";
+    }
+
+    private void warn(Recorder recorder) {
+        boolean hasEarlier = !shown.isEmpty();
+        recorder.unprintedWarnings().stream()
+                .filter(each -> shown.add(each.text()))
+                .forEach(each -> err.println("warning: " + each.text()));
+        if (hasEarlier) {
+            err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings") + " in all: see above, or "
+                    + folder.file("summary.json"));
+        }
+        err.flush();
+    }
+}

@@ -1,0 +1,37 @@
+package laconic.app.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import laconic.cluster.host.PlannedReturn;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that a continued run calls its workers stopped only after a stop. */
+class OrderlyStopTest {
+
+    private static Report warning(String how) {
+        return new Report.Script(
+                2, 16, StoredText.warning("All workers were " + how + " their checkpoint of round 16."));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "the checkpoint of step 9 is written, stopped. The run continues from",
+        "there was no time for a checkpoint, stopped. The run returns to"
+    })
+    void aStopExplainsOneReturn(String said, String words, @TempDir Path directory) throws IOException {
+        Report lost = warning("lost. The run returns to");
+        OrderlyStop.record(directory, said);
+
+        PlannedReturn continued = OrderlyStop.take(directory);
+
+        assertThat(continued.apply(lost)).isEqualTo(warning(words));
+        assertThat(continued.apply(lost)).isEqualTo(lost);
+        assertThat(OrderlyStop.take(directory).apply(lost)).isEqualTo(lost);
+    }
+}

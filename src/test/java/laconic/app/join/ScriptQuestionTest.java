@@ -1,0 +1,88 @@
+package laconic.app.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import laconic.app.training.ClusterRun;
+import laconic.app.training.ExperimentOptions;
+import laconic.experiment.Experiment;
+import laconic.node.ScriptQuestion;
+import laconic.node.StoredText;
+import laconic.process.PythonScripts;
+import laconic.process.Scripts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a script's first answer decides on the automatic settings, and that its text does not. */
+class ScriptQuestionTest {
+
+    private static final MemberRange MEMBERS = new MemberRange(4, 4);
+
+    @TempDir
+    private Path directory;
+
+    private ExperimentOptions options(String script) throws IOException {
+        return ExperimentOptions.of(
+                Files.writeString(directory.resolve("train.py"), script).toString(), List.of());
+    }
+
+    private static Experiment parsed(String text) {
+        return Experiment.parse(text, "the text", Path.of(""), List.of());
+    }
+
+    @Test
+    @Tag("slow")
+    void aServedModelIsAveragedWhateverItsCommentsSayAndStartsOnce() throws Exception {
+        PythonScripts.assumePython("torch");
+        ExperimentOptions options = options("""
+                # Unlike laconic.sync(model), this script serves its model.
+                import torch, laconic
+                from torch.utils.data import DataLoader, TensorDataset
+                print(file=open("starts", "a"))
+                model, rows = torch.nn.Linear(1, 1), DataLoader(TensorDataset(torch.ones(8, 1), torch.ones(8, 1)))
+                laconic.serve(model, torch.nn.MSELoss(), rows, optimizer=torch.optim.SGD(model.parameters(), 0.1))
+                """);
+        Scripts scripts = Scripts.only(String.join(" ", PythonScripts.PYTHON), directory);
+
+        Experiment answered = parsed(new ClusterProgram(true, false, scripts)
+                .resolve(options.question(options.readForCluster(), null).text()));
+
+        assertThat(answered.needsScript()).isFalse();
+        assertThat(List.of(answered.methodName(), answered.localSteps(), answered.slices(), answered.evaluateEvery()))
+                .containsExactly("sgd", 16, 0, 50L);
+        assertThat(Files.readAllLines(directory.resolve("starts"))).hasSize(1);
+    }
+
+    @Test
+    void anyScriptIsAskedWithTheAutomaticSettingsWhichAnEarlierReleaseReadsToo() throws IOException {
+        ExperimentOptions options = options("from training import main\nmain()\n");
+        ScriptQuestion question = options.question(options.readForCluster(), null);
+
+        assertThat(StoredText.question(question.text())).isEqualTo(question);
+        assertThat(parsed(question.text()).isAutomatic()).isTrue();
+    }
+
+    @Test
+    void aRunThatAnEarlierReleaseHasAveragedIsContinuedButNotOneOfAnotherCommand() throws IOException {
+        ExperimentOptions options = options("from laconic import sync\n");
+        Path out = directory.resolve("run");
+        try (JoinState begun = JoinState.open(options.ifServed(), null, MEMBERS, out, false)) {
+            new ClusterRun(1, "first:2551").writeTo(begun.folder());
+            Files.writeString(out.resolve("rounds.csv"), "");
+        }
+        assertThatThrownBy(() -> JoinState.open(options.readForCluster(), options.ifServed(), MEMBERS, out, false))
+                .hasMessageContaining("of another experiment");
+
+        Path command = out.resolve("checkpoint/join");
+        Files.writeString(command, Files.readString(command).replaceFirst("# These settings .*\n", ""));
+
+        try (JoinState continued = JoinState.open(options.readForCluster(), options.ifServed(), MEMBERS, out, false)) {
+            assertThat(continued.isResumed()).isTrue();
+        }
+    }
+}

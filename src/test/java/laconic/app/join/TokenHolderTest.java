@@ -1,0 +1,52 @@
+package laconic.app.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.host.LocalClient;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.Invitation;
+import laconic.cluster.site.JoinedSite;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a token allows nothing but to work for its run. */
+@Tag("long")
+class TokenHolderTest {
+
+    private static final String EXPERIMENT = "workers = 1, problem.type = quadratic, method.type = gd";
+
+    @Test
+    void aHolderNeitherSubmitsARunNorHasAnExperimentRead(@TempDir Path states) throws Exception {
+        Invitation invitation = Invitation.create();
+        try (FirstSite first = new FirstSite(invitation, 0, "");
+                JoinedSite holder = JoinedSite.open(
+                        invitation.token("127.0.0.1:" + first.port()), null, Duration.ofMinutes(1), text -> {})) {
+            JoinMembers settings = JoinMembers.in(first);
+            ClusterMember server = ClusterMember.start(
+                    settings.server(states), "test", new ClusterProgram(false, false, null).in(first));
+            ClusterMember worker = ClusterMember.start(
+                    settings.workerBesideServer(), "test", new ClusterProgram(true, false, null).in(first));
+            try {
+                ClusterSubmission.Client client = JoinMembers.in(holder).client(new LocalClient());
+
+                assertThatThrownBy(() ->
+                                ClusterSubmission.submit(holder.server(), client, 1, EXPERIMENT, true, text -> {}))
+                        .hasMessageContaining("a token admits a worker to one run, and allows no submission");
+                assertThatThrownBy(() -> ClusterSubmission.resolve(holder.server(), client, EXPERIMENT, "", text -> {}))
+                        .hasMessageEndingWith("this is not the experiment of the token's run");
+                assertThat(first.isAnnounced(EXPERIMENT)).isFalse();
+            } finally {
+                worker.leave();
+                worker.await();
+                server.leave();
+                server.await();
+            }
+        }
+    }
+}
