@@ -187,3 +187,10 @@ def test_a_worker_learns_where_a_stream_ends_that_another_has_finished(batches, 
 )
 def test_what_cannot_be_dealt_is_refused(finished, text, settings, refusal):
     assert all(refusal in each["error"] for each in finished(text, **settings).errors.values() or [{"error": ""}])
+
+
+@pytest.mark.parametrize(("batches", "kept"), [(100, [5]), (22, [])])
+def test_a_stop_saves_the_state_unless_the_script_has_left_the_pass_of_the_model(new_run, batches, kept):
+    run = new_run(epochs(f"DataLoader([0] * {batches})", steps=batches).replace("run.average()", "pass")).start().train(6)
+    run.request("stop", round=5)
+    assert [each.kept for each in run.workers.values()] == [kept] * 2

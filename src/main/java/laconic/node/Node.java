@@ -69,6 +69,11 @@ public interface Node {
         return false;
     }
 
+    /** For a worker or peer that gets no more events: stores the model that it holds. Returns that model's round; 0 if it has none to store. */
+    default long keepNewestModel() throws WorkerDisk.Failure {
+        return 0;
+    }
+
     /** For a hub of slices: only these workers' machines are meant to serve. The others do so only if none of these can. */
     default void limitServers(IntPredicate mayServe) {}
 

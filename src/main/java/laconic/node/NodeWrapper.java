@@ -98,6 +98,11 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     }
 
     @Override
+    public long keepNewestModel() throws WorkerDisk.Failure {
+        return node.keepNewestModel();
+    }
+
+    @Override
     public boolean keepModel(long rounds, Outbox out) {
         return node.keepModel(rounds, out);
     }

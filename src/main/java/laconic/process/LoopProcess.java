@@ -112,8 +112,15 @@ final class LoopProcess {
 
     /** Makes a training loop save its state beside the run's checkpoint. Only the final one has its round. */
     CompletableFuture<Void> saveState(Long lastRound) {
-        Map<String, Object> request =
-                lastRound == null ? Map.of("do", "keep") : Map.of("do", "keep", "last", lastRound);
+        return save(lastRound == null ? Map.of("do", "keep") : Map.of("do", "keep", "last", lastRound));
+    }
+
+    /** As {@link #saveState}, for a checkpoint that was written while the rounds stood still. */
+    CompletableFuture<Void> saveStateAtStop(long round) {
+        return save(Map.of("do", "stop", "round", round));
+    }
+
+    private CompletableFuture<Void> save(Map<String, Object> request) {
         // Avoids a deadlock: the node waits for the save, and a script that prepares its return waits for the node.
         return published.away
                 ? CompletableFuture.completedFuture(null)

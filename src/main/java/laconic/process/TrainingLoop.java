@@ -27,11 +27,11 @@ import laconic.loop.message.RemoteCalls;
 import laconic.loop.message.ScriptExit;
 import laconic.loop.message.TimeSpent;
 import laconic.loop.worker.Loop;
-import laconic.loop.worker.LoopCheckpoints;
 import laconic.loop.worker.Peers;
 import laconic.math.Ranges;
 import laconic.node.Devices;
 import laconic.node.FetchProgress;
+import laconic.node.Node;
 import laconic.node.Report;
 import laconic.node.RunEvent;
 import laconic.process.channel.DealChannel;
@@ -75,14 +75,17 @@ public final class TrainingLoop implements Loop {
     private final PublishedState published;
     private final ScriptOutput output;
     private final Peers peers;
+    private final StopCheckpoint stop;
     private final AtomicReference<TimeSpent> unreported = new AtomicReference<>(TimeSpent.NONE);
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private final AtomicReference<String> returnNotice = new AtomicReference<>();
     private final AtomicBoolean isCatchingUp = new AtomicBoolean();
     private boolean isHopeless;
     private volatile boolean leaving;
+    private volatile boolean hasDeparted;
     private volatile boolean hasLastState;
     private volatile LoopSettings settings;
+    private volatile Node node;
 
     // When the last request for steps was sent and answered, and how long the round before it took.
     private volatile long askedNanos;
@@ -96,6 +99,7 @@ public final class TrainingLoop implements Loop {
         this.machine = machine;
         published = script.published;
         process = new LoopProcess(script, worker);
+        stop = new StopCheckpoint(published.checkpoints, process::saveStateAtStop);
         output = new ScriptOutput(script, worker);
         peers = new Peers(machine.workers(), this, local);
         models = new WholeModels(machine, process, peers);
@@ -109,7 +113,8 @@ public final class TrainingLoop implements Loop {
     }
 
     /** Connects the loop to its node, through which it reaches other machines. */
-    public Loop joinRun(RemoteCalls calls, LoopSettings of) {
+    public Loop joinRun(Node own, RemoteCalls calls, LoopSettings of) {
+        node = own;
         peers.connect(calls);
         settings = of;
         script.isRestarted |= of.returning();
@@ -153,7 +158,9 @@ public final class TrainingLoop implements Loop {
             leaving = true;
             peers.node().ifPresentOrElse(RemoteCalls::wake, this::onLeft);
         });
-        return left.thenCompose(gone -> sent).orTimeout(stopNanos(), TimeUnit.NANOSECONDS);
+        return left.thenCompose(gone -> sent)
+                .thenRun(() -> hasDeparted = true)
+                .orTimeout(stopNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** Twice the measured turn, within its limits. */
@@ -188,28 +195,31 @@ public final class TrainingLoop implements Loop {
         return settings == null ? null : settings.folder();
     }
 
-    /**
-     * Makes all workers or peers write a checkpoint, before the run is stopped.
-     *
-     * @return a sentence on what the stop costs; null if the run has no such checkpoints, or this loop has not trained
-     */
-    public String checkpoint() {
-        if (!hasTrained() || folder() == null || !settings.hasCheckpoints()) {
-            return null;
+    private boolean writesCheckpoints() {
+        return hasTrained() && folder() != null && settings.hasCheckpoints();
+    }
+
+    /** Asks all workers or peers for a checkpoint of one round, and waits for them. Gives up early if the rounds stand still. */
+    public void requestCheckpoints() {
+        if (writesCheckpoints() && !published.away) {
+            long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
+            CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
+            long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + 3 * roundNanos);
+            StopCheckpoint.within(patience, all);
+            if (published.checkpoints.begun() != null) {
+                StopCheckpoint.within(stopNanos() - patience, all);
+            }
         }
-        long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
-        peers.all(new LoopRequest.Checkpoint(round))
-                .completeOnTimeout(null, stopNanos(), TimeUnit.NANOSECONDS)
-                .join();
-        LoopCheckpoints.Kept kept = published.checkpoints.newest();
-        if (kept.round() >= round) {
-            return "the checkpoint of step " + kept.step() + " is written";
-        }
-        long step = position().path("step").asLong();
-        return "there was no time for a checkpoint, so "
-                + (kept.round() == 0
-                        ? "the steps since the run's last one are lost; this command has trained up to step " + step
-                        : Math.max(0, step - kept.step()) + " steps are lost: the last one is of step " + kept.step());
+    }
+
+    /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
+    public CompletableFuture<String> checkpoint() {
+        // Only the automatic settings take a departed worker out of the rounds. Otherwise all workers would wait for
+        // this write.
+        boolean isAwaited = hasDeparted && machine.automatic() == null;
+        return writesCheckpoints() && !isAwaited
+                ? stop.write(node, stopNanos())
+                : CompletableFuture.completedFuture(null);
     }
 
     /** Why the script cannot take part in a run that has begun without this machine; null if it can. */
@@ -288,7 +298,7 @@ public final class TrainingLoop implements Loop {
         } else if (request instanceof LoopRequest.NameDevice) {
             return script.begun().handle((model, e) -> model == null ? null : model.device());
         } else if (request instanceof LoopRequest.Checkpoint it && !published.away) {
-            return published.checkpoints.request(it.round()).thenApply(LoopCheckpoints.Kept::round);
+            return stop.request(it.round());
         } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
             return CompletableFuture.completedFuture(it.stored());
         } else if (request instanceof LoopRequest.StopEarly) {
@@ -411,7 +421,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<ScriptExit> abort(String error) {
-        return CompletableFuture.runAsync(process::close, LoopProcesses.THREADS).thenApply(closed -> {
+        return stop.close().thenRunAsync(process::close, LoopProcesses.THREADS).thenApply(closed -> {
             output.forward(true);
             ScriptExit exit = script.errors.toExit();
             return exit.error().isEmpty() ? new ScriptExit(exit.code(), error) : exit;

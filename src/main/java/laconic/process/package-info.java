@@ -68,6 +68,9 @@
  * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
+ * <p>The request {@code stop} names the {@code round} of a checkpoint that was written while the rounds stood still. The loop sends
+ * {@code kept} before its reply, unless an earlier state fits that checkpoint better.
+ *
  * <p>The reply to {@code ask} is a line without {@code do}. {@code state} requests may precede it.
  */
 package laconic.process;

@@ -134,9 +134,10 @@ final class NodeBuilder {
                 trial.durability().keeps() && trial.keepsEnd(),
                 trial.hasLoopCheckpoints(),
                 trial.storage().folder().get());
-        return new LoopNode(node, plan(), number, process, returning, slices != null, calls -> script.processes()
-                .loop(number)
-                .joinRun(calls, settings));
+        return new LoopNode(
+                node, plan(), number, process, returning, slices != null, (whole, calls) -> script.processes()
+                        .loop(number)
+                        .joinRun(whole, calls, settings));
     }
 
     private Node worker(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {

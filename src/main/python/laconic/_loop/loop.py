@@ -227,6 +227,7 @@ class Loop:
             "look": self.common.evaluation,
             "export": self.common.export,
             "keep": self._keep,
+            "stop": self.recovery.save_at_stop,
             "state": self._answer_peer,
             "prepare": self.recovery.prepare,
             "end": lambda request: self.common.load_final(request, not connection.left and self.interface != "laconic.steps"),
@@ -303,6 +304,7 @@ class Loop:
     def _merged(self, request: Request) -> None:
         if self.pace:
             self.pace.lanes.on_merge()
+        self.recovery.merged_step = self.position.step
         self._start.compare_update()
         self.first_steps.compare()
         self._buffer_rounds.load_for_round()

@@ -5,7 +5,7 @@ from __future__ import annotations
 import threading
 import time
 from collections import deque
-from dataclasses import asdict, dataclass
+from dataclasses import asdict, dataclass, replace
 from typing import Any, Callable
 
 from laconic._channel import group
@@ -39,6 +39,7 @@ class Lanes:
         """channel: None in a group's followers. position: for the progress line, which goes on while the rounds wait."""
         self._connection, self._rounds, self._channel, self._position = connection, rounds, channel, position
         self._lanes: dict[int, Lane] = {}
+        self._at_merge: dict[int, Lane] = {}
         self._thread = threading.current_thread()
         self.may_exchange = True  # false if the script may draw between a forward and a backward pass
         self.found: dict[int, int] = {}  # by lane, the count of numbers in the pass, as the dealer knows it; else 0
@@ -151,6 +152,7 @@ class Lanes:
 
     def on_merge(self) -> None:
         self._merges += 1
+        self._at_merge = {lane: replace(each) for lane, each in list(self._lanes.items())}
         while self._travelling and self._travelling[0][0] <= self._merges:
             for lane, count in self._travelling.popleft()[1].items():
                 self._merged[lane] = count
@@ -158,6 +160,15 @@ class Lanes:
         if self._fragments != self._rounds.fragments:  # The new fragments need a whole turn.
             self._fragments = self._rounds.fragments
             self._travelling = deque((self._merges + self._fragments, counts) for _, counts in self._travelling)
+
+    def has_left_pass(self) -> bool:
+        """Whether the script has done so since the last merge."""
+        return any((self[lane].current, self[lane].ended) != (then.current, then.ended) for lane, then in self._at_merge.items())
+
+    def unsettle(self) -> None:
+        """Forgets what was settled since the last merge. Those numbers may be only in a model that this worker lacks."""
+        for lane, then in self._at_merge.items():
+            self[lane].settled = then.settled
 
     def saved(self) -> dict[int, dict[str, int]]:
         return {lane: asdict(each) for lane, each in self._lanes.items()}

@@ -110,7 +110,8 @@ class StateFiles:
     def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
         found: SavedState | None = _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
-        if beside and not (found and max(beside) < found["round"] <= round):
+        # At its own pace a loop saves which steps are in the model. So its state from the report of a round still fits that round's model.
+        if beside and not (found and max(beside) < found["round"] <= round + bool(found.get("pace"))):
             found = _read(beside[max(beside)], devices, self._is_sharded)
         return found
 

@@ -71,6 +71,8 @@ class Recovery:
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
         self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
+        self._saved_step = 0  # of this worker's newest state
+        self.merged_step = 0  # at which the newest model has come
         self.skipped = 0  # the steps that this process has left out to catch up
         self.may_freeze = True  # false if the script may have unfrozen a layer for the iteration in which it gets its state
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
@@ -128,6 +130,7 @@ class Recovery:
 
     def _save(self) -> None:
         if self.consolidate():
+            self._saved_step = self._position.step
             self._files.save_periodically(self._saved)
 
     def save_beside_checkpoint(self, with_model: bool = True) -> None:
@@ -144,6 +147,20 @@ class Recovery:
         """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
         if self.consolidate() or self.target and self._saves:
             self._files.save_last({**(self._restored if self.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
+
+    def save_at_stop(self, request: Request) -> None:
+        """The rounds stand still, and the JVM has written the model of a round. Saves nothing if the last periodic state fits that model better.
+
+        A script at its own pace has trained on. Its unsent steps are dealt again, but only within their pass, and with the later schedule.
+        """
+        step, round = self.merged_step, request["round"]
+        has_run_ahead = self.pace and (self.pace.lanes.has_left_pass() or self._position.step - step > step - self._saved_step)
+        if not group.current.from_leader(lambda: bool(has_run_ahead)) and self.consolidate():
+            if self.pace:
+                self.pace.lanes.unsettle()
+            saved = {**self._saved(), "round": round, "model": None, "taken": 0, "unsent": 0}
+            self._files.save_beside_checkpoint(saved, partial(self._connection.tell, {"kept": round, "kept_step": step}))
+        self._files.wait()
 
     def last_saved(self) -> SavedState:
         """This worker's newest saved state; empty if it has none."""
@@ -353,6 +370,7 @@ class Recovery:
         self._restored = saved
         self.target = target = checkpoint.position_of(saved)
         self._position.step, self._position.verdicts = target.step, target.verdicts
+        self._saved_step = self.merged_step = target.step
         self._rounds.level.surplus = saved.get("surplus", 0)
         if bool(self.pace) != bool(saved.get("pace")):
             began = "without" if self.pace else "with"

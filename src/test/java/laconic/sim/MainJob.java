@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
 import java.util.function.DoublePredicate;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -58,6 +58,7 @@ import laconic.node.Schedule;
 import laconic.node.Stop;
 import laconic.node.Tally;
 import laconic.node.Timer;
+import laconic.node.WorkerDisk;
 import laconic.node.slice.SliceLayout;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedHubNode;
@@ -84,7 +85,7 @@ final class MainJob {
         NOTHING,
         /** A machine is told to leave, and may come back. */
         DEPARTURE,
-        /** The first machine asks for a checkpoint. Then all stop, and are started again. */
+        /** The first machine asks for a checkpoint, or each machine writes one at once. Then all stop, and are started again. */
         STOP,
         KILLS,
         /** The first machine is killed, or another one is cut off for a while. */
@@ -112,6 +113,7 @@ final class MainJob {
     private final List<Object> told = new ArrayList<>();
     private final Map<StandInLoop, Long> begunAt = new HashMap<>();
     private long wantedCheckpoint = -1;
+    private long keptAtOnce = Long.MAX_VALUE;
     private long now;
 
     MainJob(long seed) {
@@ -239,7 +241,7 @@ final class MainJob {
                 sliced,
                 (request, held) -> new Evaluation(request.round(), held.whole().clone()),
                 plan);
-        Function<RemoteCalls, Loop> connect = calls -> {
+        BiFunction<Node, RemoteCalls, Loop> connect = (whole, calls) -> {
             loop.peers().connect(calls);
             return loop;
         };
@@ -301,6 +303,10 @@ final class MainJob {
             if (getsSignal && now >= at * SECOND) {
                 getsSignal = false;
                 loop.isDeparting = fate == Fate.DEPARTURE && loop.worker == victim;
+                if (fate == Fate.STOP && experiment.seed() % 3 == 0) {
+                    stopAtOnce();
+                    return;
+                }
                 if (fate == Fate.STOP && loop.worker == 0) {
                     wantedCheckpoint = loop.round + 2;
                     loop.peers().all(new LoopRequest.Checkpoint(wantedCheckpoint));
@@ -308,6 +314,21 @@ final class MainJob {
             }
             loop.proceed();
             wakeAfter(SECOND / 20, SCRIPT);
+        }
+
+        /** The machines, and the slices of one machine, may then hold different rounds. */
+        private void stopAtOnce() {
+            try {
+                long round = node.keepNewestModel();
+                require(round >= loop.round || loop.hasExited, "worker " + loop.worker + " drops its newest model");
+                keptAtOnce = Math.min(keptAtOnce, round);
+                if (round > 0) {
+                    loop.saveState(round);
+                }
+                loop.isGone = true;
+            } catch (WorkerDisk.Failure e) {
+                throw new AssertionError(e);
+            }
         }
 
         @Override
@@ -414,6 +435,10 @@ final class MainJob {
                     "the machines have different settings");
         } else if (fate == Fate.DEPARTURE && now > (at + NOTICE_SECONDS) * SECOND) {
             require(loops.get(victim).isGone, "the departure takes too long");
+        } else if (keptAtOnce != Long.MAX_VALUE) {
+            require(
+                    told(RunEvent.WentBack.class).stream().allMatch(each -> Math.max(0, each.round()) >= keptAtOnce),
+                    "the stop has cost rounds");
         } else if (fate == Fate.STOP && loops.get(0).round > wantedCheckpoint + 3 && wantedCheckpoint > 0) {
             require(
                     told(Report.Checkpointed.class).stream().anyMatch(each -> each.round() >= wantedCheckpoint),

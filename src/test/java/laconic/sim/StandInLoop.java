@@ -70,6 +70,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private Ranges model;
     private long asked;
     private long merged;
+    private long settledAtMerge;
     private long busyUntil;
     private long reportedAt;
     private int taken;
@@ -148,6 +149,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
     }
 
+    void saveState(long of) {
+        job.saved.put(worker, new Saved(of, settledAtMerge));
+    }
+
     /** A round begins. */
     private void open(Ranges x) {
         if (hand == null) {
@@ -166,9 +171,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             travelling.remove();
             hand.onMerged(++merged);
         }
+        settledAtMerge = hand.settled();
         if (saves) {
             saves = false;
-            job.saved.put(worker, new Saved(round, hand.settled()));
+            saveState(round);
             checkpoints.onKept(new LoopCheckpoints.Kept(round, hand.settled()));
         }
         boolean hasArrived = isAtMeeting && !isDeparting && published % 10 > met;

@@ -279,6 +279,13 @@ public final class ClusterProgram implements Program.Assembler {
                 .flatMap(ModelProcesses::loops);
     }
 
+    /** As {@link TrainingLoop#checkpoint}, for all loops here. The result is the first loop's sentence. */
+    CompletableFuture<Optional<String>> checkpoint() {
+        return loops().map(loop -> loop.checkpoint().thenApply(Optional::ofNullable))
+                .reduce((first, next) -> first.thenCombine(next, (said, other) -> said.or(() -> other)))
+                .orElse(CompletableFuture.completedFuture(Optional.empty()));
+    }
+
     /** Whether this machine has a checkpoint with which it could become the first. */
     boolean hasCheckpoint() {
         return isSliced && checkpoints != null && WorkerFolders.hasCheckpoint(checkpoints);

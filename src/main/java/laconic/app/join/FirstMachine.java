@@ -158,6 +158,9 @@ final class FirstMachine {
                 awaitLatecomers(hub, listens);
             }
         } finally {
+            if (!isStopped) { // Scripts still run only if the run has given up, as below the quorum.
+                workers.checkpoint().join().ifPresent(notices);
+            }
             hub.dismissAll(new Control.Dismiss(
                     code,
                     code == ExitCodes.DONE
@@ -319,7 +322,8 @@ final class FirstMachine {
     private synchronized Report.ModelFile checkpointAndExport() {
         if (!isStopped) {
             isStopped = true;
-            Optional<String> cost = workers.loops().findFirst().map(TrainingLoop::checkpoint);
+            workers.loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
+            Optional<String> cost = workers.checkpoint().join();
             cost.ifPresent(notices);
             stopCost = cost.map(each -> "; " + each).orElse("");
             OrderlyStop.record(stateFolder, stopCost);

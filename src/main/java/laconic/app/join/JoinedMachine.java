@@ -38,6 +38,7 @@ final class JoinedMachine {
     private final String takeover;
     private final Consumer<String> notices;
     private boolean isRescued;
+    private boolean isCheckpointed;
     private boolean isStopRecorded;
 
     /** Whether this machine's part has ended without a signal. */
@@ -64,6 +65,7 @@ final class JoinedMachine {
         notices.accept("this machine has joined; the first machine shows the progress");
         FetchNotices.start(workers, notices);
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        dismissal.thenRun(workers::checkpoint); // At once, because a dismissed member soon ends its scripts.
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
         String serverGone = watch(member, dismissal, end, refusal);
@@ -71,6 +73,7 @@ final class JoinedMachine {
             dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, serverGone));
             rescue();
         }
+        checkpoint();
         hasEnded = true;
         member.leave();
         int code = end.join();
@@ -131,12 +134,21 @@ final class JoinedMachine {
         return null;
     }
 
+    /** Keeps the newest model for a continued run, and says so once. */
+    private synchronized void checkpoint() {
+        if (!isCheckpointed) {
+            isCheckpointed = true;
+            workers.checkpoint().join().ifPresent(notices);
+        }
+    }
+
     /** Writes the newest common model, and says how the run can go on without its server. */
     private synchronized void rescue() {
         if (isRescued) {
             return;
         }
         isRescued = true;
+        checkpoint();
         // Calls to other machines must fail at once, so that a script can still write its model.
         workers.loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
         Report.ModelFile model = workers.newestModel();
@@ -176,15 +188,18 @@ final class JoinedMachine {
                     recordIfStopped(end.reason());
                     notices.accept("nothing is handed over: " + end.reason());
                 } else {
+                    checkpoint(); // The last worker has nobody to hand over to.
                     notices.accept("this machine is leaving, and may be switched off");
                 }
             } catch (CompletionException e) {
                 notices.accept(
                         "leaving, although the handover is not complete: the model may lack this machine's last steps");
             }
-        } else if (takesPart) {
+        }
+        if (takesPart && !member.isReady() && !member.dismissal().isDone()) {
             rescue();
         }
+        checkpoint();
         member.leave();
         member.await();
     }

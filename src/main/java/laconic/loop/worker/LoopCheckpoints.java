@@ -8,7 +8,7 @@ public final class LoopCheckpoints {
     /** The model of a round and the loop's state at a step are on this machine's disk. */
     public record Kept(long round, long step) {}
 
-    private final CompletableFuture<Kept> last = new CompletableFuture<>();
+    private CompletableFuture<Kept> last = new CompletableFuture<>();
 
     private long wantedFrom = Long.MAX_VALUE;
     private boolean isBegun;
@@ -17,25 +17,34 @@ public final class LoopCheckpoints {
 
     /** Asks for a checkpoint in the first round from this one on. */
     public synchronized CompletableFuture<Kept> request(long round) {
-        wantedFrom = Math.min(wantedFrom, round);
+        if (last.isDone()) { // The first machine was killed during an earlier stop, and the run has gone on.
+            last = new CompletableFuture<>();
+        }
+        wantedFrom = round;
+        isBegun = false;
         return last.copy();
     }
 
-    /** True only once: the node then writes the checkpoint. */
+    /** True once for each request: the node then writes the checkpoint. */
     public synchronized boolean isWanted(long round) {
         boolean wanted = !isBegun && round >= wantedFrom;
         isBegun |= wanted;
         return wanted;
     }
 
+    /** The requested checkpoint, once the node has begun to write it; else null. */
+    public synchronized CompletableFuture<Kept> begun() {
+        return isBegun ? last.copy() : null;
+    }
+
     public void onKept(Kept kept) {
-        boolean isLast;
+        CompletableFuture<Kept> requested;
         synchronized (this) {
             newest = kept;
-            isLast = kept.round >= wantedFrom;
+            requested = kept.round >= wantedFrom ? last : null;
         }
-        if (isLast) {
-            last.complete(kept);
+        if (requested != null) {
+            requested.complete(kept);
         }
     }
 

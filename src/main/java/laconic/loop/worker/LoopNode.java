@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import laconic.loop.message.LinkClock;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
@@ -21,6 +21,7 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Timer;
+import laconic.node.WorkerDisk;
 
 /** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
 public final class LoopNode extends NodeWrapper {
@@ -30,7 +31,7 @@ public final class LoopNode extends NodeWrapper {
     private static final long TICK_NANOS = 500_000_000;
     private static final long FINAL_MODEL_NANOS = 600_000_000_000L;
 
-    private final Function<RemoteCalls, Loop> connect;
+    private final BiFunction<Node, RemoteCalls, Loop> connect;
     private final Plan plan;
     private final boolean isSliced;
     private final RemoteCalls calls;
@@ -56,6 +57,9 @@ public final class LoopNode extends NodeWrapper {
     /** No slice learns of a process that returns after the last round. */
     private boolean knownToSlices;
 
+    /** Whether the last checkpoint is written. A further round would put the script's state ahead of that checkpoint. */
+    private boolean isStopped;
+
     /** Null until the hub ends the run. */
     private LoopRequest.End ending;
 
@@ -70,7 +74,7 @@ public final class LoopNode extends NodeWrapper {
             long process,
             boolean returning,
             boolean isSliced,
-            Function<RemoteCalls, Loop> connect) {
+            BiFunction<Node, RemoteCalls, Loop> connect) {
         super(node);
         this.plan = plan;
         this.isSliced = isSliced;
@@ -138,7 +142,7 @@ public final class LoopNode extends NodeWrapper {
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
-            if (!calls.onMessage(from, message, out)) {
+            if (!calls.onMessage(from, message, out) && !isStopped) {
                 knownToSlices |= from != plan.hub();
                 isMeterDue |= message instanceof Message.EvaluationRequest; // in time for its row
                 link.note(from, message, false, out.nanos());
@@ -156,7 +160,7 @@ public final class LoopNode extends NodeWrapper {
                 wakeAfter(TICK_NANOS, TICK);
             } else if (timer.equals(NO_FINAL_MODEL)) {
                 finalReplica.cancel(false);
-            } else if (!calls.onTimer(timer, out)) {
+            } else if (!calls.onTimer(timer, out) && !isStopped) {
                 node.onTimer(timer, this);
             }
         });
@@ -170,10 +174,18 @@ public final class LoopNode extends NodeWrapper {
         });
     }
 
+    /** Any thread may call this, also after the host has ended. The worker takes no part in later rounds. */
+    @Override
+    public synchronized long keepNewestModel() throws WorkerDisk.Failure {
+        isStopped = true;
+        calls.cutOff(); // A script that waits for another machine could not save its state.
+        return ending == null ? node.keepNewestModel() : 0;
+    }
+
     /** Sends reports before handling the event, which may send a message that ends the run. */
     @Override
-    protected void on(Outbox out, Runnable event) {
-        loop = loop == null ? connect.apply(calls) : loop;
+    protected synchronized void on(Outbox out, Runnable event) {
+        loop = loop == null ? connect.apply(this, calls) : loop;
         sendReports(out);
         String refusal = loop.refusal();
         if (refusal != null && !refused) {

@@ -46,12 +46,15 @@ final class PeerCheckpoints {
         }
     }
 
+    void write(long next, double[] model) throws WorkerDisk.Failure {
+        disk.write(new StateWriter().borrowing(true).number(next).vector(model).saved());
+    }
+
     /** Returns whether the checkpoint is on the disk. */
     boolean write(long next, double[] model, Outbox out) {
         long began = out.nanos();
         try {
-            disk.write(
-                    new StateWriter().borrowing(true).number(next).vector(model).saved());
+            write(next, model);
             schedule.written(began, out.nanos());
             return true;
         } catch (WorkerDisk.Failure e) {

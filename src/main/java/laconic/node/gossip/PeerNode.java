@@ -14,6 +14,7 @@ import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.WorkerDisk;
 import laconic.topology.Mixing;
 
 /**
@@ -86,6 +87,15 @@ public final class PeerNode extends Peer<TickingEdge> {
         }
         steps.gradients.save(out);
         return out.saved();
+    }
+
+    @Override
+    public long keepNewestModel() throws WorkerDisk.Failure {
+        if (checkpoints == null || lacksModel) {
+            return 0;
+        }
+        checkpoints.write(tick, half.model());
+        return tick;
     }
 
     @Override

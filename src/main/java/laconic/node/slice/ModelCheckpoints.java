@@ -103,6 +103,21 @@ final class ModelCheckpoints {
         return !hasFailed;
     }
 
+    /**
+     * As {@link laconic.node.Node#keepNewestModel}. A slice may be a round ahead of a slice whose server is lost. The checkpoint has the
+     * lower round, because only the steps up to that round are in all slices.
+     */
+    long writeNewest(List<SliceWorker> slices) throws WorkerDisk.Failure {
+        long newest = slices.stream().mapToLong(SliceWorker::soundRound).min().orElseThrow();
+        if (newest <= 0) {
+            return 0;
+        }
+        StateWriter last = new StateWriter().borrowing(true).number(newest);
+        slices.forEach(slice -> SliceWorker.model(slice.replicas()).forEach(each -> each.save(last)));
+        disk.writeLater(last.saved()).await();
+        return newest;
+    }
+
     private void awaitWrite(Outbox out) {
         try {
             schedule.written(began, began + writing.await());

@@ -63,6 +63,12 @@ final class SliceWorker extends ForwardingOutbox {
         return replicaRound;
     }
 
+    /** As {@link #replicaRound}, but none while a fetch or a mismatch has left the replicas unfit for a checkpoint. */
+    long soundRound() {
+        boolean isSound = live && !node.isPartial() && replicas().stream().noneMatch(Replica::isSuspect);
+        return isSound ? replicaRound : Message.Downlink.NONE;
+    }
+
     boolean isLive() {
         return live;
     }

@@ -226,6 +226,12 @@ public final class SlicedNode implements Node {
     }
 
     @Override
+    public long keepNewestModel() throws WorkerDisk.Failure {
+        boolean hasHandedOver = leaving && !takesPart() && servers.isEmpty();
+        return hasHandedOver ? 0 : checkpoints.writeNewest(workers);
+    }
+
+    @Override
     public boolean keepModel(long rounds, Outbox host) {
         return checkpoints.writeIfDue(rounds, true, workers, host);
     }

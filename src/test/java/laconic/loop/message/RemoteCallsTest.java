@@ -99,6 +99,20 @@ class RemoteCallsTest {
     }
 
     @Test
+    void aNewProcessDoesNotGetTheResultOfItsPredecessor() {
+        begin(CompletableFuture.completedFuture(new byte[] {1}));
+        nodes.get(0).call(1, new LoopRequest.State(new byte[0]));
+        run(3, 0, new Random(1));
+
+        result = CompletableFuture.completedFuture(new byte[] {2});
+        nodes.set(0, new RemoteCalls(PLAN, 0, 7, (from, request) -> result));
+        CompletableFuture<byte[]> call = nodes.get(0).call(1, new LoopRequest.State(new byte[0]));
+        run(3, 0, new Random(1));
+
+        assertThat(call.getNow(null)).containsExactly(2);
+    }
+
+    @Test
     void onlyTheCalleeAnswersACall() {
         for (int[] pair : new int[][] {{0, HUB}, {HUB, 0}}) {
             begin(CompletableFuture.completedFuture(new byte[] {1}));

@@ -1,0 +1,108 @@
+package laconic.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import laconic.compress.Wire;
+import laconic.loop.deal.Hand;
+import laconic.loop.deal.Numbers;
+import laconic.loop.hub.LoopHub;
+import laconic.loop.message.LoopRequest;
+import laconic.loop.message.Note;
+import laconic.loop.message.RemoteCalls;
+import laconic.loop.worker.LoopNode;
+import laconic.loop.worker.Peers;
+import laconic.math.SeededRandomness;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Recorder;
+import laconic.node.Timer;
+import org.junit.jupiter.api.Test;
+
+/** Tests moments that {@link MainJob} rarely meets, or that a time-out hides there. No time passes here. */
+class LoopNodesTest {
+
+    private static final int HUB = 2;
+    private static final Plan PLAN = new Plan(HUB, new SeededRandomness(1, HUB), Wire.FLOAT32, 1_000_000_000L);
+
+    private static final Node WITHOUT_ROUNDS = new Node() {
+        @Override
+        public void onStart(Outbox out) {}
+
+        @Override
+        public void onMessage(int from, Message message, Outbox out) {}
+
+        @Override
+        public void onTimer(Timer timer, Outbox out) {}
+    };
+
+    private final Recorder out = new Recorder();
+    private long processes;
+
+    private <R> CompletableFuture<R> call(int from, int to, Node callee, LoopRequest<R> request) {
+        RemoteCalls calls = new RemoteCalls(PLAN, from, ++processes, null);
+        CompletableFuture<R> result = calls.call(to, request);
+        calls.flush(out);
+        callee.onMessage(from, out.next(Message.Call.class), out);
+        while (!out.sent.isEmpty()) {
+            calls.onMessage(to, out.next(Message.Reply.class), out);
+        }
+        return result;
+    }
+
+    private long draw(Node hub, int worker, Hand hand) {
+        hand.draw(0, 1);
+        Note note = new Note(Note.Status.NONE, Map.of(0, hand.note(0)), null, null, null);
+        hand.onBoard(call(worker, HUB, hub, note).getNow(null).hands().get(0));
+        return hand.draw(0, 1);
+    }
+
+    @Test
+    void theStepOfAnUnreachableWorkerIsDealtAgainAtOnce() {
+        Node hub = new LoopHub(WITHOUT_ROUNDS, PLAN, 1, 0, false, null, null);
+        Hand survivor = new Hand(1, Numbers.Lane.STEPS, 0);
+        assertThat(draw(hub, 1, new Hand(2, Numbers.Lane.STEPS, 0))).isZero();
+        assertThat(draw(hub, 0, survivor)).isEqualTo(Hand.WAIT);
+
+        hub.onPeers(BitSet.valueOf(new long[] {0b101}), out);
+
+        assertThat(draw(hub, 0, survivor)).isZero();
+    }
+
+    @Test
+    void aWorkerThatReturnsAfterTheLastRoundDoesNotHoldUpTheEnd() {
+        StandInLoop loop = new StandInLoop(new MainJob(1), 1, 7);
+        Node worker = new LoopNode(WITHOUT_ROUNDS, PLAN, 1, 7, true, true, (node, calls) -> loop);
+        worker.onMessage(
+                HUB, new Message.Join(0), out); // A message of the hub does not mean that a slice knows the worker.
+
+        assertThat(call(HUB, 1, worker, new LoopRequest.End(9, true, false))).isCompletedWithValue(null);
+        assertThat(loop.hasExited).isTrue();
+    }
+
+    @Test
+    void allCallersGatherTheSameListAlthoughAWorkerIsLostBetweenThem() {
+        Peers peers = new StandInLoop(new MainJob(1), 0, 7).peers();
+        RemoteCalls calls = new RemoteCalls(PLAN, 0, 7, null);
+        peers.connect(calls);
+        LoopRequest.Gather gather = new LoopRequest.Gather(new LoopRequest.Value("waiting", 3), true);
+        CompletableFuture<byte[]> first = peers.first(gather);
+        calls.flush(out);
+        while (!out.sent.isEmpty()) {
+            Message.Call call = out.next(Message.Call.class);
+            calls.onMessage(HUB, new Message.Reply(call.id(), call.peer(), 1, 0, new byte[] {'5'}), out);
+        }
+        assertThat(first.getNow(null)).asString(StandardCharsets.UTF_8).startsWith("[0,5");
+
+        calls.cutOff();
+        CompletableFuture<byte[]> second = peers.first(gather);
+        calls.flush(out);
+
+        assertThat(second.getNow(null)).isEqualTo(first.join());
+    }
+}
