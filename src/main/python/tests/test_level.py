@@ -9,6 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from laconic._rounds.level import Level
+from laconic._rounds.worker_state import WorkerState
 from laconic._script.position import Position
 
 
@@ -16,8 +17,10 @@ class Worker:
     """Learns the other worker's post two rounds late. A round requests one step."""
 
     def __init__(self, fragments=10):
-        flags = dict.fromkeys(["sampled", "missed", "left", "departing", "ended"], False)
-        self.connection = SimpleNamespace(round=0, joined=True, sharing=SimpleNamespace(worker=0, workers=2, dealt_to=0), **flags)
+        state = WorkerState()
+        state.on("start")
+        state.on("train")
+        self.connection = SimpleNamespace(round=0, state=state, sampled=False, ended=False, sharing=SimpleNamespace(worker=0, workers=2, dealt_to=0))
         self.position, self.fragments = Position(), fragments
         self.level = Level(self.connection, self.position)
         self.other_step, self.other_posts = 0, [None, None]
@@ -88,14 +91,14 @@ def test_steps_count_from_the_last_meeting():
     assert worker.rounds(30, 1, 1) == [1] * 30 and worker.post["step"] == 80
 
 
-@pytest.mark.parametrize("state", [{"missed": True}, {"departing": True}, {"left": True}, {"joined": False}])
-def test_nobody_waits_for_a_worker_that_is_not_training_with_the_others(state):
+@pytest.mark.parametrize("event", [None, "catch up", "leave", "depart"])
+def test_nobody_waits_for_a_worker_that_is_not_training_with_the_others(event):
     worker = Worker()
     worker.round(1, 1)
     assert worker.post["step"] == 1
     worker.round(0, 1)
     assert "step" not in worker.post
-    vars(worker.connection).update(state)
+    worker.connection.state.on(event) if event else worker.connection.state.on_missed_rounds()
     worker.round(1, 1)
     assert "step" not in worker.post
 

@@ -51,6 +51,7 @@ from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import Events, Numbers, Rounds
 from laconic._rounds.status import Status
+from laconic._rounds.worker_state import Phase
 from laconic._script import optimizers
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
@@ -98,7 +99,7 @@ class Loop:
         self.channel, self.interface, self._evaluate = channel, interface, evaluate
         self.connection = connection = Connection(channel)
         self.warn, self.fail, self.reporting_errors = connection.warn, connection.fail, connection.reporting_errors
-        self.peers, self.position = Peers(connection), Position()
+        self.state, self.peers, self.position = connection.state, Peers(connection), Position()
         self.logged, self.status = LoggedMetrics(), Status()
         self.log = optimizers.untraced(self.logged.add)
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
@@ -127,7 +128,7 @@ class Loop:
 
     @property
     def started(self) -> bool:
-        return self.connection.started
+        return not self.state.is_in(Phase.CONNECTED)
 
     @property
     def ended(self) -> bool:
@@ -155,7 +156,7 @@ class Loop:
             if self.sharing.usual_processes and self.sharing.workers > 1 and not self.sharing.dealt_to:
                 raise UsageError(f'without pace="own" each machine needs --processes-per-worker {self.sharing.usual_processes}, as the first has')
             self._make_parts(self._find_tensors(caller))
-        connection.started = True
+        self.state.on("start")
         folder = os.path.dirname(connection.begin["vectors"])
         side = self.channel.is_child
         if side and not group.current.process:
@@ -165,7 +166,7 @@ class Loop:
         if self.sharing.dealt_to:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
-            self.pace = self.recovery.pace = OwnPace(lanes, timeline, self.position)
+            self.pace = self.recovery.pace = self.resumption.pace = OwnPace(lanes, timeline, self.position)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
         if request:
@@ -178,7 +179,7 @@ class Loop:
                     self.recovery.keep()
                 self.recovery.join(request.get("returning", False), request.get("folder"), self._start.compare)
             self.rounds.start_clock()
-            self._is_returning = self.recovery.target is not None
+            self._is_returning = self.state.target is not None
 
     def _find_tensors(self, caller: FrameType | None) -> list[str]:
         """Finds the exchanged parameters, and all other tensors that may change. Returns the mirrors that the script has not named."""
@@ -211,6 +212,7 @@ class Loop:
         self.recovery = Recovery(
             connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
         )
+        self.resumption = self.recovery.resumption
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
         self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.last_saved, self.position)
         self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
@@ -230,7 +232,7 @@ class Loop:
             "stop": self.recovery.save_at_stop,
             "state": self._answer_peer,
             "prepare": self.recovery.prepare,
-            "end": lambda request: self.common.load_final(request, not connection.left and self.interface != "laconic.steps"),
+            "end": lambda request: self.common.load_final(request, not self.state.is_in(Phase.LEFT) and self.interface != "laconic.steps"),
         }
 
     def _description(self) -> dict[str, Any]:
@@ -260,7 +262,7 @@ class Loop:
     def _answer_peer(self, request: Request) -> bytes | None:
         fields = json.loads(request["bytes"])
         self._buffers.reshard()
-        if "moments" in fields and not self.connection.left:
+        if "moments" in fields and not self.state.is_in(Phase.LEFT):
             self.recovery.consolidate()
         return self.peers.answer(fields)
 
@@ -310,13 +312,13 @@ class Loop:
         self._buffer_rounds.load_for_round()
         if request.get("keep"):
             self.recovery.keep()
-        if request.get("depart") and not self.connection.departing:
+        if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
             self.depart()
 
     def depart(self) -> NoReturn:
         """Reports all steps so far, and then answers rounds without steps until the JVM ends the script."""
         connection, rounds = self.connection, self.rounds
-        connection.departing = True
+        self.state.on("depart")
         if self.pace:
             self.pace.lanes.leave()
         rounds.merge()
@@ -327,7 +329,7 @@ class Loop:
         while not self.ended:
             connection.tell({"departed": True})
             rounds.exchange_now()
-        connection.interrupted()
+        connection.interrupted(has_departed=True)
 
     def _before_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
         self._rate_scale.restore(optimizer)
@@ -335,7 +337,7 @@ class Loop:
             return
         self.step_check.reset()
         if self._checks.is_new(optimizer):
-            self.recovery.load_new_objects()
+            self.resumption.on_new_optimizer()
             self._buffers.stepped.update(map(id, optimizers.parameters(optimizer)))
             self._buffers.following -= self._buffers.stepped
             self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])

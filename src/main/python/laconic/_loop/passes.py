@@ -43,7 +43,6 @@ class Passes:
         self.is_read_by_next = False
         """Whether the script takes batches by `next(…)`. That may be between a forward and a backward pass, where no weight may change."""
         self.was_shortened = False  # whether a pass has left out the batches before a restart
-        self.leaves_epoch = False  # whether this worker has caught up with others that are past the script's present epoch
         self.has_common_seed = False  # whether all workers draw the same random numbers now
 
     @property
@@ -75,7 +74,7 @@ class Passes:
         trains = threading.current_thread() is self._thread
         if trains and loop.interface == "laconic.sync" and not source.is_in_for_loop(sys._getframe()):
             self._note_next()
-        done, rng_states = self._resumed(index)
+        done, rng_states = loop.resumption.on_pass(index)
         if done is None or loop.ended:
             self.seed_common(*address, "after")
             return
@@ -113,7 +112,7 @@ class Passes:
                 self._loop.recovery.rng_states, places.before_batch = None, {}
                 # An epoch keeps its first batch, because the script may divide by their number.
                 if (due or trains and self.is_read_by_next) and done and self._catch_up(index):
-                    done = self._resumed(index)[0]
+                    done = loop.resumption.on_pass(index)[0]
                     if done is None or loop.ended:
                         return
                     position.batches[index] = done
@@ -151,7 +150,7 @@ class Passes:
 
     def _note_next(self) -> None:
         """The script may be in the middle of an iteration whenever it takes a batch."""
-        self.is_read_by_next, self._loop.recovery.may_freeze = True, False
+        self.is_read_by_next, self._loop.resumption.may_freeze = True, False
         if self._loop.pace:
             self._loop.pace.lanes.may_exchange = False
 
@@ -179,8 +178,7 @@ class Passes:
 
         if self.open > 1 or index != position.passes - 1 or not recovery.catch_up(is_ahead):
             return False
-        target = recovery.target
-        self.leaves_epoch = bool(target and position.epoch and (target.epoch != position.epoch or target.skips_epoch()))
+        self._loop.resumption.on_caught_up_in_pass()
         return True
 
     def count_batch(self) -> None:
@@ -206,21 +204,6 @@ class Passes:
             if sigterm.received and threading.current_thread() is self._thread:  # The signal has killed the loader's processes.
                 self._loop.depart()
             raise
-
-    def _resumed(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
-        """The batches of a pass that were done before the restart, None for all; and the generators' states after them."""
-        recovery, target = self._loop.recovery, self._loop.recovery.target
-        if not target:
-            return 0, None
-        if self.leaves_epoch:
-            return None, None
-        if self._loop.position.epoch != target.epoch or index >= target.passes:
-            recovery.finish_restore()
-            return 0, None
-        if index < target.passes - 1:
-            return target.batches.get(index), None
-        recovery.reload_states()
-        return target.batches.get(index), recovery.finish_restore()
 
     def seed_common(self, *address: object) -> None:
         generators.seed_all(*address)

@@ -48,7 +48,7 @@ class WorkerBlock(Block):
         self._epoch_loops = self._step_loops = 0
         self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
         self._places: set[str] = set()
-        self._inside = self._shards = self._step_read = False
+        self._inside = self._shards = False
 
     @property
     def rank(self) -> int:
@@ -60,9 +60,8 @@ class WorkerBlock(Block):
 
     @property
     def step(self) -> int:
-        if self._loop.started and self._loop.recovery.target and not self._step_read:  # A loop without a loader begins here.
-            self._step_read = True
-            self._loop.recovery.load_new_objects()
+        if self._inside:
+            self._loop.resumption.on_step_read()
         if self._loop.pace and self._inside:
             self._loop.pace.update()
         return self._loop.position.step
@@ -100,7 +99,7 @@ class WorkerBlock(Block):
 
     def _on_exit(self, error: BaseException | None) -> bool:
         loop, self._inside = self._loop, False
-        if loop.connection.failed or loop.channel.disconnected:
+        if loop.state.failed or loop.channel.disconnected:
             return False
         if error and not isinstance(error, (Stopped, SystemExit)):
             if not loop.channel.is_child:  # In a notebook no launcher sees the cell's error.
@@ -112,6 +111,7 @@ class WorkerBlock(Block):
                     " shorter than its len: write next(batches, None), and leave the pass at None."
                 )
             return False
+        loop.resumption.on_step_read()
         if not self.step and not error:
             idle = f"{type(self._counted_optimizer).__name__} that laconic.sync got has taken no step"
             if not loop.ended and loop.peers.others and loop.rounds.is_changed():
@@ -180,16 +180,7 @@ class WorkerBlock(Block):
 
     def _on_step(self) -> None:
         loop, passes = self._loop, self._passes
-        target = self._loop.recovery.target
-        if target:
-            if target.epoch and not target.passes:
-                loop.warn(f"Worker {loop.sharing.worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
-            elif not target.passes and not self._step_read and not loop.objects.named:
-                loop.warn(
-                    f"Worker {loop.sharing.worker} continues after step {target.step}, but its script does not read run.step. So it"
-                    " counts its steps from the beginning again, and so does a schedule that it computes from them."
-                )
-            self._loop.recovery.finish_restore()
+        loop.resumption.on_step()
         loop.count_step()
         passes.describe(f"steps of {type(self._counted_optimizer).__name__}", "")
         if passes.has_common_seed:  # The script draws these batches itself.
@@ -216,17 +207,14 @@ class WorkerBlock(Block):
         return place
 
     def _dealt_numbers(self, pace: OwnPace, stop: int, place: str) -> Generator[int, None, None]:
-        recovery, self._step_loops = self._loop.recovery, self._step_loops + 1
-        if recovery.target and self._step_loops <= pace.phases.last:
-            recovery.load_new_objects()
-        elif recovery.target:  # A schedule that the script has made for this loop has no saved state.
-            recovery.finish_restore()
-        if not recovery.target and 0 < stop <= self.step and pace.phases.last not in pace.phases.broken:
+        state, self._step_loops = self._loop.state, self._step_loops + 1
+        self._loop.resumption.on_dealt_steps(has_begun=self._step_loops <= pace.phases.last)
+        if not state.target and 0 < stop <= self.step and pace.phases.last not in pace.phases.broken:
             self._loop.warn(
                 f"run.steps({stop}) has no step, because the run is at step {self.step}. Its argument is the step at which the loop ends:"
                 f" for {stop} further steps, write run.steps({self.step + stop})."
             )
-        if self._step_loops == 1 and not self.step and not recovery.target:  # A worker that began later might miss a whole warm-up.
+        if self._step_loops == 1 and not self.step and not state.target:  # A worker that began later might miss a whole warm-up.
             self._loop.peers.gather("first loop", True)
         self._multiples.begin_pass()
         with closing(pace.steps(self._step_loops, stop, place)) as dealt:
@@ -234,7 +222,7 @@ class WorkerBlock(Block):
                 yield step
                 self._catch_up()
         self._check()
-        if not recovery.target:
+        if not state.target:
             self._check_multiples(stop, 1)
 
     def _numbers(self, steps: range, place: str) -> Generator[int, None, None]:
@@ -265,8 +253,8 @@ class WorkerBlock(Block):
         """Catches up with a worker that is ahead. A loop with epochs or passes catches up there instead."""
         recovery, position = self._loop.recovery, self._loop.position
         if not position.epoch and not position.passes:
-            if recovery.catch_up(lambda other: other.step > position.step) and not self._loop.pace:
-                recovery.finish_restore()
+            if recovery.catch_up(lambda other: other.step > position.step):
+                self._loop.resumption.on_caught_up_in_steps()
             self._check()
 
     def epochs(self, *bounds: int) -> Iterable[int]:
@@ -279,17 +267,16 @@ class WorkerBlock(Block):
 
     def _epochs(self, which: int, epochs: range) -> Iterator[int]:
         self._check()
-        recovery, position = self._loop.recovery, self._loop.position
+        recovery, state, position = self._loop.recovery, self._loop.state, self._loop.position
         self._loop.status.epochs = len(epochs)
-        if recovery.target:
-            recovery.reload_states()
+        self._loop.resumption.on_epochs()
         for index, epoch in enumerate(epochs):
             here = which, index
             recovery.catch_up(lambda other, here=here: other.epoch is not None and other.epoch >= here)  # type: ignore[misc]
             self._check()
-            if recovery.target and _is_completed(here, recovery.target):
+            if state.target and _is_completed(here, state.target):
                 continue
-            position.passes_before = recovery.target.passes_before if recovery.target else position.passes
+            position.passes_before = state.target.passes_before if state.target else position.passes
             position.epoch, position.passes = here, 0
             position.batches.clear()
             if self._shards:
@@ -297,9 +284,7 @@ class WorkerBlock(Block):
             self._unfinished = f"in epoch {index + 1} of {len(epochs)}" * (index + 1 < len(epochs))
             yield epoch
             self._unfinished = ""
-            if self._passes.leaves_epoch and recovery.target:  # The epoch's last lines may have stepped a schedule.
-                recovery.reload_states(search=False)
-            self._passes.leaves_epoch = False
+            self._loop.resumption.on_epoch_end()
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
         if self._is_after_block():

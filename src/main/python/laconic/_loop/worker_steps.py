@@ -14,6 +14,7 @@ from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
 from laconic._rounds.common_model import Evaluate
+from laconic._rounds.worker_state import Phase
 from laconic._script import object_states, source
 from laconic._script.script_model import modules_of
 from laconic.errors import UsageError
@@ -96,7 +97,7 @@ class Steps:
             raise SystemExit(0)
         while not loop.ended:
             loop.recovery.catch_up(lambda other: other.passes > position.passes)
-            skipped, before, index = loop.recovery.target is not None, position.step, position.passes
+            skipped, before, index = loop.state.target is not None, position.step, position.passes
             try:
                 with closing(self.passes.batches(loader)) as batches:
                     for batch in batches:
@@ -108,13 +109,13 @@ class Steps:
                     self._after_break()
                 raise
             if in_epochs or position.step == before and not skipped:  # Or no steps: a stream can be read only once.
-                if not loop.ended and not loop.recovery.target:
+                if not loop.ended and not loop.state.target:
                     loop.average()
                 return
 
     def _after_break(self) -> None:
         loop = self.loop
-        if loop.ended or loop.connection.left or loop.connection.failed:
+        if loop.ended or loop.state.is_in(Phase.LEFT, Phase.FAILED):
             return
         try:
             loop.average(waits=False)

@@ -32,7 +32,7 @@ SavedState = dict[str, Any]
 """The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
 and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
 `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and `pace` that of `OwnPace`.
-`loaders` is that of `Admission`.
+`loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`.
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Level`, and beside a checkpoint
 the worker's own `model`.
 """

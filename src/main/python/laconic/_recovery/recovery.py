@@ -16,7 +16,6 @@ from typing import Any, Callable
 
 from laconic import _device
 from laconic._channel import group
-from laconic._checks.script_checks import short_list
 from laconic._data import admission, generators
 from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
@@ -26,11 +25,13 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._recovery import checkpoint, moments
 from laconic._recovery.checkpoint import SavedState, StateFiles
+from laconic._recovery.resumption import Resumption
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection, Request
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import AUTO, Rounds
+from laconic._rounds.worker_state import Phase
 from laconic._script import object_states
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
@@ -58,15 +59,13 @@ class Recovery:
     ) -> None:
         self._connection, self._peers, self._rounds, self._meetings = connection, peers, rounds, meetings
         self._position, self._objects, self._buffers, self._buffer_rounds, self._copies = position, objects, buffers, buffer_rounds, copies
-        self._admitted = admitted
-        self._remarks: list[dict[str, str]] = []  # on the last `reload_states`
-        self.target: Position | None = None  # the position to resume at, until the script has reached it
+        self._state, self._admitted = connection.state, admitted
+        self.resumption = Resumption(connection, position, objects, buffers, copies)
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
         self._is_sharded = any(map(sharded.is_sharded, objects.tensors))
         self._saves = self._is_sharded or not group.current.process
         self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn, self._is_sharded)
-        self._restored: SavedState = {}
         self._save_again: SavedState | None = None
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
         self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
@@ -74,7 +73,6 @@ class Recovery:
         self._saved_step = 0  # of this worker's newest state
         self.merged_step = 0  # at which the newest model has come
         self.skipped = 0  # the steps that this process has left out to catch up
-        self.may_freeze = True  # false if the script may have unfrozen a layer for the iteration in which it gets its state
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
@@ -96,6 +94,7 @@ class Recovery:
             "multiples": self.multiples.told,
             "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
             "places": sorted(self._objects.places.known),
+            "settings": self.resumption.settings.saved(),
             "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
@@ -110,7 +109,7 @@ class Recovery:
         return {name: owner for name, owner in owners.items() if owner in self._objects.named}
 
     def _has_current_state(self) -> bool:
-        return self._connection.joined and not self.target
+        return self._state.joined and not self._state.target
 
     def consolidate(self) -> bool:
         """All processes of a worker call this before a save. Returns whether this process has the state to save."""
@@ -120,7 +119,7 @@ class Recovery:
 
     def save_periodically(self) -> None:
         due = group.current.from_leader(self._files.is_due) if self._objects.sharded or self._is_sharded else self._files.is_due()
-        if due and not self._connection.departing:
+        if due and not self._state.is_in(Phase.DEPARTING):
             self._save()
 
     def save_if_quick(self) -> None:
@@ -145,8 +144,8 @@ class Recovery:
 
     def save_last(self, round: int) -> None:
         """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
-        if self.consolidate() or self.target and self._saves:
-            self._files.save_last({**(self._restored if self.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
+        if self.consolidate() or self._state.target and self._saves:
+            self._files.save_last({**(self.resumption.restored if self._state.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
 
     def save_at_stop(self, request: Request) -> None:
         """The rounds stand still, and the JVM has written the model of a round. Saves nothing if the last periodic state fits that model better.
@@ -176,13 +175,13 @@ class Recovery:
 
     def _save_kept(self) -> None:
         """A worker that is returning saves the state that it has restored. One that has missed rounds saves again when it has caught up."""
-        if self._kept_round is None or not self._connection.joined:
+        if self._kept_round is None or not self._state.joined:
             return
-        if not self.target:
+        if not self._state.target:
             self.save_beside_checkpoint(with_model=False)
         elif self._saves:
-            self._files.save_beside_checkpoint({**self._restored, "round": self._kept_round, "model": None}, self._telling_kept(self._kept_round))
-        if self.target or not self._connection.missed:
+            self._files.save_beside_checkpoint({**self.resumption.restored, "round": self._kept_round, "model": None}, self._telling_kept(self._kept_round))
+        if self._state.target or not self._state.missed:
             self._kept_round = None
 
     def before_batch(self) -> None:
@@ -193,10 +192,10 @@ class Recovery:
         self._save_again = None
 
     def _state_for_peer(self, request: Request) -> SavedState | None:
-        resuming = self.target and self._restored["round"] == self._connection.round  # as when all workers restart
-        if self._connection.left or self._connection.departing or not (self._has_current_state() or resuming):
-            return {"left": True} if self._connection.left else None
-        saved: SavedState = {**(self._restored if resuming else self._saved()), **checkpoint.WITHOUT_RANK}
+        resuming = self._state.target and self.resumption.restored["round"] == self._connection.round  # as when all workers restart
+        if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._has_current_state() or resuming):
+            return {"left": True} if self._state.is_in(Phase.LEFT) else None
+        saved: SavedState = {**(self.resumption.restored if resuming else self._saved()), **checkpoint.WITHOUT_RANK}
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
@@ -204,7 +203,7 @@ class Recovery:
 
     def moments_for_peer(self, request: bytes) -> bytes:
         """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
-        if not self._has_current_state() or self._connection.left or self._copies or self._objects.sharded:
+        if not self._has_current_state() or self._state.is_in(Phase.LEFT) or self._copies or self._objects.sharded:
             return b""
         return moments.answer(self._objects.optimizers, request) if _device.allow_threads(self._peers.devices) else b""
 
@@ -212,10 +211,10 @@ class Recovery:
         """Reads this worker's state, and copies a peer's moments if its own are too old. Replies whether the script must start anew."""
         connection, round = self._connection, request["round"]
         connection.sharing = connection.sharing._replace(worker=request["worker"])
-        if connection.left or connection.failed or round <= request.get("first", 0):
+        if self._state.is_in(Phase.LEFT, Phase.FAILED) or round <= request.get("first", 0):
             return {}
         self._check_return(round)
-        if connection.joined:
+        if self._state.joined:
             own, is_recent = None, moments.are_recent(connection.round, round, self._rounds.fragments)
             if self.needs_restart and round - connection.round > self._rounds.fragments:
                 self._save()
@@ -277,7 +276,7 @@ class Recovery:
         if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
             self._copy_moments(own)
         if not exact and not self._copy_peer(recent, lambda position: True):
-            connection.missed = True
+            self._state.on_missed_rounds()
             if own:
                 self._restore(own)
             connection.warn(
@@ -285,9 +284,10 @@ class Recovery:
                 if own
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
-        if worker == 0 and self.target and not self._read:
+        if worker == 0 and self._state.target and not self._read:
             connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
-        connection.joined, self._read, self._prepared = True, None, None
+        self._state.on_restored()
+        self._read = self._prepared = None
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if own.get("model") and not returning and rounds.restore(own["model"]):
@@ -298,29 +298,29 @@ class Recovery:
 
     def _merge_restored(self, model: Mapping[str, Any]) -> None:
         """The script has this worker's own model again, from before the merge."""
-        self.reload_states(search=False)
+        self.resumption.load()
         self._buffer_rounds.unfrozen = {name: value.to(self._buffers[name].device) for name, value in model["unfrozen"].items()}
         if model["averaging"]:
             self._meetings.publish(self._connection.round)
             self._meetings.average()
-            self._restored["averaging"] = False
+            self.resumption.restored["averaging"] = False
             self._keep_averaged_mirrors()
         elif not self._rounds.delay:
             self._rounds.merge()
 
     def catch_up(self, is_ahead: Callable[[Position], bool]) -> bool:
         """If this worker has missed rounds, takes the state of a worker that is ahead. Returns whether there is a new `target`."""
-        connection, step = self._connection, self._position.step
-        is_due = connection.missed and not self.target and not connection.ended
+        is_due, step = self._state.missed and self._state.is_in(Phase.TRAINING), self._position.step
         if is_due:
-            connection.missed = connection.joined = False
+            self._state.on("catch up")
             with self._rounds.waiting():
                 self._copy_peer(None if self._objects.sharded else object_states.states_of(self._objects.all), is_ahead)
-            connection.joined, self._prepared = True, None
+            self._state.on_restored()
+            self._prepared = None
             self._load_buffers()
             self._save_kept()
             self.skipped += self._position.step - step
-        return is_due and self.target is not None
+        return is_due and self._state.target is not None
 
     def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
         """Restores another worker's state. Returns whether one had a state, or the others have finished.
@@ -367,8 +367,9 @@ class Recovery:
         if group.current.process:
             drawn = saved.get("followers_drawn", [])[group.current.process - 1 :]
             saved = {**saved, "drawn": drawn[0] if drawn else None}
-        self._restored = saved
-        self.target = target = checkpoint.position_of(saved)
+        self.resumption.restored = saved
+        target = checkpoint.position_of(saved)
+        self._state.on_loaded(target)
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._saved_step = self.merged_step = target.step
         self._rounds.level.surplus = saved.get("surplus", 0)
@@ -382,56 +383,23 @@ class Recovery:
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.restore(saved.get("buffers", {}))
-        self.reload_states(search=False)
+        self.resumption.load()
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})
         if saved.get("drawn"):
             generators.restore(saved["drawn"])
 
     def _load_buffers(self) -> None:
         """Loads the combined buffers that the saved worker was about to get."""
-        if not self.target:
+        if not self._state.target:
             return
-        self._meetings.restored_step = self.target.step
-        if self._restored.get("averaging"):
+        self._meetings.restored_step = self._state.target.step
+        if self.resumption.restored.get("averaging"):
             self._buffer_rounds.load_for_meeting()
             self._keep_averaged_mirrors()
         elif not self._rounds.ahead:
             self._buffer_rounds.load_for_round()
 
     def _keep_averaged_mirrors(self) -> None:
-        """Stores the averaged mirrors in the restored state. Else `reload_states` would replace an EMA's mean by the saved worker's own."""
+        """Stores the averaged mirrors in the restored state. Else the next load would replace an EMA's mean by the saved worker's own."""
         owners = {name: self._objects.named[name] for name in self._mirrors_in_states().values()}
-        self._restored["states"] = {**self._restored["states"], **copy.deepcopy(object_states.states_of(owners))}
-
-    def load_new_objects(self) -> None:
-        """Loads the saved state of a scheduler that the script has created inside the block."""
-        if self._objects.search_again() and self.target:
-            self.reload_states(search=False)
-
-    def reload_states(self, search: bool = True) -> None:
-        """Loads the saved states. The script may have changed them, or created a scheduler, on its way to the target."""
-        assert self.target
-        objects = self._objects
-        if search:
-            objects.search_again()
-        for p, requires_grad in zip(objects.tensors, self._restored.get("requires_grad", ())):
-            p.requires_grad_(requires_grad or p.requires_grad and not self.may_freeze)
-        objects.add_groups(self._restored.get("groups", {}), self._restored["states"])
-        failed = object_states.load(objects.all, self._restored["states"])
-        if self._restored.get("copies"):
-            self._copies.restore(self._restored["copies"], objects.optimizers)
-        object_states.finish_schedules(objects.schedulers, self.target, self.pace is not None)
-        if self.pace:
-            self.pace.timeline.on_loaded()
-        self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
-        edited = short_list(object_states.edited(objects.all, self._restored["states"]))
-        self._remarks = [{"remark": f"The run goes on with the script's new length of {edited}."}] * bool(edited)
-        self._remarks += [{"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}] * bool(failed)
-
-    def finish_restore(self) -> tuple[Any, ...] | None:
-        """Ends the recovery: the script has reached the target. Returns this worker's saved generator states, if it has any."""
-        rng_states: tuple[Any, ...] | None = self._restored.get("drawn")
-        for remark in self._remarks:
-            self._connection.tell(remark)
-        self.target, self._restored, self._remarks = None, {}, []
-        return rng_states
+        self.resumption.restored["states"] = {**self.resumption.restored["states"], **copy.deepcopy(object_states.states_of(owners))}

@@ -78,7 +78,7 @@ class CommonModel:
     def load_final(self, request: Request, is_in_block: bool) -> None:
         """is_in_block: whether the script still has to leave its block, which may change the model."""
         connection, exchange = self._connection, self._exchange
-        if connection.failed:
+        if connection.state.failed:
             return
         residual_check = self._rounds.residual_check
         with exchange.copies.following(exchange.trained.whole):

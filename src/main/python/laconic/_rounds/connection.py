@@ -15,6 +15,7 @@ from typing import Any, Callable, NoReturn
 from laconic._channel import group
 from laconic._channel.channel import Channel, describe_error
 from laconic._data.shard import Sharing
+from laconic._rounds.worker_state import Phase, WorkerState
 from laconic.errors import UsageError
 
 LEFT = {"left": 1}
@@ -27,7 +28,7 @@ Request = dict[str, Any]
 
 
 class Connection:
-    """Tracks this worker's round and status in the run. It knows nothing of the model."""
+    """Tracks this worker's round and state in the run. It knows nothing of the model."""
 
     def __init__(self, channel: Channel) -> None:
         """Waits for the request `begin`."""
@@ -36,13 +37,9 @@ class Connection:
         """The handlers by request name. A handler returns the reply's fields or bytes."""
         self.round = 0  # the open round; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
-        self.started = self.ended = self.left = self.failed = False
-        self.joined = False  # whether this process has the state of the open round
-        self.missed = False  # whether the others have gone on without this worker
+        self.state = WorkerState()
         self.sampled = False  # whether only some workers take part in each round
         self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
-        self.stopping = False  # whether a worker has asked all to stop early
-        self.departing = False  # whether this machine is about to go: the script takes no more steps
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
         self._warned: set[str] = set()
@@ -51,6 +48,10 @@ class Connection:
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
         processes = group.current.process, group.current.size
         self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes, 0, group.usual_size())
+
+    @property
+    def ended(self) -> bool:
+        return self.state.ended
 
     def reply(self, fields: dict[str, Any]) -> None:
         """Replies to the request for steps."""
@@ -63,15 +64,17 @@ class Connection:
             request = self.receive()
             if request["do"] != "steps":
                 self._handle(request)
-            elif self.left or self.failed:
+            elif self.state.is_in(Phase.LEFT, Phase.FAILED):
                 self.channel.send(LEFT)
             else:
                 self.sampled = request.get("sampled", False)
-                self.missed |= self.joined and not self.sampled and request["round"] > self.round
+                if self.state.joined and not self.sampled and request["round"] > self.round:
+                    self.state.on_missed_rounds()
                 self.sharing = self.sharing._replace(worker=request["worker"])
                 self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
                 self.effective_workers = request.get("effective", self.sharing.workers)
-                self.stopping |= request.get("stop", False)
+                if request.get("stop"):
+                    self.state.on_stop_request()
         return None if self.ended else self._request
 
     def call(self, request: dict[str, Any], data: bytes = b"") -> bytes:
@@ -88,18 +91,18 @@ class Connection:
         line = group.current.from_leader(self.channel.receive)
         return self.interrupted() if line is None else line
 
-    def interrupted(self) -> NoReturn:
-        if self.departing and not self.failed:
+    def interrupted(self, has_departed: bool = False) -> NoReturn:
+        if has_departed or self.state.is_in(Phase.DEPARTING):
             self.channel.disconnected = True  # in a follower too, so that no process tries to leave the run
             raise SystemExit(0)
-        raise SystemExit(1 if self.failed else "laconic: the run was interrupted or has failed, so this script ends here")
+        raise SystemExit(1 if self.state.failed else "laconic: the run was interrupted or has failed, so this script ends here")
 
     def _handle(self, request: Request) -> None:
         outer, self._handling = self._handling, True
         with self.reporting_errors():
             reply = self.handlers[request["do"]](request) if request["do"] in self.handlers else None
             if request["do"] == "end":
-                self.ended = True
+                self.state.on("end")
                 self.channel.release()
                 group.current.release()
             self.channel.send(reply if isinstance(reply, dict) else {}, reply if isinstance(reply, bytes) else b"")
@@ -132,14 +135,14 @@ class Connection:
     def fail(self, error: BaseException) -> NoReturn:
         """Reports an error and exits. The process first waits for the JVM to disconnect, so that it can still export the newest model."""
         error = group.current.abort(error)
-        if self.started:
-            self.joined = False  # The state may be that of half a step, so it is neither saved nor copied.
-            if not self._handling:
-                self.next_round()  # An error is a reply, so it needs a request.
-        self.failed = True
-        if not self.started or not self.channel.is_child:
+        has_started = not self.state.is_in(Phase.CONNECTED)
+        self.state.on("fail")
+        if has_started and not self._handling:
+            self.next_round()  # An error is a reply, so it needs a request.
+        self.state.on("report error")
+        if not has_started or not self.channel.is_child:
             self.channel.send({"error": describe_error(error)})
-            self.ended = True
+            self.state.on("end")
             raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
         self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
         self.next_round()

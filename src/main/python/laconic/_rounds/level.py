@@ -14,6 +14,7 @@ from contextlib import contextmanager
 from typing import Any
 
 from laconic._rounds.connection import Connection, Request
+from laconic._rounds.worker_state import Phase
 from laconic._script.position import Position
 
 AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
@@ -62,7 +63,7 @@ class Level:
         if connection.sampled or connection.sharing.workers == 1 or connection.sharing.dealt_to:
             return {}
         post = {"host": socket.gethostname(), "round": connection.round, "held": self._held_seconds}
-        is_awaited = stepped and connection.joined and not (connection.missed or connection.left or connection.departing)
+        is_awaited = stepped and connection.state.is_in(Phase.RESUMING, Phase.TRAINING) and not connection.state.missed
         return {"level": {**post, "step": self._step, "taken": taken, "trained": trained} if is_awaited else post}
 
     def learn(self, request: Request) -> None:
@@ -89,7 +90,7 @@ class Level:
         Any two rounds may have one round's steps in all. So a loop that is far ahead slows to half its pace, and never stands still.
         """
         connection = self._connection
-        if not self._paced_rounds or not self._slowest or connection.ended or connection.departing:
+        if not self._paced_rounds or not self._slowest or connection.ended or connection.state.is_in(Phase.DEPARTING):
             return False
         round, step, length = self._slowest
         expected = step + length * (connection.round - round)  # at the slowest worker's report of the open round

@@ -59,7 +59,7 @@ class Meetings:
         with self._opened("meeting"):
             if not connection.ended and not rounds.owed and self._buffers.is_behind("meeting"):
                 rounds.unsent = 1
-            if rounds.delay == AUTO or waits and self._peers.others and not connection.sampled and not connection.missed:
+            if rounds.delay == AUTO or waits and self._peers.others and not connection.sampled and not connection.state.missed:
                 self._wait_for_others(leaves)
             else:
                 self._send_owed(leaving=0)
@@ -94,7 +94,7 @@ class Meetings:
     def publish(self, round: int) -> None:
         """Publishes whether this worker waits at a meeting. round: the next round that it reports."""
         status = {"round": round, "step": self._position.step, "pass": self._pass(), "restored": self.restored_step}
-        self._peers.publish("waiting", {**status, "missed": self._connection.missed, **self._waiting})
+        self._peers.publish("waiting", {**status, "missed": self._connection.state.missed, **self._waiting})
 
     def _pass(self) -> list[int]:
         return [*(self._position.epoch or ()), self._position.passes]

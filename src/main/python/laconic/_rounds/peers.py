@@ -13,6 +13,7 @@ import torch
 from laconic._channel import group
 from laconic._exchange import sharded, transfer
 from laconic._rounds.connection import Connection, Request
+from laconic._rounds.worker_state import Phase
 
 NO_ROUND = -2
 """Earlier than every round, so a gather waits for no worker."""
@@ -118,12 +119,12 @@ class Peers:
         return chunk
 
     def _end(self, _: Request) -> dict[str, int | None]:
-        return {"end": self._connection.round if self._connection.left else None}
+        return {"end": self._connection.round if self._connection.state.is_in(Phase.LEFT) else None}
 
     def have_finished_first(self) -> bool:
         """Whether this worker has missed rounds, and the others have finished before the open one."""
         connection, finished = self._connection, False
-        for peer in self.others if connection.missed and not connection.departing else ():
+        for peer in self.others if connection.state.missed and not connection.state.is_in(Phase.DEPARTING) else ():
             reply = self.fetch(peer, "end")
             if reply and (reply["end"] is None or reply["end"] > connection.round):
                 return False

@@ -18,6 +18,7 @@ from laconic._rounds.connection import LEFT, Connection, Request
 from laconic._rounds.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
 from laconic._rounds.round_timer import RoundTimer
 from laconic._rounds.wait_budget import WaitBudget
+from laconic._rounds.worker_state import Phase
 
 AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""
@@ -171,7 +172,7 @@ class Rounds:
         """Takes no further part, and returns when the run is over. reports: whether the steps of the open round count."""
         if self._connection.ended:
             return
-        self._connection.left = True
+        self._connection.state.on("leave")
         if reports:
             self._close()
         else:
@@ -239,7 +240,7 @@ class Rounds:
 
     def preserving_own_model(self) -> AbstractContextManager[None]:
         """A `with` block that may load the common model into the script's model. It restores the worker's own if that is still needed."""
-        goes_on = self._exchange.merges and not (self._connection.left or self._connection.failed)
+        goes_on = self._exchange.merges and not self._connection.state.is_in(Phase.LEFT, Phase.FAILED)
         return self._exchange.preserving() if goes_on or self._exchange.copies else nullcontext()
 
     def saved(self) -> dict[str, Any] | None:

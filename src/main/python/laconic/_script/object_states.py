@@ -84,7 +84,10 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
         for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
             if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
-                optimizer.state[p][key] = value.to(loaded.device)
+                optimizer.state[p][key] = loaded = value.to(loaded.device)
+            if type(loaded) is torch.Tensor and loaded.layout == p.layout == torch.strided and loaded.shape == p.shape and loaded.stride() != p.stride():
+                # A fused step pairs moments and weights by their places in memory, which differ with `channels_last`.
+                optimizer.state[p][key] = torch.empty_like(p, dtype=loaded.dtype, device=loaded.device).copy_(loaded)
 
 
 def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> None:

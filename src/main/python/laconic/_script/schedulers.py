@@ -62,13 +62,13 @@ class Snapshot:
 
     def __init__(self, schedulers: Sequence[Any]) -> None:
         self.counts = list(map(count, schedulers))
-        self._states = [(each, _copied(each.state_dict())) for each in schedulers]
+        self._states = [(each, copied(each.state_dict())) for each in schedulers]
         groups = [group for each in schedulers for group in each.optimizer.param_groups]
-        self._settings = [(group, {key: _copied(group[key]) for key in ("lr", "momentum", "betas") if key in group}) for group in groups]
+        self._settings = [(group, {key: copied(group[key]) for key in ("lr", "momentum", "betas") if key in group}) for group in groups]
 
     def restore(self) -> None:
         for scheduler, state in self._states:
-            scheduler.load_state_dict(_copied(state))
+            scheduler.load_state_dict(copied(state))
         for group, saved in self._settings:
             for key, value in saved.items():
                 _assign(group, key, value)
@@ -95,8 +95,25 @@ def _begin(scheduler: Any, resets: bool) -> None:
     for each in parts:
         _begin(each, resets=False)
     if not parts:
+        scheduler.base_lrs = [group.get("initial_lr", group["lr"]) for group in scheduler.optimizer.param_groups]
         scheduler.last_epoch = -1
         scheduler._initial_step()
+
+
+def lowest_rate(saved: Mapping[str, Any]) -> float:
+    """The rate toward which the present part of a saved schedule decays."""
+    if "_milestones" in saved:
+        return lowest_rate(saved["_schedulers"][sum(each <= saved["last_epoch"] for each in saved["_milestones"])])
+    return float(saved.get("eta_min", 0))
+
+
+def set_rates(saved: dict[str, Any], index: int, group: Mapping[str, Any]) -> None:
+    """Writes a parameter group's new rates into a saved schedule. timm's schedules have `base_values`."""
+    for key, setting in ("base_lrs", "initial_lr"), ("base_values", "initial_lr"), ("_last_lr", "lr"):
+        if index < len(saved.get(key, ())) and setting in group:
+            saved[key][index] = copied(group[setting])
+    for each in saved.get("_schedulers", ()):
+        set_rates(each, index, group)
 
 
 def refresh(scheduler: Any) -> None:
@@ -112,10 +129,10 @@ def _assign(group: dict[str, Any], key: str, value: Any) -> None:
     group[key] = group[key].fill_(value) if torch.is_tensor(group[key]) else value
 
 
-def _copied(value: Any) -> Any:
+def copied(value: Any) -> Any:
     """Copies containers and tensors, and shares all other objects."""
     if isinstance(value, torch.Tensor):
         return value.clone()
     if type(value) is dict:
-        return {key: _copied(each) for key, each in value.items()}
-    return [_copied(each) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value
+        return {key: copied(each) for key, each in value.items()}
+    return [copied(each) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value

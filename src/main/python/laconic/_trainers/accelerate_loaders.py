@@ -189,7 +189,7 @@ class Loaders:
     def _after_break(self, loader: Loader) -> None:
         loop = self._owner.loop
         # The workers must meet after a `break`, but not after an error. Only the script's frame tells the two apart.
-        if loop.connection.failed or loop.channel.disconnected or _is_raising(sys._getframe()):
+        if loop.state.failed or loop.channel.disconnected or _is_raising(sys._getframe()):
             self._end(loader, meets=False)
             return
         try:

@@ -171,7 +171,7 @@ class HuggingFaceLoop(TrainerLoop):
         schedule = getattr(self.trainer.lr_scheduler, "scheduler", self.trainer.lr_scheduler)
         if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):  # No search finds GreedyLR.
             self.loop.objects.named["lr_scheduler"] = schedule
-        self.finish_restore()
+        self.loop.resumption.on_trainer_ready()
         if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.
             vars(state).update({key: value for key, value in self.restored["state"].items() if key.startswith("best_")})
         saved = self.restored["callbacks"] if self.restored else {}

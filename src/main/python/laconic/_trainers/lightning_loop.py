@@ -112,7 +112,7 @@ class LightningLoop(TrainerLoop):
         with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
             if self.restored:
                 self._restore(self.restored)
-            self.finish_restore()
+            self.loop.resumption.on_trainer_ready()
             self._pass_stop_on()
             self.trainer.fit_loop.setup_data()
             steps = self.trainer.estimated_stepping_batches

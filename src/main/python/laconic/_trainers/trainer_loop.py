@@ -24,6 +24,7 @@ from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._rounds.worker_state import Phase
 from laconic.errors import UsageError
 
 INTERFACE = "laconic.prepare"
@@ -82,11 +83,12 @@ class TrainerLoop:
         return "steps of the trainer", ""
 
     def state_dict(self) -> dict[str, Any]:
-        return {**self.trainer_state(), "stopping": self.loop.connection.stopping and not self.loop.connection.left}
+        return {**self.trainer_state(), "stopping": self.loop.state.stopping and not self.loop.state.is_in(Phase.LEFT)}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
         self.restored, self.was_restarted = state, True
-        self.loop.connection.stopping |= state["stopping"]
+        if state["stopping"]:
+            self.loop.state.on_stop_request()
 
     @property
     def loop(self) -> Loop:
@@ -101,7 +103,7 @@ class TrainerLoop:
 
     @property
     def should_stop(self) -> bool:
-        return self.loop.ended or self.loop.connection.stopping
+        return self.loop.ended or self.loop.state.stopping
 
     def refuse(self, why: str) -> NoReturn:
         self.loop.fail(UsageError(why))
@@ -132,12 +134,6 @@ class TrainerLoop:
             self.training, self.loop.left_by = False, type(error).__name__
             raise
         self.leave()
-
-    def finish_restore(self) -> None:
-        """Ends a recovery. Call it when the trainer has created its schedulers, before its first step."""
-        if self.loop.recovery.target:
-            self.loop.recovery.reload_states()
-            self.loop.recovery.finish_restore()
 
     def shard(self, loader: Any) -> SizedIterable[Any]:
         """This worker's share of a training loader."""
@@ -218,7 +214,7 @@ class TrainerLoop:
         self._report_early_stop()
         own = [not group.current.process, value]
         found, loop = self.meeting_at(place, own), self.loop
-        is_early = loop.connection.stopping or self.has_run_dry
+        is_early = loop.state.stopping or self.has_run_dry
         if self.training and is_early and not loop.ended and sum(is_leader for is_leader, _ in found) < loop.sharing.workers:
             loop.average(leaves=True)
             found = self.meeting_at(place, own)
@@ -244,13 +240,13 @@ class TrainerLoop:
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and not self.has_run_dry and self.stops_early():
-            self.loop.connection.stopping = True
+            self.loop.state.on_stop_request()
             self.loop.peers.stop_all()
 
     def leave(self) -> None:
         """The trainer has no more steps. Returns when the run is over, with the run's model."""
         if self.training:
-            self.finish_restore()
+            self.loop.resumption.on_trainer_ready()
             self._report_early_stop()
             self.training = False
             self.loop.report_position()
@@ -258,7 +254,7 @@ class TrainerLoop:
 
     def _early_end(self) -> str:
         step, steps = self.loop.position.step, self.loop.status.steps
-        if not (self.has_run_dry or self.loop.connection.stopping) or step >= (steps or step + 1):
+        if not (self.has_run_dry or self.loop.state.stopping) or step >= (steps or step + 1):
             return ""
         why = "the trainer's data had no further batch" if self.has_run_dry else "a callback has stopped the trainer"
         return f"{why} at step {step}" + (f" of {steps}" if steps else "")
