@@ -10,12 +10,18 @@ from contextlib import suppress
 PASS = 1 << 32
 
 
+def _reply(connection, **fields):
+    connection.sendall(json.dumps({"trained": 0, "left_out": 0, **fields}).encode() + b"\n")
+
+
 class Dealer:
     """Gives each pass's numbers in ascending order to whoever asks."""
 
     def __init__(self):
         self.repeated = {}  # after dealing a key's number, the dealer gives out these numbers again
         self.done = []  # the numbers that are in the common model
+        self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
+        self._finished, self._settled = set(), {}
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
 
     def serve(self, path, rank):
@@ -23,31 +29,55 @@ class Dealer:
         connection.connect(path)
         threading.Thread(target=self._serve, args=[connection, rank], daemon=True).start()
 
-    def _serve(self, connection, _):
+    def _serve(self, connection, rank):
         received, merged = {}, {}
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
             for request in map(json.loads, lines):
                 lane = request["lane"]
                 if request["do"] == "draw":
-                    number = self._draw(lane, request["floor"], request["limit"])
-                    connection.sendall(json.dumps([number, 0, self._limits.get((lane, request["floor"] // PASS), -1)]).encode() + b"\n")
+                    number = self._draw(lane, request["floor"], request["limit"], request["settled"], rank)
+                    limit = self._limits.get((lane, request["floor"] // PASS), -1)
+                    _reply(connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request))
+                elif request["do"] in ("ledger", "settle"):
+                    _reply(connection, **self._ledger(request))
                 elif request["do"] == "receive":
                     received.setdefault(lane, []).append(request["number"])
                 elif request["do"] == "undo":
-                    for number in [received[lane].pop() for _ in range(request["count"])]:
-                        self._returned.setdefault((lane, number // PASS), []).append(number)
+                    self._undo(lane, [received[lane].pop() for _ in range(request["count"])], request, rank)
                 elif request["do"] == "merged":
-                    self.done += [each % PASS for each in received.get(lane, [])[merged.get(lane, 0) : request["count"]]]
-                    merged[lane] = request["count"]
+                    numbers = received.get(lane, [])[merged.get(lane, 0) : request["count"]]
+                    self.done += [each % PASS for each in numbers]
+                    self._finished.update((lane, each) for each in numbers)
+                    merged[lane] = max(merged.get(lane, 0), request["count"])
 
-    def _draw(self, lane, floor, limit):
+    def _undo(self, lane, numbers, request, rank):
+        with self._lock:
+            self.suspects.update(dict.fromkeys(request.get("suspects", ()), rank))
+            for number in numbers:
+                if number in request.get("bad", ()):
+                    self.left_out.append(number)
+                    self._finished.add((lane, number))
+                else:
+                    self._returned.setdefault((lane, number // PASS), []).append(number)
+
+    def _ledger(self, request):
+        lane = request["lane"]
+        number = max(self._settled.get(lane, 0), request["settled"], request["ended"] * (request["do"] == "settle"))
+        while (is_end := number == self._limits.get((lane, number // PASS))) or (lane, number) in self._finished:
+            number += PASS - number % PASS if is_end else 1
+        self._settled[lane] = number
+        return {"settled": number, "last_left_out": self.left_out}
+
+    def _draw(self, lane, floor, limit, settled, rank):
         with self._lock:
             key = lane, floor // PASS
             if lane:
                 limit = self._limits[key] = min((each for each in (limit, self._limits.get(key, -1)) if each >= 0), default=-1)
-            if self._returned.get(key):
-                return self._returned[key].pop(0)
-            number = max(floor, self._next.get(key, 0))
+            number = max(floor, self._next.setdefault(key, settled))
+            for each in self._returned.get(key, ()):
+                if self.suspects.get(each) != rank or 0 <= limit <= number:
+                    self._returned[key].remove(each)
+                    return each
             if 0 <= limit <= number:
                 return -2
             self._next[key] = number + 1
@@ -73,7 +103,9 @@ class Rota(Dealer):
                         number += 1
                     is_over = 0 <= request["limit"] <= number
                     following = number + (not is_over)
-                    connection.sendall(json.dumps([-2 if is_over else number, settled, -1]).encode() + b"\n")
+                    _reply(connection, number=-2 if is_over else number, settled=settled)
+                elif request["do"] in ("ledger", "settle"):
+                    _reply(connection, settled=max(settled, request["ended"] * (request["do"] == "settle")))
                 elif request["do"] == "receive":
                     received.append(request["number"])
                 elif request["do"] == "undo":

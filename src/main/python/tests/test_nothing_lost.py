@@ -7,6 +7,7 @@ from itertools import chain
 
 import numpy as np
 import pytest
+from dealer import Dealer
 from nets import torch
 
 from laconic._recovery.checkpoint import StateFiles
@@ -46,8 +47,48 @@ def test_a_worker_gets_a_sound_state_again_and_its_steps_are_dealt_again(finishe
 def test_a_worker_whose_accidents_recur_is_named_and_gets_no_more_steps(finished):
     run = finished(accident(when="run.rank"), **AUTO)
     assert sorted(run.values("sound")[0]) == [*range(80)] and run.values("finite") == [[True]] * 2
-    assert run.warnings[2].startswith("Worker 1 ") and "no more steps" in run.warnings[2]
+    assert run.warnings[-1].startswith("Worker 1 ") and "no more steps" in run.warnings[-1]
     assert [run.tallies[rank]["isRetired"] for rank in (0, 1)] == [False, True]
+
+
+@pytest.mark.parametrize(("bad", "factor"), [([0], "torch.nan"), ([9], "1e30"), ([5, 6, 7, 30, 41, 52, 79], "torch.nan")])
+def test_a_batch_that_spoils_twice_is_left_out_and_named(finished, bad, factor):
+    run = finished(accident(f"step in {bad}", factor), **AUTO)
+    assert sorted(run.dealer.done) == sorted({*range(80)} - {*bad}) and run.values("finite") == [[True]] * 2
+    assert sorted(int(each.split()[8][:-1]) for each in run.warnings if each.startswith("The run leaves out the batch of step")) == bad
+    assert not any(each["isRetired"] for each in run.tallies.values())
+
+
+def test_a_run_in_which_every_batch_spoils_ends(finished):
+    run = finished(accident("step > 5"), **AUTO)
+    assert all(each["isRetired"] for each in run.tallies.values()) and len(run.dealer.left_out) <= 16
+
+
+LAST_TURN = """
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    model = nn.Linear(24, 1, bias=False)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    schedule = torch.optim.lr_scheduler.OneCycleLR(optimizer, 0.1, 24)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for epoch in {epochs}:
+            for number in {numbers}:
+                toy.record(number=12 * epoch + number)
+                model.weight.sum().backward()
+                toy.step(optimizer)
+                schedule.step()
+            {after}
+"""
+
+
+@pytest.mark.parametrize("rounds", [4, 8])
+@pytest.mark.parametrize(
+    ("epochs", "numbers", "after"), [("[0]", "run.steps(24)", ""), *(("run.epochs(2)", "run.shard(range(12))", each) for each in ("", "run.average()"))]
+)
+def test_steps_that_travel_at_a_stop_come_again_also_after_their_loop(new_run, epochs, numbers, after, rounds):
+    run = new_run(LAST_TURN.format(epochs=epochs, numbers=numbers, after=after), delay=-1, fragments=12).start().train(rounds).stop()
+    run.dealer, run.rounds = Dealer(), [{}] * rounds
+    run.start(returning=True).train().finish()
+    assert run.codes == {0: 0, 1: 0} and sorted(chain(*run.values("number"))) == [*range(24)]
 
 
 def test_without_a_dealer_the_lost_steps_are_counted(finished):

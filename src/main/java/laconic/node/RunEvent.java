@@ -8,6 +8,7 @@ public sealed interface RunEvent
                 RunEvent.Understood,
                 RunEvent.Exit,
                 RunEvent.Refused,
+                RunEvent.Untrained,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -30,6 +31,9 @@ public sealed interface RunEvent
 
     /** The run ends because a script is refused, and no worker has taken a step under this hub. */
     record Refused(String text) implements RunEvent {}
+
+    /** The dealers' numbers that the final model lacks, over the whole run. */
+    record Untrained(long lost, long leftOut) implements RunEvent {}
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}

@@ -480,7 +480,7 @@ public final class Recorder implements Consumer<Report> {
         if (script.tally() != null && finished != null && finished.isDeserted()) {
             steps = StepCount.of(
                     script.tally(),
-                    Setbacks.batches(script.troubles(), true),
+                    script.untrained(),
                     setbacks.rowsTrained(),
                     finished.cause() == Report.Finished.Cause.EARLY);
             setbacks = setbacks.and(steps.shortfall());

@@ -40,6 +40,7 @@ final class ScriptRecord {
     private String pace;
     private String refusal;
     private Tally tally;
+    private RunEvent.Untrained untrained = new RunEvent.Untrained(0, 0);
     private int exitCode;
     private boolean progressBegun;
 
@@ -62,6 +63,8 @@ final class ScriptRecord {
             validations.add(report.worker(), validation);
         } else if (event instanceof Tally ofAll) {
             tally = ofAll;
+        } else if (event instanceof RunEvent.Untrained counted) {
+            untrained = counted;
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             String name = RunDirectory.SCRIPT_OUTPUT;
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
@@ -114,6 +117,10 @@ final class ScriptRecord {
     /** Null unless the scripts have ended the run. */
     Tally tally() {
         return tally;
+    }
+
+    RunEvent.Untrained untrained() {
+        return untrained;
     }
 
     /** As {@link RunEvent.Refused}; null for none. */

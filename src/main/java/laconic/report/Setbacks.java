@@ -71,7 +71,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
     }
 
     /** The batches that all dealers of a run have missed, or have dealt twice. */
-    static long batches(Collection<RunEvent.Trouble> events, boolean areMissed) {
+    private static long batches(Collection<RunEvent.Trouble> events, boolean areMissed) {
         return only(events, RunEvent.Batches.class)
                 .mapToLong(each -> each.areMissed() == areMissed ? each.more() : 0)
                 .sum();

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import laconic.node.RunEvent;
 import laconic.node.Tally;
 
 /**
@@ -15,23 +16,24 @@ import laconic.node.Tally;
 record StepCount(long asked, long trained, List<String> causes) {
 
     /**
-     * @param missed the numbers that the dealers could not deal again
      * @param rowsTrained as in {@link Setbacks}
      * @param isEarly whether the scripts have chosen to end before their last step
      */
-    static StepCount of(Tally tally, long missed, OptionalDouble rowsTrained, boolean isEarly) {
+    static StepCount of(Tally tally, RunEvent.Untrained untrained, OptionalDouble rowsTrained, boolean isEarly) {
         List<String> causes = new ArrayList<>();
-        long late = (long) Math.ceil(missed / tally.numbersInStep());
+        long late = (long) Math.ceil(untrained.lost() / tally.numbersInStep());
+        long bad = (long) Math.ceil(untrained.leftOut() / tally.numbersInStep());
         long spoiled = (long) Math.ceil(tally.lost());
         add(
                 causes,
                 isEarly ? 0 : tally.asked() - tally.reached(),
                 "never taken, because the scripts have ended at step " + tally.reached());
         add(causes, late, "lost when all workers had left their loop");
+        add(causes, bad, "left out for a NaN or an infinity");
         add(causes, spoiled, "not finite");
         return new StepCount(
                 tally.asked(),
-                Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - spoiled),
+                Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - bad - spoiled),
                 causes);
     }
 

@@ -33,10 +33,9 @@ class DealChannel:
         with self._lock, suppress(OSError):  # The main channel notices that the JVM is gone.
             self._connection.sendall(json.dumps({"do": do, "lane": lane, **fields}).encode() + b"\n")
 
-    def draw(self, lane: int, floor: int, limit: int, settled: int, ended: int) -> tuple[int, int, int]:
-        """A number, `WAIT` or `OVER`; the number below which all are in the common model; and the pass's limit as the dealer knows it."""
+    def ask(self, do: str, lane: int, **fields: Any) -> dict[str, Any]:
+        """The reply; empty if the JVM is gone."""
         with self._lock, suppress(OSError, ValueError):
-            self.tell("draw", lane, floor=floor, limit=limit, settled=settled, ended=ended)
-            number, settled, found = json.loads(self._replies.readline())
-            return number, settled, found
-        return WAIT, settled, NO_LIMIT
+            self.tell(do, lane, **fields)
+            return dict(json.loads(self._replies.readline()))
+        return {}

@@ -166,7 +166,8 @@ class Loop:
         if self.sharing.dealt_to:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
-            self.pace = self.recovery.pace = self.resumption.pace = OwnPace(lanes, timeline, self.position)
+            self.pace = OwnPace(lanes, timeline, self.position)
+            self.recovery.follow(self.pace)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
         if request:
@@ -248,7 +249,7 @@ class Loop:
             "loop": True,
             "batches": self.interface == "laconic.steps",
             "range": self._ranges.length,
-            "loop_protocol": 2,
+            "loop_protocol": 3,
             "float64": self.trained.has_float64,
             **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
         }
@@ -372,6 +373,10 @@ class Loop:
             self.position.step += 1
         self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
+        if self._accidents.has_step_spoiled():
+            self.position.unfinished = "iteration"
+            self.rounds.exchange_now()
+            self._exchanged()
 
     def average(self, waits: bool = True, leaves: bool = False, mark: int = 0) -> int:
         """Gives the script the common model now, buffers included. See `Meetings.average`. Takes and returns `Meetings.mark`."""
@@ -380,8 +385,6 @@ class Loop:
         self._meetings.mark = mark
         self.averages.complete()
         self._meetings.average(waits, leaves)
-        if self.pace:
-            self.pace.lanes.on_meeting()
         highest, self._meetings.mark = self._meetings.mark, 0
         return highest
 
@@ -414,7 +417,6 @@ class Loop:
             if self.pace:
                 self.pace.timeline.finish()
                 self.pace.lanes.leave()
-                self.pace.lanes.on_meeting()
             else:
                 self._checks.check_schedules(self.position.step)
             self.position.unfinished = "nothing"

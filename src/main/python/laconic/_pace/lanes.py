@@ -6,6 +6,7 @@ import threading
 import time
 from collections import deque
 from dataclasses import asdict, dataclass, replace
+from functools import partial
 from typing import Any, Callable
 
 from laconic._channel import group
@@ -23,6 +24,15 @@ STEPS, FIRST_LOADER = 0, 1
 IDLE_SECONDS = 0.5
 """After so long a wait for a number, the loop takes part in rounds without steps."""
 
+SETTLING_TURNS = 100
+"""A pass counts as settled so long after its end. A number that a script has given back by `break` may never be trained."""
+
+LEDGER = "settled", "trained", "left_out"
+"""The fields of a lane that the dealer sets. `Ledger.java` describes them."""
+
+Dealt = tuple[int, int]
+"""A lane, and a dealer's number."""
+
 
 @dataclass
 class Lane:
@@ -30,8 +40,11 @@ class Lane:
 
     current: int = 0  # the open pass, or else the next one
     reached: int = 0  # the index after the highest one that the script has received in that pass
-    settled: int = 0  # the dealer's number below which all are in the common model
     ended: int = 0  # the dealer's number after the last pass that the script has read to its end
+    asked: int = 0  # how many numbers such passes had
+    settled: int = 0
+    trained: int = 0
+    left_out: int = 0
 
 
 class Lanes:
@@ -46,7 +59,13 @@ class Lanes:
         self._turns: dict[int, int] = {}  # by lane, the last number that was drawn in turn
         self._received: dict[int, int] = {}  # by lane, how many of the dealer's numbers this process has received
         self._travelling: deque[tuple[int, dict[int, int]]] = deque()  # the merge by which these counts are in the common model
-        self._merged: dict[int, int] = {}  # by lane, how many of them are in the common model
+        self._unsent: dict[int, deque[int]] = {}  # by lane, the last of those numbers, which are not in the common model yet
+        self._in_step: set[Dealt] = set()  # those that the script has received since its last step
+        self._floors: dict[int, int] = {}  # by lane, the dealer's first number of the open pass
+        self.suspects: set[Dealt] = set()  # the drawn numbers that were in an accident
+        self.left_out: set[Dealt] = set()
+        self.on_over: Callable[[int, Callable[[], bool]], None] = lambda *_: None
+        """Gets the lane of a pass that has no more numbers, and a test of whether that pass is settled."""
         self._merges, self._fragments = 0, 1
 
     def __getitem__(self, lane: int) -> Lane:
@@ -74,26 +93,38 @@ class Lanes:
         if group.current.size > 1 and not self.is_training_thread:
             raise UsageError('with pace="own" and several processes, read run.shard(…) in the training\'s thread, not in another one')
         first, since = self[lane].current * PASS, time.monotonic()
-        self._received.setdefault(lane, 0)
-
-        def drawn() -> tuple[int, int, int, bool]:
-            assert self._channel
-            reply = self._channel.draw(lane, first + floor, NO_LIMIT if count is None else first + count, self[lane].settled, self[lane].ended)
-            return *reply, time.monotonic() - since > IDLE_SECONDS
-
+        self._open(lane)
+        self._floors.setdefault(lane, first + floor)
         with self._rounds.waiting(self.is_training_thread):
             while not self._connection.ended:
-                number, settled, found, is_late = group.current.from_leader(drawn)
-                self[lane].settled = max(self[lane].settled, settled)
+                reply = self._ask("draw", lane, since, floor=first + floor, limit=NO_LIMIT if count is None else first + count)
+                number, found = int(reply.get("number", WAIT)), reply.get("limit", NO_LIMIT)
                 self.found[lane] = 0 if found == NO_LIMIT else found - first
+                self.suspects.update([(lane, number)] * reply.get("suspect", False))
+                if number == OVER and self.is_training_thread and self.may_exchange:
+                    self.on_over(lane, partial(self._is_settled, lane, first + (self.found[lane] or count or PASS), self._merges))
                 if number != WAIT:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
-                if is_late and self.is_training_thread and self.may_exchange:
+                if reply["is_late"] and self.is_training_thread and self.may_exchange:
                     self._rounds.idle()
         self.found[lane] = 0
         return None
+
+    def _ask(self, do: str, lane: int, since: float, **fields: Any) -> dict[str, Any]:
+        def asked() -> dict[str, Any]:
+            assert self._channel
+            return {**self._channel.ask(do, lane, **vars(self[lane]), **fields), "is_late": time.monotonic() - since > IDLE_SECONDS}
+
+        reply = group.current.from_leader(asked)
+        if reply.get("settled", 0) > self[lane].settled:
+            vars(self[lane]).update({key: reply[key] for key in LEDGER})
+        self.left_out.update((lane, number) for number in reply.get("last_left_out", ()))
+        return reply
+
+    def _is_settled(self, lane: int, end: int, since: int) -> bool:
+        return self[lane].settled >= end or self._merges - since > SETTLING_TURNS * self._rounds.fragments
 
     def _draw_in_turn(self, lane: int, floor: int, count: int | None) -> int | None:
         sharing = self._connection.sharing
@@ -106,40 +137,74 @@ class Lanes:
         """The script gets a batch."""
         self[lane].reached = max(self[lane].reached, index + 1)
         if lane in self._received and index % together == 0:
+            number = self[lane].current * PASS + index // together
             self._received[lane] += 1
-            self._tell("receive", lane, number=self[lane].current * PASS + index // together, **self._position())
+            self._unsent[lane].append(number)
+            self._in_step.add((lane, number))
+            self._tell("receive", lane, number=number, **self._position())
+
+    def take_step(self) -> set[Dealt]:
+        """The numbers that the script has received since the last call."""
+        taken, self._in_step = self._in_step, set()
+        return taken
+
+    def unsent(self) -> set[Dealt]:
+        return {(lane, number) for lane, numbers in self._unsent.items() for number in numbers}
 
     def close(self, lane: int, count: int | None) -> None:
         """The script has left the lane's pass. count: of its numbers, if the workers have drawn all."""
+        floor = max(self._floors.pop(lane, self[lane].current * PASS), self[lane].ended)
+        self._in_step = {each for each in self._in_step.copy() if each[0] != lane}
         if count is not None:
             self[lane].ended = self[lane].current * PASS + count
+            self[lane].asked += max(0, self[lane].ended - floor) * (self._rounds.delay == AUTO)
         if lane != STEPS:
             self.enter(lane, self[lane].current + 1)
         self._turns.pop(lane, None)
-        self._tell("close", lane, floor=self[lane].current * PASS, ended=self[lane].ended)
+        self._tell("close", lane, floor=self[lane].current * PASS, **vars(self[lane]))
 
-    def give_back(self, lane: int, most: int) -> None:
+    def give_back(self, lane: int, most: int, **fields: list[int]) -> None:
         """Has the last numbers that the script has received dealt again, unless they are in the common model."""
-        count = min(most, self._received.get(lane, 0) - self._merged.get(lane, 0))
+        count = min(most, len(self._unsent.get(lane, ())))
         if count:
             self._received[lane] -= count
+            for _ in range(count):
+                self._unsent[lane].pop()
             for _, counts in self._travelling:
                 counts[lane] = min(counts.get(lane, 0), self._received[lane])
-            self._tell("undo", lane, count=count)
+            self._tell("undo", lane, count=count, **fields)
 
-    def give_back_all(self) -> None:
+    def give_back_all(self, suspects: set[Dealt], left_out: set[Dealt]) -> None:
         """The script's last steps are lost."""
+        self.left_out |= left_out
         for lane in self._received:
-            self.give_back(lane, PASS)
+            self.give_back(lane, PASS, suspects=[n for at, n in suspects if at == lane], bad=[n for at, n in left_out if at == lane])
 
-    def on_meeting(self) -> None:
-        """All workers' steps are in the common model."""
-        for lane in self._lanes.values():
-            lane.settled = max(lane.settled, lane.ended)
+    def on_meeting(self, is_last: bool) -> None:
+        """All workers' steps are in the common model. Waits a moment for the dealer's count of the passes that have ended."""
+        for lane, each in self._lanes.items():
+            if self._rounds.delay != AUTO:
+                each.settled = max(each.settled, each.ended)
+            elif lane in self._received and (is_last or self._is_settling(lane)):
+                self._tell_merged(lane, self._received[lane])
+                self._ask("settle", lane, 0)
+
+    def _is_settling(self, lane: int) -> bool:
+        return lane not in self._floors and self[lane].settled < self[lane].ended
+
+    def _tell_merged(self, lane: int, count: int) -> None:
+        while len(self._unsent[lane]) > self._received[lane] - count:
+            self._unsent[lane].popleft()
+        self._tell("merged", lane, count=count)
 
     def leave(self) -> None:
-        for lane in self._received:
-            self._tell("leave", lane)
+        for lane in self._lanes if self._rounds.delay == AUTO else ():  # A script that has resumed behind its loop has drawn nothing.
+            self._open(lane)
+            self._tell("leave", lane, **vars(self[lane]))
+
+    def _open(self, lane: int) -> None:
+        self._unsent.setdefault(lane, deque())
+        self._received.setdefault(lane, 0)
 
     def _tell(self, do: str, lane: int, **fields: Any) -> None:
         if self._channel and lane in self._received:
@@ -155,8 +220,9 @@ class Lanes:
         self._at_merge = {lane: replace(each) for lane, each in list(self._lanes.items())}
         while self._travelling and self._travelling[0][0] <= self._merges:
             for lane, count in self._travelling.popleft()[1].items():
-                self._merged[lane] = count
-                self._tell("merged", lane, count=count)
+                self._tell_merged(lane, count)
+        for lane in filter(self._is_settling, list(self._received)):  # No draw brings its ledger.
+            self._ask("ledger", lane, 0)
         if self._fragments != self._rounds.fragments:  # The new fragments need a whole turn.
             self._fragments = self._rounds.fragments
             self._travelling = deque((self._merges + self._fragments, counts) for _, counts in self._travelling)
@@ -168,13 +234,16 @@ class Lanes:
     def unsettle(self) -> None:
         """Forgets what was settled since the last merge. Those numbers may be only in a model that this worker lacks."""
         for lane, then in self._at_merge.items():
-            self[lane].settled = then.settled
+            vars(self[lane]).update({key: vars(then)[key] for key in LEDGER})
 
     def saved(self) -> dict[int, dict[str, int]]:
         return {lane: asdict(each) for lane, each in self._lanes.items()}
 
     def restore(self, saved: dict[int, dict[str, int]]) -> None:
         """The script reads its open passes anew, so the numbers in its loaders go back."""
-        self._lanes, self._turns = {lane: Lane(**each) for lane, each in saved.items()}, {}
+        self._lanes, self._turns, self._floors = {lane: Lane(**each) for lane, each in saved.items()}, {}, {}
+        for lane, each in self._lanes.items():
+            if "trained" not in saved[lane]:  # Releases up to d744de27 have not counted. The count begins with the open pass.
+                each.trained = max(0, each.settled - max(each.ended, each.current * PASS))
         for lane in self._received:
             self._tell("close", lane, floor=0)

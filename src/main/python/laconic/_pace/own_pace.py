@@ -53,6 +53,9 @@ class OwnPace:
         self._open: dict[int, Pass] = {}
         self._leading: Pass | None = None
 
+    def is_leading(self, lane: int) -> bool:
+        return self._leading is not None and self._leading.lane == lane
+
     def is_past(self, phase: int, stop: int) -> bool:
         """Whether a loop over `run.steps` is over, as after a restart in a later one."""
         if phase in self.phases.broken and phase < self.phases.last:

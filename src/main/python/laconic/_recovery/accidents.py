@@ -1,16 +1,26 @@
-"""Decides what becomes of a worker whose state is not finite, and of its lost steps."""
+"""Decides what becomes of a worker whose state is not finite, of its lost steps, and of the batch that has caused the accident.
+
+A report finds an accident some steps late, so the dealer gives all unsent batches to another worker as **suspects**. That worker looks at
+its whole state after each of them. A suspect that spoils it, too, is left out, and neither accident counts against its worker.
+"""
 
 from __future__ import annotations
 
 from collections import deque
 from typing import Callable
 
-from laconic._pace.lanes import Lanes
+from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
 from laconic._recovery.checkpoint import SavedState
-from laconic._recovery.soundness import ACCIDENTS_MAX, Soundness
+from laconic._recovery.soundness import Soundness
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds
 from laconic._script.position import Position
+
+ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
+"""A worker is given up at its third accident, unless it has taken so many sound steps between two of them."""
+
+BLAMES_MAX, STEPS_FOR_BLAME = 8, 10
+"""A worker may blame so many accidents on batches, and one more for so many sound steps. In a diverged run every batch looks bad."""
 
 
 class Accidents:
@@ -19,41 +29,71 @@ class Accidents:
         self.lanes: Lanes | None = None  # with `pace="own"`
         self.lost_steps = 0  # those that nobody takes again
         self._turn: deque[int] = deque()  # the steps of each round in the last turn
+        self._accidents: list[set[Dealt]] = []  # the suspects of each recent one
+        self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
+        self._sound_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
+        self._is_given_up = False
 
     @property
-    def _is_dealt(self) -> bool:
-        return self.lanes is not None and self._rounds.delay == AUTO
+    def _dealer(self) -> Lanes | None:
+        return self.lanes if self._rounds.delay == AUTO else None
 
     @property
     def is_retired(self) -> bool:
         """Whether the other workers take this one's steps from now on. Without a dealer, the server leaves out its reports instead."""
-        return self._is_dealt and self._soundness.is_given_up
+        return self._dealer is not None and self._is_given_up
+
+    def has_step_spoiled(self) -> bool:
+        """Call it after each step. It waits for a GPU, and so looks only after a suspect or a recent accident. If true, report at once."""
+        if lanes := self._dealer:
+            batches = lanes.take_step()
+            if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._soundness.is_all_sound():
+                self._culprits = batches
+            else:
+                self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
+        return self._culprits is not None
 
     def heals(self) -> bool:
         """As `Events.heals`."""
-        self._turn.append(self._rounds.taken)
+        taken, lanes, culprits, self._culprits = self._rounds.taken, self._dealer, self._culprits, None
+        self._turn.append(taken)
         while len(self._turn) > self._rounds.fragments:
             self._turn.popleft()
-        if self._soundness.is_sound(self._rounds.taken):
+        if culprits is None and self._soundness.is_report_sound():
+            self._sound_steps += taken
             return False
-        steps = sum(self._turn)
+        self._accidents *= self._sound_steps < FORGOTTEN_AFTER
+        steps, self._sound_steps = sum(self._turn), 0
         self._turn.clear()
-        if self.lanes and self._is_dealt:
-            self.lanes.give_back_all()
-        else:
+        if not lanes:
             self.lost_steps += steps
-        heals = self._is_dealt or not self._soundness.is_given_up
-        if heals:
+            self._count(set(), f"its last {steps} steps are lost")
+        elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
+            self._blames -= 1
+            lanes.give_back_all(set(), left_out=bad)
+            self._connection.warn(f"The run leaves out {', '.join(map(_name, sorted(bad)))}, which has twice given a NaN or an infinity.")
+        else:
+            suspects = culprits or lanes.unsent()
+            lanes.give_back_all(suspects, left_out=set())
+            self._count(suspects, "its last steps are dealt again")
+        if heals := lanes is not None or not self._is_given_up:
             self._soundness.heal(self._last_saved())
-        if self._soundness.accidents <= ACCIDENTS_MAX:
-            self._warn(steps)
         return heals
 
-    def _warn(self, steps: int) -> None:
+    def _count(self, suspects: set[Dealt], fate: str) -> None:
+        """An earlier accident counts once its suspects are settled, and none of them is left out."""
+        lanes, was_given_up = self.lanes, self._is_given_up
+        earlier = [each for each in self._accidents[-BLAMES_MAX:] if not (lanes and each & lanes.left_out)]
+        counted = 1 + sum(not lanes or all(number < lanes[lane].settled for lane, number in each) for each in earlier)
+        self._accidents, self._is_given_up = [*earlier, suspects], counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX
         found = f"Worker {self._connection.sharing.worker} has a NaN or an infinity in its weights or moments at step {self._position.step}"
-        if self._soundness.is_given_up:
-            fate = "It gets no more steps" if self._is_dealt else "Its updates are left out from now on"
-            self._connection.warn(f"{found}, for the third time. {fate}: look at its data, its GPU, and the learning rate.")
-        else:
-            fate = "its last steps are dealt again" if self._is_dealt else f"its last {steps} steps are lost"
+        if not self._is_given_up:
             self._connection.warn(f"{found}. It has returned to the common model and to sound moments, and {fate}.")
+        elif not was_given_up:
+            fate = "It gets no more steps" if self._dealer else "Its updates are left out from now on"
+            self._connection.warn(f"{found}, after {len(earlier)} such accidents. {fate}: look at its data, its GPU, and the learning rate.")
+
+
+def _name(batch: Dealt) -> str:
+    lane, number = batch
+    return f"the batch of step {number}" if lane == STEPS else f"batch {number % PASS} of pass {number // PASS} (both count from 0)"

@@ -25,6 +25,7 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._recovery import checkpoint, moments
 from laconic._recovery.checkpoint import SavedState, StateFiles
+from laconic._recovery.pass_ends import PassEnds
 from laconic._recovery.resumption import Resumption
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection, Request
@@ -76,29 +77,51 @@ class Recovery:
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
-        self.multiples = Multiples()
+        self.multiples, self._pass_ends = Multiples(), PassEnds()
         peers.topics["moments"] = self._state_for_peer
 
-    def _saved(self) -> SavedState:
-        buffers, pace = self._buffers, self.pace and self.pace.saved()
+    def follow(self, pace: OwnPace) -> None:
+        def on_over(lane: int, is_settled: Callable[[], bool]) -> None:
+            if pace.is_leading(lane) and self._saves and self._has_current_state() and not self._objects.sharded:
+                self._pass_ends.add(is_settled, self._place())
+
+        def on_met(is_last: bool) -> None:
+            pace.lanes.on_meeting(is_last)
+            if is_last:
+                self._pass_ends.clear()
+
+        self.pace = self.resumption.pace = pace
+        pace.lanes.on_over, self._meetings.on_met = on_over, on_met
+
+    def _place(self) -> SavedState:
+        """The part of the state that belongs to the script's position."""
         return {
+            "pace": self.pace and self.pace.saved(),  # It moves the position, and so comes first.
+            "position": asdict(self._position),
+            "loaders": self._admitted.saved(),
+            "multiples": self.multiples.told,
+            "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
+            "settings": self.resumption.settings.saved(),
+            "groups": self._objects.groups(),
+            "requires_grad": [p.requires_grad for p in self._objects.tensors],
+        }
+
+    def _saved(self) -> SavedState:
+        return self._pass_ends.rewound(self._current())
+
+    def _current(self) -> SavedState:
+        buffers = self._buffers
+        return {
+            **self._place(),
             "round": self._connection.round,
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
             "fragments": self._rounds.fragments,
-            "position": asdict(self._position),
             "surplus": self._rounds.level.surplus,
-            "pace": pace,
             "newest_first": self._objects.newest_first,
-            "loaders": self._admitted.saved(),
-            "multiples": self.multiples.told,
-            "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
             "places": sorted(self._objects.places.known),
-            "settings": self.resumption.settings.saved(),
-            "groups": self._objects.groups(),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
-            "requires_grad": [p.requires_grad for p in self._objects.tensors],
             "averaging": self._meetings.is_averaging,
             "drawn": self.rng_states or generators.states(),
         }
@@ -195,7 +218,7 @@ class Recovery:
         resuming = self._state.target and self.resumption.restored["round"] == self._connection.round  # as when all workers restart
         if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._has_current_state() or resuming):
             return {"left": True} if self._state.is_in(Phase.LEFT) else None
-        saved: SavedState = {**(self.resumption.restored if resuming else self._saved()), **checkpoint.WITHOUT_RANK}
+        saved: SavedState = {**(self.resumption.restored if resuming else self._current()), **checkpoint.WITHOUT_RANK}
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
@@ -370,6 +393,7 @@ class Recovery:
         self.resumption.restored = saved
         target = checkpoint.position_of(saved)
         self._state.on_loaded(target)
+        self._pass_ends.clear()
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._saved_step = self.merged_step = target.step
         self._rounds.level.surplus = saved.get("surplus", 0)

@@ -17,9 +17,6 @@ from laconic._exchange.exchange import Exchange
 from laconic._pace.averages import Averages
 from laconic._script.saved_objects import SavedObjects
 
-ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
-"""A worker is given up at its third accident, unless it has taken so many sound steps between two of them."""
-
 
 class Soundness:
     def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
@@ -27,7 +24,7 @@ class Soundness:
         self._exchange, self._objects, self._buffers, self._averages = exchange, objects, buffers, averages
         self._eager = {name for name, each in objects.optimizers.items() if each.state}  # These make their state only once, as Adagrad.
         self._maxima: list[float] = []
-        self._looks = self._sound_steps = self.accidents = 0
+        self._looks = 0
 
     def look_at_moments(self, downloads: _device.Downloads) -> None:
         """Each report takes another parameter. An infinite second moment leaves the weights finite, but stops their training."""
@@ -36,17 +33,15 @@ class Soundness:
         for tensor in _moments(states[self._looks % len(states)]) if states else ():
             downloads.add(tensor.amax(), lambda each: self._maxima.append(float(each)))
 
-    def is_sound(self, steps: int) -> bool:
-        """Call it after the report's downloads. steps: those of the round."""
-        if all(self._exchange.trained.on_holders(lambda: self._exchange.is_finite and all(map(math.isfinite, self._maxima)))):
-            self._sound_steps += steps
-            return True
-        self.accidents, self._sound_steps = 1 + self.accidents * (self._sound_steps < FORGOTTEN_AFTER), 0
-        return False
+    def is_report_sound(self) -> bool:
+        """Call it after the report's downloads."""
+        return all(self._exchange.trained.on_holders(lambda: self._exchange.is_finite and all(map(math.isfinite, self._maxima))))
 
-    @property
-    def is_given_up(self) -> bool:
-        return self.accidents >= ACCIDENTS_MAX
+    def is_all_sound(self) -> bool:
+        """Looks at all weights and moments."""
+        trained = self._exchange.trained
+        moments = [moment for each in self._objects.optimizers.values() for state in each.state.values() for moment in _moments(state)]
+        return all(trained.on_holders(lambda: _are_finite(each.sum(dtype=torch.float32) for each in [*trained.tensors(), *moments])))
 
     @torch.no_grad()
     def heal(self, saved: Mapping[str, Any]) -> None:

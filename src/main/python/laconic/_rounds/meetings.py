@@ -8,7 +8,7 @@ from __future__ import annotations
 
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any
+from typing import Any, Callable
 
 from laconic._rounds.buffer_rounds import BufferRounds, Occasion
 from laconic._rounds.connection import Connection
@@ -31,6 +31,7 @@ class Meetings:
         self._waiting: Status = {}
         self.mark = 0
         """With `pace="own"`, the step for which this worker comes to a meeting; afterwards the highest of all workers. Else 0."""
+        self.on_met: Callable[[bool], None] = lambda _: None  # all steps are in the common model; learns whether they were the last
         self._gathers = 0, 0  # a round, and this worker's gathers in it
 
     @property
@@ -63,6 +64,8 @@ class Meetings:
                 self._wait_for_others(leaves)
             else:
                 self._send_owed(leaving=0)
+            if not connection.ended:
+                self.on_met(False)
             rounds.take_common()
             self._buffers.load_for_meeting()
 
@@ -78,6 +81,8 @@ class Meetings:
             if (rounds.delay == AUTO or connection.sharing.dealt_to) and not connection.ended:
                 rounds.undo_changes()
                 self._wait_for_others(leaves=True)
+                if not connection.ended:
+                    self.on_met(True)
             else:
                 self._send_owed(leaving=1)
             self._waiting = {"since": connection.round + 1, "leaves": True}

@@ -35,6 +35,8 @@ def end(scheduler: Any) -> int | None:
 
 
 def advance(scheduler: Any, target: int) -> None:
+    if target < count(scheduler) == getattr(scheduler, "total_steps", None):  # The script repeats a step after the schedule's last one.
+        scheduler.last_epoch = target - 1
     steps = min(target, getattr(scheduler, "total_steps", None) or target) - count(scheduler)  # OneCycleLR refuses a further step.
     if steps > 0 and count(scheduler) == 0:
         with warnings.catch_warnings():
@@ -129,10 +131,10 @@ def _assign(group: dict[str, Any], key: str, value: Any) -> None:
     group[key] = group[key].fill_(value) if torch.is_tensor(group[key]) else value
 
 
-def copied(value: Any) -> Any:
-    """Copies containers and tensors, and shares all other objects."""
+def copied(value: Any, tensors: bool = True) -> Any:
+    """Copies containers, and tensors if asked to. It shares all other objects."""
     if isinstance(value, torch.Tensor):
-        return value.clone()
+        return value.clone() if tensors else value
     if type(value) is dict:
-        return {key: copied(each) for key, each in value.items()}
-    return [copied(each) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value
+        return {key: copied(each, tensors) for key, each in value.items()}
+    return [copied(each, tensors) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalDouble;
+import laconic.node.RunEvent;
 import laconic.node.Tally;
 import org.junit.jupiter.api.Test;
 
@@ -13,7 +14,8 @@ class StepCountTest {
     void aShortfallNamesEachCause() {
         Tally tally = Tally.of(List.of(new Tally(600, 580, 1, 4, false), new Tally(600, 90, 0, 1, true)));
 
-        assertThat(StepCount.of(tally, 9, OptionalDouble.empty(), false).shortfall())
+        assertThat(StepCount.of(tally, new RunEvent.Untrained(9, 0), OptionalDouble.empty(), false)
+                        .shortfall())
                 .containsExactly(
                         "Only 576 of 600 steps have reached the model: 20 were never taken, because the scripts have ended at step 580;"
                                 + " 3 were lost when all workers had left their loop; 1 was not finite.");
@@ -21,7 +23,8 @@ class StepCountTest {
 
     @Test
     void earlyStoppingIsCountedButIsNoSetback() {
-        assertThat(StepCount.of(new Tally(600, 200, 0, 1, false), 0, OptionalDouble.empty(), true))
+        assertThat(StepCount.of(
+                        new Tally(600, 200, 0, 1, false), new RunEvent.Untrained(0, 0), OptionalDouble.empty(), true))
                 .isEqualTo(new StepCount(600, 200, List.of()));
     }
 }

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import laconic.loop.deal.Dealer;
 import laconic.loop.deal.Hand;
+import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 
 /**
@@ -70,7 +71,8 @@ final class DealSimulation {
         length = 300 + random.nextInt(200);
         isStream = random.nextInt(4) == 0;
         for (int worker = 0, count = 2 + random.nextInt(3); worker < count; worker++) {
-            Script script = new Script(worker, (worker == 0 ? 100 : 100 + random.nextInt(500)) * MILLIS, 0, 0);
+            Script script =
+                    new Script(worker, (worker == 0 ? 100 : 100 + random.nextInt(500)) * MILLIS, 0, Ledger.EMPTY);
             scripts.add(script);
             speeds += 1e9 / script.step;
             after(trouble == Trouble.DEPARTURES && worker > 1 ? random.nextInt(20) * SECONDS : 0, script::start);
@@ -112,7 +114,7 @@ final class DealSimulation {
                     () -> replace(
                             script.worker,
                             scripts.get(0).epoch,
-                            scripts.get(0).hand.settled()));
+                            scripts.get(0).hand.board().ledger()));
         }
     }
 
@@ -121,16 +123,16 @@ final class DealSimulation {
         missedByEarlierDealers += dealer.missed();
         dealer = new Dealer(Numbers.Lane.BATCHES);
         int epoch = scripts.stream().mapToInt(each -> each.epoch).max().orElseThrow();
-        long settled = scripts.get(0).hand.settled();
-        if (ofAll && settled >> Integer.SIZE == epoch) {
+        Ledger ledger = scripts.get(0).hand.board().ledger();
+        if (ofAll && ledger.settled() >> Integer.SIZE == epoch) {
             scripts.forEach(each -> each.isDead = true);
-            List.copyOf(scripts).forEach(each -> replace(each.worker, epoch, settled));
+            List.copyOf(scripts).forEach(each -> replace(each.worker, epoch, ledger));
         }
     }
 
-    private void replace(int worker, int epoch, long settled) {
+    private void replace(int worker, int epoch, Ledger ledger) {
         if (scripts.get(worker).isDead) {
-            scripts.set(worker, new Script(worker, scripts.get(worker).step, epoch, settled));
+            scripts.set(worker, new Script(worker, scripts.get(worker).step, epoch, ledger));
             scripts.get(worker).start();
         }
     }
@@ -163,12 +165,12 @@ final class DealSimulation {
         boolean isLeaving;
         boolean isDead;
 
-        Script(int worker, long step, int epoch, long settled) {
+        Script(int worker, long step, int epoch, Ledger ledger) {
             this.worker = worker;
             this.step = step;
             this.epoch = epoch;
             fetchesAhead |= prefetch > 1;
-            hand = new Hand(random.nextLong(), Numbers.Lane.BATCHES, settled);
+            hand = new Hand(random.nextLong(), Numbers.Lane.BATCHES, ledger);
         }
 
         void start() {
@@ -197,7 +199,7 @@ final class DealSimulation {
         private void answer(Hand.Note note) {
             Hand.Board board = isDead ? null : dealer.answer(worker, note, now);
             if (board != null) {
-                checkSettled(board.settled());
+                checkSettled(board.ledger().settled());
                 transmit(this, () -> {
                     isNoteOpen = false;
                     hand.onBoard(board);

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import laconic.loop.deal.Dealer;
 import laconic.loop.deal.Hand;
+import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 import laconic.method.split.SplitRule;
 import org.junit.jupiter.api.Test;
@@ -26,9 +27,9 @@ class DealerTest {
     void theEffectiveWorkersAreAllSpeedsOverTheFastestAndLoseALostWorker() {
         Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
         Hand[] hands = {
-            new Hand(1, Numbers.Lane.BATCHES, 0),
-            new Hand(2, Numbers.Lane.BATCHES, 0),
-            new Hand(3, Numbers.Lane.BATCHES, 0)
+            new Hand(1, Numbers.Lane.BATCHES, Ledger.EMPTY),
+            new Hand(2, Numbers.Lane.BATCHES, Ledger.EMPTY),
+            new Hand(3, Numbers.Lane.BATCHES, Ledger.EMPTY)
         };
         long[] stepMillis = {100, 200, 500};
         for (int worker = 0; worker < hands.length; worker++) {
@@ -60,8 +61,8 @@ class DealerTest {
     @Test
     void aWorkerLearnsTheEndThatAnotherHasFound() {
         Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
-        Hand first = new Hand(1, Numbers.Lane.BATCHES, 0);
-        Hand second = new Hand(2, Numbers.Lane.BATCHES, 0);
+        Hand first = new Hand(1, Numbers.Lane.BATCHES, Ledger.EMPTY);
+        Hand second = new Hand(2, Numbers.Lane.BATCHES, Ledger.EMPTY);
         first.draw(0, 400);
         first.onBoard(dealer.answer(0, first.note(0), 0));
         assertThat(List.of(first.draw(0, 400), first.draw(0, 2))).containsExactly(0L, 1L);
@@ -77,7 +78,7 @@ class DealerTest {
     @Test
     void aNoteThatComesTwiceIsIgnored() {
         Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
-        Hand.Note note = new Hand(1, Numbers.Lane.BATCHES, 0).note(0);
+        Hand.Note note = new Hand(1, Numbers.Lane.BATCHES, Ledger.EMPTY).note(0);
 
         assertThat(dealer.answer(0, note, 0).held()).containsExactly(0L, 1L);
         assertThat(dealer.answer(0, note, 1)).isNull();
@@ -86,7 +87,7 @@ class DealerTest {
     @Test
     void aShorterLoopAfterABreakTakesUpTheNumberThatWasNotTrained() {
         Dealer dealer = new Dealer(Numbers.Lane.STEPS);
-        Hand hand = new Hand(1, Numbers.Lane.STEPS, 0);
+        Hand hand = new Hand(1, Numbers.Lane.STEPS, Ledger.EMPTY);
         hand.receive(next(dealer, hand, 0, 1_000_000), 0);
         hand.undo(1);
         hand.closePass(0);
@@ -100,13 +101,53 @@ class DealerTest {
     void batchesThatAStopHasCutOffTheirPassAreCounted() {
         long second = 1L << Integer.SIZE;
         Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
-        Hand hand = new Hand(1, Numbers.Lane.BATCHES, 7);
-        hand.onEnded(10);
+        Hand hand = new Hand(1, Numbers.Lane.BATCHES, new Ledger(7, 7, 0));
+        hand.onEnded(10, 10);
 
         assertThat(next(dealer, hand, second, second + 10)).isEqualTo(second);
         hand.leave();
         dealer.answer(0, hand.note(0), 0);
         assertThat(dealer.missed()).isEqualTo(3);
+    }
+
+    /** The saved state says that ten numbers are settled, but the workers have reported only seven. */
+    @Test
+    void aNumberCountsAsTrainedOnlyIfAWorkerHasReportedIt() {
+        Dealer dealer = new Dealer(Numbers.Lane.STEPS);
+        Hand hand = new Hand(1, Numbers.Lane.STEPS, new Ledger(10, 7, 0));
+        hand.receive(next(dealer, hand, 0, 11), 0);
+        hand.onEnded(11, 11);
+        dealer.answer(0, hand.note(0), 0);
+        assertThat(dealer.lost()).as("while the last step travels").isEqualTo(4);
+
+        hand.onMerged(1);
+        dealer.answer(0, hand.note(0), 0);
+
+        assertThat(dealer.answer(0, hand.note(0), 0).ledger()).isEqualTo(new Ledger(11, 8, 0));
+        assertThat(dealer.lost()).isEqualTo(3);
+    }
+
+    @Test
+    void aSuspectGoesToAnotherWorkerWhichMayLeaveItOut() {
+        Dealer dealer = new Dealer(Numbers.Lane.STEPS);
+        Hand first = new Hand(1, Numbers.Lane.STEPS, Ledger.EMPTY);
+        Hand second = new Hand(2, Numbers.Lane.STEPS, Ledger.EMPTY);
+        first.receive(next(dealer, first, 0, 9), 0);
+        dealer.answer(1, second.note(0), 0);
+        first.undo(1);
+        first.blame(List.of(0L), List.of());
+        first.onBoard(dealer.answer(0, first.note(0), 0));
+        second.onBoard(dealer.answer(1, second.note(0), 0));
+        assertThat(second.board().suspects()).containsExactly(0L);
+
+        second.receive(second.draw(0, 9), 0);
+        second.undo(1);
+        second.blame(List.of(), List.of(0L));
+        dealer.answer(1, second.note(0), 0);
+
+        assertThat(next(dealer, first, 0, 9)).isEqualTo(1);
+        assertThat(first.board().lastLeftOut()).containsExactly(0L);
+        assertThat(first.board().ledger()).isEqualTo(new Ledger(1, 0, 1));
     }
 
     private static long next(Dealer dealer, Hand hand, long from, long limit) {

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import laconic.compress.Wire;
 import laconic.loop.deal.Hand;
+import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 import laconic.loop.hub.LoopHub;
 import laconic.loop.message.LoopRequest;
@@ -65,8 +66,8 @@ class LoopNodesTest {
     @Test
     void theStepOfAnUnreachableWorkerIsDealtAgainAtOnce() {
         Node hub = new LoopHub(WITHOUT_ROUNDS, PLAN, 1, 0, false, null, null);
-        Hand survivor = new Hand(1, Numbers.Lane.STEPS, 0);
-        assertThat(draw(hub, 1, new Hand(2, Numbers.Lane.STEPS, 0))).isZero();
+        Hand survivor = new Hand(1, Numbers.Lane.STEPS, Ledger.EMPTY);
+        assertThat(draw(hub, 1, new Hand(2, Numbers.Lane.STEPS, Ledger.EMPTY))).isZero();
         assertThat(draw(hub, 0, survivor)).isEqualTo(Hand.WAIT);
 
         hub.onPeers(BitSet.valueOf(new long[] {0b101}), out);

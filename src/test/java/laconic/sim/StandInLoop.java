@@ -14,6 +14,7 @@ import laconic.loop.choice.Calibration;
 import laconic.loop.choice.RoundSettings;
 import laconic.loop.choice.SettingsSchedule;
 import laconic.loop.deal.Hand;
+import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 import laconic.loop.message.Board;
 import laconic.loop.message.LoopRequest;
@@ -43,7 +44,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private static final int MEETINGS = 2;
 
     /** The script's state beside the model's checkpoint. */
-    record Saved(long round, long settled) {}
+    record Saved(long round, Ledger ledger) {}
 
     final SettingsSchedule settings;
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
@@ -70,7 +71,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private Ranges model;
     private long asked;
     private long merged;
-    private long settledAtMerge;
+    private Ledger ledgerAtMerge = Ledger.EMPTY;
     private long busyUntil;
     private long reportedAt;
     private int taken;
@@ -124,7 +125,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         long number = hand.draw(0, limit);
         isAtMeeting = number == Hand.OVER;
         if (isAtMeeting) {
-            hand.onEnded(limit);
+            hand.onEnded(limit, limit);
         } else if (number != Hand.WAIT) {
             hand.receive(number, now);
             travelling.add(number);
@@ -150,14 +151,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     void saveState(long of) {
-        job.saved.put(worker, new Saved(of, settledAtMerge));
+        job.saved.put(worker, new Saved(of, ledgerAtMerge));
     }
 
     /** A round begins. */
     private void open(Ranges x) {
         if (hand == null) {
             Saved saved = job.saved.get(worker);
-            hand = new Hand(process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.settled : 0);
+            hand = new Hand(
+                    process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
         } else {
             double trained = reportedSteps * job.stepNanos[worker] / 1e9;
             settings.onRound(
@@ -171,11 +173,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             travelling.remove();
             hand.onMerged(++merged);
         }
-        settledAtMerge = hand.settled();
+        ledgerAtMerge = hand.board().ledger();
         if (saves) {
             saves = false;
             saveState(round);
-            checkpoints.onKept(new LoopCheckpoints.Kept(round, hand.settled()));
+            checkpoints.onKept(new LoopCheckpoints.Kept(round, ledgerAtMerge.settled()));
         }
         boolean hasArrived = isAtMeeting && !isDeparting && published % 10 > met;
         gathered =
@@ -331,7 +333,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
-        job.saved.put(worker, new Saved(rounds, job.steps));
+        job.saved.put(worker, new Saved(rounds, new Ledger(job.steps, job.steps, 0)));
     }
 
     @Override

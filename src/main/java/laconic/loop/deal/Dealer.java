@@ -50,6 +50,10 @@ public final class Dealer {
     /** By pass, the number after its last one. */
     private final TreeMap<Long, Long> limits = new TreeMap<>();
 
+    /** The numbers that were in an accident, each with its worker. */
+    private final TreeMap<Long, Seat> suspects = new TreeMap<>();
+
+    private Outcomes outcomes = new Outcomes();
     private long next;
 
     /** The highest {@link Hand.Note#ended}. */
@@ -59,6 +63,10 @@ public final class Dealer {
     private long beganNanos;
     private long repeated;
     private long missed;
+
+    /** Those from before the dealing has returned to a checkpoint. */
+    private long missedBefore;
+
     private double effectiveWorkers;
     private long steppedNanos;
 
@@ -93,7 +101,16 @@ public final class Dealer {
         long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
         List<Long> known =
                 List.copyOf(limits.tailMap(Numbers.pass(note.floor())).values());
-        return new Hand.Board(note.count(), Numbers.packed(seat.held), seat.recalled, undrawn, settled, known);
+        suspects.headMap(settled).clear();
+        return new Hand.Board(
+                note.count(),
+                Numbers.packed(seat.held),
+                seat.recalled,
+                undrawn,
+                outcomes.settle(settled),
+                known,
+                seat.held.stream().filter(suspects::containsKey).toList(),
+                outcomes.lastLeftOut());
     }
 
     /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */
@@ -104,8 +121,10 @@ public final class Dealer {
             pool.clear();
             orphans.clear();
             limits.clear();
-            next = note.settled();
+            next = note.ledger().settled();
             ended = 0;
+            missedBefore = missed;
+            outcomes = new Outcomes();
             beganNanos = nanos;
         }
         Seat seat = new Seat(note, nanos);
@@ -146,8 +165,8 @@ public final class Dealer {
     }
 
     private void learn(Seat seat, Hand.Note note) {
-        pool.headSet(note.settled()).clear();
-        next = Math.max(next, note.settled());
+        pool.headSet(note.ledger().settled()).clear();
+        next = Math.max(next, note.ledger().settled());
         ended = Math.max(ended, note.ended());
         if (note.waits() && next < note.floor()) {
             skipTo(note.floor());
@@ -161,6 +180,9 @@ public final class Dealer {
         Numbers.unpacked(note.drawn()).forEach(number -> claim(seat, number, seat.drawn));
         Numbers.unpacked(note.received()).forEach(number -> claim(seat, number, seat.received));
         Numbers.unpacked(note.done()).forEach(number -> claim(seat, number, new TreeSet<>()));
+        Numbers.unpacked(note.leftOut()).forEach(number -> claim(seat, number, new TreeSet<>()));
+        Numbers.unpacked(note.suspects()).forEach(number -> suspects.put(number, seat));
+        outcomes.learn(note);
         if (note.limit() != Hand.NO_LIMIT && lane == Numbers.Lane.BATCHES) {
             limits.merge(
                     Numbers.pass(note.limit()),
@@ -170,7 +192,7 @@ public final class Dealer {
         long needed = seats.values().stream()
                 .filter(Seat::takesPart)
                 .mapToLong(each -> each.note.floor())
-                .reduce(note.settled(), Math::min);
+                .reduce(note.ledger().settled(), Math::min);
         limits.headMap(Numbers.pass(needed)).clear();
         pool.removeIf(this::isBeyondItsPass);
         seats.values().forEach(each -> each.held.removeIf(this::isBeyondItsPass));
@@ -244,14 +266,15 @@ public final class Dealer {
         }
     }
 
-    /** Returns whether a worker can take the number. One whose speed is not known yet counts as the fastest. */
-    private static boolean give(long number, List<Seat> players, double fastest) {
+    /** Returns whether a worker can take the number. One whose speed is not known yet counts as the fastest. A suspect goes to another worker. */
+    private boolean give(long number, List<Seat> players, double fastest) {
         Seat first = players.stream()
                 .filter(each -> Math.max(each.note.floor(), each.recalled) <= number)
                 .filter(each -> each.held.size() < Seat.HAND_MAX || each.starves() && number < each.end())
-                .min(Comparator.comparingDouble(each -> each.starves() && number < each.end()
-                        ? 0
-                        : (each.before(number) + 0.5) / (each.note.speed() > 0 ? each.note.speed() : fastest)))
+                .min(Comparator.comparing((Seat each) -> each == suspects.get(number))
+                        .thenComparingDouble(each -> each.starves() && number < each.end()
+                                ? 0
+                                : (each.before(number) + 0.5) / (each.note.speed() > 0 ? each.note.speed() : fastest)))
                 .orElse(null);
         if (first != null) {
             first.held.add(number);
@@ -290,6 +313,16 @@ public final class Dealer {
     /** How many numbers are known to be trained twice. A killed worker may have begun some more after its last note. */
     public long repeated() {
         return repeated;
+    }
+
+    /** How many numbers the model lacks at the end, also from before a stop. This leaves out those of {@link #leftOut}. */
+    public long lost() {
+        return Math.max(outcomes.lost(), missed() - missedBefore);
+    }
+
+    /** As {@link Ledger#leftOut}, of all numbers. */
+    public long leftOut() {
+        return outcomes.leftOut();
     }
 
     /** How many numbers of lost workers came back when all workers had left their pass. */

@@ -37,27 +37,33 @@ public final class Hand {
      * @param count of this process's notes; a board answers one note
      * @param floor the lowest number that the script can still train
      * @param limit the number after the last one of the script's newest pass, or {@link #NO_LIMIT}
-     * @param settled all lower numbers are in the common model, as far as this worker knows
+     * @param ledger the newest that this worker knows
      * @param ended the number after the last pass, or loop over {@code run.steps}, that the script has read to its end
+     * @param asked how many numbers such passes had
      * @param speed numbers per second; 0 if not known yet
      * @param waits whether the script waits for a number
      * @param hasLeft whether the script takes no more numbers
      * @param returned the numbers that the worker gives back
+     * @param suspects those of them that may have spoiled the worker's weights
+     * @param leftOut suspects of an earlier accident that have spoiled this worker's weights
      */
     public record Note(
             long process,
             long count,
             long floor,
             long limit,
-            long settled,
+            Ledger ledger,
             long ended,
+            long asked,
             double speed,
             boolean waits,
             boolean hasLeft,
             List<Long> drawn,
             List<Long> received,
             List<Long> done,
-            List<Long> returned) {}
+            List<Long> returned,
+            List<Long> suspects,
+            List<Long> leftOut) {}
 
     /**
      * Dealer to worker.
@@ -66,10 +72,19 @@ public final class Hand {
      * @param held the worker's whole hand, {@link Numbers#packed}
      * @param recalled the worker is to give back its held numbers below this one, because another worker waits for them
      * @param undrawn the lowest number from the note's floor on that no worker has drawn
-     * @param settled all lower numbers are in the common model
      * @param limits those that the dealer knows, from the note's pass on
+     * @param suspects among the held numbers
+     * @param lastLeftOut by any worker
      */
-    public record Board(long count, List<Long> held, long recalled, long undrawn, long settled, List<Long> limits) {}
+    public record Board(
+            long count,
+            List<Long> held,
+            long recalled,
+            long undrawn,
+            Ledger ledger,
+            List<Long> limits,
+            List<Long> suspects,
+            List<Long> lastLeftOut) {}
 
     private final long process;
     private final Numbers.Lane lane;
@@ -78,14 +93,15 @@ public final class Hand {
     private final Deque<Long> received = new ArrayDeque<>();
     private final TreeSet<Long> done = new TreeSet<>();
     private final TreeSet<Long> returned = new TreeSet<>();
+    private final TreeSet<Long> suspects = new TreeSet<>();
+    private final TreeSet<Long> leftOut = new TreeSet<>();
     private final Deque<Long> stepNanos = new ArrayDeque<>();
 
     private long floor;
     private long limit = NO_LIMIT;
-    private long settled;
+    private long asked;
     private long ended;
-    private long undrawn;
-    private List<Long> othersLimits = List.of();
+    private Board board;
     private long merged;
     private boolean waits;
     private boolean hasLeft;
@@ -98,11 +114,11 @@ public final class Hand {
     private boolean isUrgent = true;
     private int dealt;
 
-    /** @param settled as in the script's saved state; 0 without one */
-    public Hand(long process, Numbers.Lane lane, long settled) {
+    /** @param ledger as in the script's saved state */
+    public Hand(long process, Numbers.Lane lane, Ledger ledger) {
         this.lane = lane;
         this.process = process;
-        this.settled = settled;
+        board = new Board(-1, List.of(), 0, 0, ledger, List.of(), List.of(), List.of());
     }
 
     /** The script's next number of the pass that {@code from} is in; else {@link #WAIT} or {@link #OVER}. */
@@ -119,7 +135,7 @@ public final class Hand {
             isUrgent |= 2 * held.size() <= dealt || held.headSet(end).isEmpty();
             return number;
         }
-        if (undrawn >= end && returned.subSet(Math.min(floor, end), end).isEmpty()) {
+        if (board.undrawn >= end && returned.subSet(Math.min(floor, end), end).isEmpty()) {
             floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
             return OVER;
         }
@@ -130,7 +146,7 @@ public final class Hand {
 
     /** The lowest limit that any worker has for this number's pass, as after reading a stream to its end; else {@link #NO_LIMIT}. */
     public long othersLimit(long number) {
-        return othersLimits.stream()
+        return board.limits.stream()
                 .filter(each -> Numbers.pass(each) == Numbers.pass(number))
                 .findAny()
                 .orElse(NO_LIMIT);
@@ -164,8 +180,15 @@ public final class Hand {
         isUrgent = true;
     }
 
-    /** As {@link Note#ended}. */
-    public void onEnded(long number) {
+    /** Says which of the numbers that were just undone are {@link Note#suspects}, and which are {@link Note#leftOut}. */
+    public void blame(Collection<Long> suspected, Collection<Long> bad) {
+        suspects.addAll(suspected);
+        bad.stream().filter(returned::remove).forEach(leftOut::add);
+    }
+
+    /** As {@link Note#ended} and {@link Note#asked}. */
+    public void onEnded(long number, long numbers) {
+        asked = Math.max(asked, numbers);
         ended = Math.max(ended, number);
     }
 
@@ -188,14 +211,20 @@ public final class Hand {
         numbers.clear();
     }
 
-    /** For the script's saved state: a run that continues from that state deals from this number on. */
-    public long settled() {
-        return settled;
+    /** The dealer's last answer. */
+    public Board board() {
+        return board;
+    }
+
+    /** Whether an ended pass is not settled yet. The next note is then urgent. */
+    public boolean awaitsLedger() {
+        isUrgent |= board.ledger.settled() < ended;
+        return board.ledger.settled() < ended;
     }
 
     /** Whether the dealer knows of all numbers that this worker has done or given back. */
     public boolean isReported() {
-        return done.isEmpty() && returned.isEmpty();
+        return done.isEmpty() && returned.isEmpty() && leftOut.isEmpty();
     }
 
     public boolean isDue(long nanos) {
@@ -212,15 +241,18 @@ public final class Hand {
                 sent == null ? 0 : sent.count + 1,
                 floor,
                 limit,
-                settled,
+                board.ledger,
                 ended,
+                asked,
                 speed(),
                 waits,
                 hasLeft,
                 Numbers.packed(drawn),
                 Numbers.packed(received),
                 Numbers.packed(done),
-                Numbers.packed(returned));
+                Numbers.packed(returned),
+                Numbers.packed(suspects),
+                Numbers.packed(leftOut));
         return sent;
     }
 
@@ -239,15 +271,15 @@ public final class Hand {
         }
         done.removeAll(Numbers.unpacked(sent.done));
         returned.removeAll(Numbers.unpacked(sent.returned));
+        suspects.removeAll(Numbers.unpacked(sent.suspects));
+        leftOut.removeAll(Numbers.unpacked(sent.leftOut));
         held.clear();
         held.addAll(Numbers.unpacked(board.held));
-        for (Collection<Long> sinceNote : List.of(drawn, received, done, returned)) {
+        for (Collection<Long> sinceNote : List.of(drawn, received, done, returned, leftOut)) {
             sinceNote.forEach(held::remove);
         }
         dealt = held.size();
-        undrawn = board.undrawn;
-        othersLimits = board.limits;
-        settled = board.settled;
+        this.board = board;
         giveBack(hasLeft ? held : held.headSet(waits ? floor : Math.max(floor, board.recalled)));
     }
 }

@@ -74,6 +74,11 @@ final class Noticeboard {
 
     void onEnd() {
         dealers.values().forEach(Dealer::onEnd);
+        if (deals()) {
+            events.accept(new RunEvent.Untrained(
+                    dealers.values().stream().mapToLong(Dealer::lost).sum(),
+                    dealers.values().stream().mapToLong(Dealer::leftOut).max().orElse(0)));
+        }
     }
 
     /** Whether the workers train at their own pace. */

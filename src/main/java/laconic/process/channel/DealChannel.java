@@ -10,9 +10,12 @@ import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.StreamSupport;
 import laconic.loop.deal.Hand;
+import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 import laconic.loop.worker.Loop;
 
@@ -21,11 +24,12 @@ import laconic.loop.worker.Loop;
  * serves the script from its {@link Hand}s. So a hand can give numbers back while the script is in a long step.
  *
  * <p>A script has one hand for each <b>lane</b>: lane 0 is {@code run.steps}, and each loader that it reads at the same time has a further
- * one. Each request is a line of JSON, and only {@code draw} has a reply.
+ * one. Each request is a line of JSON, which may also have the fields of {@code Lane} in {@code lanes.py}.
  *
  * <pre>
- * draw {lane, floor, limit, settled, ended} → [the result of {@link Hand#draw}, settled, {@link Hand#othersLimit}]
- * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count}, close {lane, floor, ended}, leave {lane}
+ * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, last_left_out}
+ * ledger {lane} → the same without a number; settle {lane} → likewise, once the dealer has settled the ended passes
+ * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}, leave {lane}
  * </pre>
  */
 public final class DealChannel implements Loop.Hands, Closeable {
@@ -34,6 +38,11 @@ public final class DealChannel implements Loop.Hands, Closeable {
 
     /** A draw waits no longer, because the script must also take part in the rounds. */
     private static final long WAIT_MILLIS = 25;
+
+    /** How long a meeting waits for the other workers' notes, and for the answer to this worker's. */
+    private static final long SETTLE_NANOS = 2_000_000_000L;
+
+    private static final long REPORT_NANOS = 20_000_000_000L;
 
     private final SocketChannel channel;
     private final long process = System.nanoTime();
@@ -73,28 +82,67 @@ public final class DealChannel implements Loop.Hands, Closeable {
         Hand hand = hands.computeIfAbsent(
                 request.get("lane").intValue(),
                 lane -> new Hand(
-                        process, Numbers.Lane.of(lane), request.path("settled").longValue()));
-        hand.onEnded(request.path("ended").longValue());
+                        process,
+                        Numbers.Lane.of(lane),
+                        new Ledger(
+                                request.path("settled").longValue(),
+                                request.path("trained").longValue(),
+                                request.path("left_out").longValue())));
+        hand.onEnded(request.path("ended").longValue(), request.path("asked").longValue());
         position = request.has("step") ? request : position;
         long floor = request.path("floor").longValue();
         switch (request.get("do").textValue()) {
             case "receive" -> hand.receive(request.get("number").longValue(), System.nanoTime());
             case "merged" -> hand.onMerged(request.get("count").longValue());
-            case "undo" -> hand.undo(request.get("count").intValue());
+            case "undo" -> {
+                hand.undo(request.get("count").intValue());
+                hand.blame(numbers(request.path("suspects")), numbers(request.path("bad")));
+            }
+            case "ledger" -> {
+                return reply(hand, Hand.WAIT, floor);
+            }
+            case "settle" -> {
+                long began = System.nanoTime();
+                while (System.nanoTime() - began
+                        < Math.max(
+                                hand.awaitsLedger() ? SETTLE_NANOS : 0,
+                                hand.isReported() && hand.board().count() >= 0 ? 0 : REPORT_NANOS)) {
+                    awaitBoard();
+                }
+                return reply(hand, Hand.WAIT, floor);
+            }
             case "close" -> hand.closePass(floor);
             case "leave" -> hand.leave();
             default -> {
                 long limit = request.get("limit").longValue();
                 long number = hand.draw(floor, limit);
                 if (number == Hand.WAIT) {
-                    wake.run();
-                    wait(WAIT_MILLIS);
+                    awaitBoard();
                     number = hand.draw(floor, limit);
                 }
-                return "[" + number + "," + hand.settled() + "," + hand.othersLimit(floor) + "]\n";
+                return reply(hand, number, floor);
             }
         }
         return null;
+    }
+
+    private void awaitBoard() throws InterruptedException {
+        wake.run();
+        wait(WAIT_MILLIS);
+    }
+
+    private static String reply(Hand hand, long number, long floor) {
+        Hand.Board board = hand.board();
+        return "{\"number\":" + number + ",\"suspect\":" + board.suspects().contains(number) + ",\"limit\":"
+                + hand.othersLimit(floor) + ",\"settled\":" + board.ledger().settled() + ",\"trained\":"
+                + board.ledger().trained() + ",\"left_out\":" + board.ledger().leftOut() + ",\"last_left_out\":"
+                + board.lastLeftOut() + "}\n";
+    }
+
+    private static List<Long> numbers(JsonNode list) {
+        return StreamSupport.stream(list.spliterator(), false)
+                .map(JsonNode::longValue)
+                .toList();
     }
 
     public synchronized boolean isDue() {
