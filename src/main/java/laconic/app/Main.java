@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
 import laconic.app.join.JoinCommand;
+import laconic.app.join.KeptCommand;
 import laconic.app.terminal.TerminalLog;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
@@ -25,6 +26,7 @@ import picocli.CommandLine.IVersionProvider;
             ResumeCommand.class,
             SimulateCommand.class,
             JoinCommand.class,
+            KeptCommand.class,
             NodeCommand.class,
             SubmitCommand.class,
             RunsCommand.class,

@@ -73,11 +73,12 @@ public record RunLogs(Path directory) {
         }
     }
 
-    /** Removes all but the newest runs, and the remains of interrupted creations or removals. Skips runs that a process has open. */
+    /** Removes all but the newest runs, and the remains of interrupted creations or removals. Skips unfinished runs. */
     void deleteOldest(int runsMax) throws IOException {
         List<Path> runs = runs();
         List<Path> forgotten = new ArrayList<>(directories(path -> !Files.exists(path.resolve(RunHead.RUN))));
         forgotten.addAll(runs.subList(0, Math.max(0, runs.size() - runsMax)));
+        forgotten.removeIf(old -> runs.contains(old) && Files.exists(old.resolve(RunRecords.LOG)));
         for (Path old : forgotten) {
             try (OwnedDirectory own = OwnedDirectory.open(old)) {
                 new StoredModels(old).retain(round -> false);
@@ -139,7 +140,8 @@ public record RunLogs(Path directory) {
     }
 
     void deleteOldLast() throws IOException {
-        for (Path old : WorkerFolders.beyondKept(directory, RunRecords.LAST)) {
+        List<Path> ended = WorkerFolders.newestFirst(directory, RunRecords.LAST);
+        for (Path old : ended.stream().skip(WorkerFolders.ENDED_MAX).toList()) {
             Files.deleteIfExists(old.resolve(RunRecords.LAST));
         }
     }

@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -27,17 +27,14 @@ public record WorkerFolders(Path root) {
 
     public static final WorkerFolders NONE = new WorkerFolders(null);
 
-    /** Older folders are removed: a training loop of {@code laconic join} leaves its last checkpoint behind. */
-    public static final Duration ABANDONED = Duration.ofDays(30);
+    /** How long the last checkpoint of a finished run stays. That of an unfinished run stays until the user removes it. */
+    public static final Duration FINISHED_STAYS = Duration.ofDays(30);
 
     /** A member of a permanent cluster keeps the last checkpoints of so many runs that have ended. */
     public static final int ENDED_MAX = 3;
 
     /** The folder in a run's folder that has the last state of a single server, or of a coordinator. */
     public static final String SERVER = "server";
-
-    /** Marks the folders that count for {@link #ENDED_MAX}. */
-    private static final String RETIRED = "retired";
 
     private static final String SESSION = "[0-9a-f]".repeat(16);
 
@@ -66,9 +63,11 @@ public record WorkerFolders(Path root) {
             if (!Files.isDirectory(folder)) {
                 Files.createDirectories(
                         folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-                removeAbandoned();
+                removeExpired(Instant.now());
             }
-            Files.deleteIfExists(folder.resolve(RETIRED));
+            if (isIn(folder, RunRecord.State.RETIRED) || isIn(folder, RunRecord.State.REMOVED)) {
+                new RunRecord(folder).enter(RunRecord.State.BEGUN);
+            }
         } catch (IOException e) {
             LOG.warn(
                     "{} cannot be written to, so the workers' state ends with this process; LACONIC_STATE can name another folder: {}",
@@ -78,13 +77,18 @@ public record WorkerFolders(Path root) {
         return folder;
     }
 
-    private void removeAbandoned() throws IOException {
-        long before = System.currentTimeMillis() - ABANDONED.toMillis();
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, SESSION)) {
-            for (Path each : folders) {
-                if (each.toFile().lastModified() < before) {
-                    remove(each);
-                }
+    private static boolean isIn(Path folder, RunRecord.State state) {
+        return new RunRecord(folder).state() == state;
+    }
+
+    /** Removes the runs that have finished more than {@link #FINISHED_STAYS} ago. */
+    public void removeExpired(Instant now) throws IOException {
+        long before = now.minus(FINISHED_STAYS).toEpochMilli();
+        for (Path each : kept()) {
+            if (each.toFile().lastModified() < before
+                    && new RunRecord(each).state().isOver()) {
+                LOG.info("{} is removed: its run has finished more than {} days ago", each, FINISHED_STAYS.toDays());
+                remove(each);
             }
         }
     }
@@ -92,15 +96,18 @@ public record WorkerFolders(Path root) {
     /** Keeps the folder of a permanent cluster's run that has ended, and removes the oldest such folders. */
     public void retire(long session) {
         try {
-            Files.writeString(path(session).resolve(RETIRED), "");
-            beyondKept(root, RETIRED).forEach(WorkerFolders::remove);
+            new RunRecord(path(session)).enter(RunRecord.State.RETIRED);
+            kept().stream()
+                    .filter(each -> isIn(each, RunRecord.State.RETIRED))
+                    .skip(ENDED_MAX)
+                    .forEach(WorkerFolders::remove);
         } catch (IOException e) {
             LOG.warn("old checkpoints in {} cannot be removed: {}", root, e.toString());
         }
     }
 
-    /** The runs' folders that have this file, but for the {@link #ENDED_MAX} in which it is newest. */
-    static List<Path> beyondKept(Path parent, String file) throws IOException {
+    /** The runs' folders that have this file, the newest file first. */
+    static List<Path> newestFirst(Path parent, String file) throws IOException {
         Map<Path, Long> written = new HashMap<>();
         try (DirectoryStream<Path> folders = Files.newDirectoryStream(parent, SESSION)) {
             folders.forEach(
@@ -109,7 +116,6 @@ public record WorkerFolders(Path root) {
         return written.keySet().stream()
                 .filter(each -> written.get(each) > 0)
                 .sorted(Comparator.<Path, Long>comparing(written::get).reversed())
-                .skip(ENDED_MAX)
                 .toList();
     }
 
@@ -122,10 +128,31 @@ public record WorkerFolders(Path root) {
 
     private static void remove(Path folder) {
         try {
-            TemporaryFolder.remove(folder);
+            remove(folder, false);
         } catch (IOException | UncheckedIOException e) {
             // The run needed no folder, or another member is removing it, too.
         }
+    }
+
+    /** Deletes a run's checkpoints. The record stays if a run directory may still ask what has become of the run. */
+    public static void remove(Path folder, boolean isUnfinished) throws IOException {
+        RunRecord record = new RunRecord(folder);
+        if (!isUnfinished && !record.wasContinued()) {
+            TemporaryFolder.remove(folder);
+            return;
+        }
+        record.enter(record.state()); // Converts the files of an earlier release.
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, each -> !each.endsWith(RunRecord.FILE))) {
+            for (Path each : files) {
+                TemporaryFolder.remove(each);
+            }
+        }
+        record.enter(RunRecord.State.REMOVED); // Only now a full disk has room.
+    }
+
+    /** Ends a sentence on what was found here. */
+    public String where() {
+        return root == null ? ", because LACONIC_STATE is empty" : " in " + root;
     }
 
     /** The folder of a run, which need not exist; null if nothing is stored. */
@@ -133,26 +160,15 @@ public record WorkerFolders(Path root) {
         return root == null ? null : root.resolve(RunLogs.name(session));
     }
 
-    /** The runs of which this machine has a checkpoint of the model, the newest checkpoint first. */
-    public List<Long> withCheckpoints() throws IOException {
-        if (root == null || !Files.isDirectory(root)) {
-            return List.of();
-        }
-        Map<Long, Long> written = new HashMap<>();
-        try (DirectoryStream<Path> folders = Files.newDirectoryStream(root, SESSION)) {
-            for (Path each : folders) {
-                Stream.concat(
-                                CheckpointFiles.in(each).stream(),
-                                Stream.of(ofServer(each)).filter(Files::exists))
-                        .findFirst()
-                        .ifPresent(file -> written.put(
-                                HexFormat.fromHexDigitsToLong(each.getFileName().toString()),
-                                file.toFile().lastModified()));
-            }
-        }
-        return written.keySet().stream()
-                .sorted(Comparator.<Long, Long>comparing(written::get).reversed())
-                .toList();
+    /** The folders of the runs that are not removed, the newest first. */
+    public List<Path> kept() throws IOException {
+        List<Path> all = root == null || !Files.isDirectory(root) ? List.of() : newestFirst(root, "");
+        return all.stream().filter(each -> !isIn(each, RunRecord.State.REMOVED)).toList();
+    }
+
+    /** Whether a run's folder has the model, in a worker's checkpoint or in a server's. */
+    public static boolean hasModel(Path folder) {
+        return hasCheckpoint(folder) || Files.exists(ofServer(folder));
     }
 
     /** Whether a run's folder has a checkpoint of the model. */

@@ -391,6 +391,15 @@ class RunLogTest {
         }
     }
 
+    @Test
+    void anUnfinishedRunIsNeverTooOld() throws IOException {
+        try (RunLog log = create()) {
+            state(log, 1, 100);
+        }
+        new RunLogs(states()).deleteOldest(0);
+        assertThat(file(RunRecords.LOG)).exists();
+    }
+
     /** An interrupted removal may leave the run's log. */
     @Test
     void removesWhatACutOffRemovalHasLeft() throws IOException {

@@ -51,17 +51,27 @@ class WorkerFoldersTest {
     }
 
     @Test
-    void aNewRunRemovesOnlyFoldersThatNobodyHasUsedForAMonth() throws IOException {
+    void aNewRunRemovesOnlyRunsThatHaveFinishedAMonthAgo() throws IOException {
         WorkerFolders folders = WorkerFolders.in(directory);
         Path old = folders.of(1);
         Path recent = folders.of(2);
-        Files.setLastModifiedTime(old, FileTime.from(Instant.now().minus(Duration.ofDays(31))));
+        Path unfinished = folders.of(4);
+        Path damaged = folders.of(5);
+        Path ofRelease = folders.of(6);
+        new RunRecord(old).enter(RunRecord.State.FINISHED);
+        new RunRecord(recent).enter(RunRecord.State.FINISHED);
+        new RunRecord(unfinished).enter(RunRecord.State.STOPPED);
+        Files.writeString(damaged.resolve(RunRecord.FILE), "state=FINI");
+        Files.createFile(ofRelease.resolve("retired"));
+        for (Path each : folders.kept()) {
+            Files.setLastModifiedTime(each, FileTime.from(Instant.now().minus(Duration.ofDays(31))));
+        }
         Files.setLastModifiedTime(recent, FileTime.from(Instant.now().minus(Duration.ofDays(29))));
 
         folders.of(3);
 
         assertThat(old).doesNotExist();
-        assertThat(recent).isDirectory();
+        assertThat(folders.kept()).containsExactlyInAnyOrder(recent, unfinished, damaged, folders.path(3));
     }
 
     @Test
@@ -70,7 +80,7 @@ class WorkerFoldersTest {
         for (int session = 0; session <= WorkerFolders.ENDED_MAX + 1; session++) {
             Path folder = folders.of(session);
             folders.retire(session);
-            Files.setLastModifiedTime(folder.resolve("retired"), FileTime.fromMillis(1000 + 1000 * session));
+            Files.setLastModifiedTime(folder, FileTime.from(Instant.now().minusSeconds(100 - session)));
             Files.writeString(folders.of(0).resolve("continued-" + session), "");
         }
 

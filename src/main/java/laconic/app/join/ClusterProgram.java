@@ -38,6 +38,7 @@ import laconic.process.Scripts;
 import laconic.process.TrainingLoop;
 import laconic.report.Recorder;
 import laconic.store.RunLogs;
+import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
@@ -80,7 +81,7 @@ public final class ClusterProgram implements Program.Assembler {
     /** Null except in the server of {@code laconic join}. */
     private volatile PlannedReturn lastStop;
     /** Null except in a member of {@code laconic join} that hosts workers. */
-    private volatile KeptRun.Command command;
+    private volatile RunRecord.Command command;
 
     /** The folder of the last run of {@code laconic join} with slices or a training loop; null for none. */
     private volatile Path checkpoints;
@@ -114,7 +115,7 @@ public final class ClusterProgram implements Program.Assembler {
     }
 
     /** For the workers of {@code laconic join}. Each run is recorded beside its checkpoints, so that this machine can become the first. */
-    ClusterProgram ofJoin(TrainingCheck training, KeptRun.Command typed) {
+    ClusterProgram ofJoin(TrainingCheck training, RunRecord.Command typed) {
         command = typed;
         check = training;
         return this;
@@ -309,11 +310,19 @@ public final class ClusterProgram implements Program.Assembler {
         }
     }
 
-    /** As {@link KeptRun#markEnded}; empty if nothing stays. */
+    KeptRun kept() {
+        return new KeptRun(checkpoints);
+    }
+
+    /** The first machine, as the run's record names it. */
+    String first() {
+        return site == null ? "--server" : site.server();
+    }
+
+    /** As {@link KeptRun#finish}; empty if nothing stays. */
     Optional<String> markEnded() {
         return keepsFolder()
-                ? Optional.of(KeptRun.markEnded(
-                        checkpoints, besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints))))
+                ? Optional.of(kept().finish(besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints))))
                 : Optional.empty();
     }
 
@@ -326,10 +335,10 @@ public final class ClusterProgram implements Program.Assembler {
         return machines == null ? Seating.ANY : machines;
     }
 
-    /** As {@link OrderlyStop#record}, in case this machine becomes the first. */
+    /** Records the first machine's words on a stop, in case this machine becomes the first. */
     void recordStop(String said) {
         if (checkpoints != null) {
-            OrderlyStop.record(checkpoints, said);
+            kept().record().enter(RunRecord.State.ofStop(said));
         }
     }
 
@@ -358,6 +367,13 @@ public final class ClusterProgram implements Program.Assembler {
         Trial stateless = trialFor(text, nodes).storing(WorkerStorage.in(folder));
         try {
             stateless.planMemory(nodes.isEmpty() || besideServer, nodes);
+            boolean isKept = command != null
+                    && (stateless.slices() != null || stateless.experiment().hasLoop());
+            Path kept = isKept ? folder.get() : null;
+            if (kept != null) {
+                new KeptRun(kept).begin(command, text, first());
+            }
+            checkpoints = kept;
         } catch (BadInputException e) {
             stateless.close();
             throw e;
@@ -368,14 +384,9 @@ public final class ClusterProgram implements Program.Assembler {
             trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
         isSliced = trial.slices() != null;
-        checkpoints = command != null && (isSliced || trial.experiment().hasLoop()) ? folder.get() : null;
         keepsFolder = trial.keepsLastCheckpoint();
         if (machines != null && trial.slices() != null) {
             machines.setShares(trial.slices().layout().hosts());
-        }
-        if (checkpoints != null) {
-            command.writeTo(checkpoints, text);
-            recordStop(null);
         }
         SortedMap<String, String> contract = new TreeMap<>();
         contract.put("version", COMPUTES_AS);

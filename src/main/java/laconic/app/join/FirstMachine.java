@@ -18,6 +18,7 @@ import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
 import laconic.cluster.client.ClusterSubmission;
+import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
@@ -31,6 +32,7 @@ import laconic.node.StoredText;
 import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.store.RunLogs;
+import laconic.store.RunRecord;
 
 /** Runs {@code laconic join} on the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
 final class FirstMachine {
@@ -52,10 +54,10 @@ final class FirstMachine {
     private final FirstSite site;
     private final boolean strict;
     private final Consumer<String> notices;
-    private Path stateFolder;
+    private RunRecord record;
 
-    /** The record of the last stop, which a refusal puts back; null for none. */
-    private String lastStop;
+    /** The run's state before this command, which a refusal puts back. */
+    private RunRecord.State before;
 
     /** What a stop by a signal has cost, as the end of a sentence; empty if that is not known. */
     private volatile String stopCost = "";
@@ -95,19 +97,20 @@ final class FirstMachine {
         if (site == null) {
             notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
         }
-        stateFolder = state.folder().checkpoint();
-        lastStop = OrderlyStop.read(stateFolder);
+        record = state.folder().record();
+        before = record.state();
+        record.begin(workers.first());
         // The script starts while the cluster forms.
         CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
                 () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
-                .ofJoin(members.max(), workers, OrderlyStop.take(stateFolder));
+                .ofJoin(members.max(), workers, new PlannedReturn(before.returnsAfter()));
         if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));
         }
         if (site != null && choosesSlices) {
-            hubs.seat(new ServingMachines(stateFolder.resolve("machines"), site::addressOf));
+            hubs.seat(new ServingMachines(record.folder().resolve("machines"), site::addressOf));
         }
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
@@ -254,7 +257,6 @@ final class FirstMachine {
     /** Completes the experiment with the script's model description. A resumed run uses its stored experiment. */
     private Experiment completed(Experiment checked, JoinState state) {
         if (state.isResumed()) {
-            notices.accept("continuing the run in " + state.folder().path() + "; --new would begin another");
             return state.experiment();
         }
         if (!checked.needsScript()) {
@@ -285,7 +287,7 @@ final class FirstMachine {
             int code = training.resumeOnCluster(
                     round -> ClusterSubmission.resume(cluster, client, session, round, notices));
             if (training.wasRefused()) {
-                OrderlyStop.record(stateFolder, lastStop);
+                record.enter(before);
             }
             return code;
         }
@@ -326,7 +328,8 @@ final class FirstMachine {
             Optional<String> cost = workers.checkpoint().join();
             cost.ifPresent(notices);
             stopCost = cost.map(each -> "; " + each).orElse("");
-            OrderlyStop.record(stateFolder, stopCost);
+            record.enter(RunRecord.State.ofStop(stopCost));
+            workers.recordStop(stopCost);
         }
         return workers.newestModel();
     }

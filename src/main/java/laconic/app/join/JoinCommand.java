@@ -4,12 +4,14 @@ import java.net.BindException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
 import laconic.cluster.member.MemberConfig;
@@ -78,7 +80,7 @@ public final class JoinCommand extends Subcommand {
             names = "--from",
             paramLabel = "RUN",
             description =
-                    "With --continue: the run, as its last line or a list of candidates names it. The script may then have other arguments.")
+                    "With --continue: the run, as laconic kept names it. The script may then have other arguments.")
     private String from;
 
     @Option(
@@ -121,6 +123,17 @@ public final class JoinCommand extends Subcommand {
         return new JoinTraining(experiment, arguments, allowDifferent, members);
     }
 
+    private RunChoice choice() {
+        return new RunChoice(
+                JoinMembers.ofEnvironment().recovery().workers(), RunFolder.RUNS, out, anew, takesOver, from);
+    }
+
+    private JoinState open(RunChoice.Meant meant) throws Exception {
+        JoinState state = JoinState.open(choice(), meant, Clock.systemUTC());
+        notices.accept(meant.sentence());
+        return state;
+    }
+
     private int joinByAddress() throws Exception {
         Experiment checked = asked().read(); // Each machine validates its own input.
         settings = new JoinMembers(place.server(), place.tls(), place.plaintext(), notices);
@@ -132,7 +145,7 @@ public final class JoinCommand extends Subcommand {
             } catch (BindException e) {
                 return hostWorkers(checked, place.server(), new CompletableFuture<>());
             }
-            try (JoinState state = JoinState.open(checked, asked().ifServed(), members, out, anew)) {
+            try (JoinState state = open(choice().decide(asked()))) {
                 return new FirstMachine(this, asked(), settings, workers, null, strict)
                         .serve(checked, members.grows() && JoinTraining.leavesSharesOpen(checked), state);
             }
@@ -140,23 +153,11 @@ public final class JoinCommand extends Subcommand {
     }
 
     private int invite() throws Exception {
-        Takeover takeover = takesOver
-                ? new Takeover(KeptRun.find(
-                        JoinMembers.ofEnvironment().recovery().workers(), asked().training(), asked().project(), from))
-                : null;
-        members = takesOver ? takeover.members(members) : members;
+        RunChoice.Meant meant = choice().decide(asked());
+        members = meant.asked().members();
         Experiment given = asked().read();
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
-        if (takesOver) {
-            notices.accept((takeover.run().hasEnded()
-                            ? "the finished run trains on, from this machine's checkpoint in "
-                            : "this machine becomes the first, with its checkpoint in ")
-                    + takeover.run().folder() + "; the run waits for " + members.min() + " of its "
-                    + members.max() + (members.max() == 1 ? " machine" : " machines") + ", which --members can change");
-        }
-        try (JoinState state = takesOver
-                ? takeover.open(given, members, out, place.invite())
-                : JoinState.open(given, asked().ifServed(), members, out, anew)) {
+        try (JoinState state = open(meant)) {
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
                 settings = JoinMembers.in(first);
@@ -200,7 +201,7 @@ public final class JoinCommand extends Subcommand {
         check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
         Scripts allowed = check.scripts();
         workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing());
-        workers.ofJoin(check, new KeptRun.Command(members, takesOver, asked().training(), asked().project()));
+        workers.ofJoin(check, asked().command(takesOver));
     }
 
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
@@ -216,7 +217,7 @@ public final class JoinCommand extends Subcommand {
 
     private int hostWorkers(Experiment checked, String server, CompletableFuture<String> refusal) throws Exception {
         MemberConfig config = settings.worker().namingServer(server);
-        return new JoinedMachine(config, workers, checked.name(), asked().commandOfTakeover(), notices)
+        return new JoinedMachine(config, workers, checked.name(), asked()::commandOfTakeover, notices)
                 .run(server, refusal);
     }
 }

@@ -11,6 +11,7 @@ import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
+import laconic.store.RunRecord;
 
 /** What a {@code laconic join} command says to train, as an experiment and as words. */
 record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
@@ -19,6 +20,14 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
         return given.isAutomatic()
                 && given.slices() == given.workers()
                 && given.settings().get(ExperimentKeys.SLICE_SHARES) == null;
+    }
+
+    JoinTraining with(MemberRange others) {
+        return new JoinTraining(experiment, arguments, allowDifferent, others);
+    }
+
+    RunRecord.Command command(boolean continues) {
+        return new RunRecord.Command(members.toString(), continues, training(), project());
     }
 
     String commandOfOthers(Token token) {
@@ -97,7 +106,7 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
         return options(SliceShares.overrides(shares, inParts && isOpen)).readForCluster();
     }
 
-    String commandOfTakeover() {
-        return ("laconic join --invite ADDRESS --continue " + training(experiment.typed())).strip();
+    String commandOfTakeover(String run) {
+        return ("laconic join --invite ADDRESS --continue --from " + run + " " + training(experiment.typed())).strip();
     }
 }

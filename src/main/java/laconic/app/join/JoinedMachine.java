@@ -8,6 +8,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.RunFolder;
 import laconic.cluster.member.ClusterMember;
@@ -35,7 +36,7 @@ final class JoinedMachine {
     private final MemberConfig config;
     private final ClusterProgram workers;
     private final String name;
-    private final String takeover;
+    private final UnaryOperator<String> takeover;
     private final Consumer<String> notices;
     private boolean isRescued;
     private boolean isCheckpointed;
@@ -46,9 +47,14 @@ final class JoinedMachine {
 
     /**
      * @param name the experiment's
-     * @param takeover the command that makes this machine the first
+     * @param takeover the command that makes this machine the first of a named run
      */
-    JoinedMachine(MemberConfig config, ClusterProgram workers, String name, String takeover, Consumer<String> notices) {
+    JoinedMachine(
+            MemberConfig config,
+            ClusterProgram workers,
+            String name,
+            UnaryOperator<String> takeover,
+            Consumer<String> notices) {
         this.config = config;
         this.workers = workers;
         this.name = name;
@@ -171,7 +177,7 @@ final class JoinedMachine {
     private void advise(String when) {
         if (workers.hasCheckpoint()) {
             notices.accept(when + ", type this on one of the other machines, with its host and port for ADDRESS:\n  "
-                    + takeover);
+                    + takeover.apply(workers.kept().name()));
         }
     }
 

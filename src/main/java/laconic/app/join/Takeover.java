@@ -22,12 +22,10 @@ import laconic.store.WorkerFolders;
  */
 record Takeover(KeptRun run) {
 
-    private static final String FILE = "experiment.conf";
-
     /** @param typed null for the machines of the run so far, without a lost first machine */
     MemberRange members(MemberRange typed) {
-        MemberRange members = run.command().members();
-        boolean isComplete = run.command().takesOver() || run.hasEnded();
+        MemberRange members = MemberRange.parse(run.record().command().members());
+        boolean isComplete = run.record().command().continues() || run.hasEnded();
         if (typed != null && typed.max() > members.max()) {
             throw new BadInputException("--members " + typed
                     + " is not allowed with --continue; the run has places for " + members.max() + " machines");
@@ -36,27 +34,12 @@ record Takeover(KeptRun run) {
                 typed == null ? Math.max(1, members.min() - (isComplete ? 0 : 1)) : typed.min(), members.max());
     }
 
-    /**
-     * Opens the run directory. It is a new one, unless an earlier takeover has made one for this checkpoint.
-     *
-     * @param typed the experiment of this command, which has the quorum of its members
-     */
-    JoinState open(Experiment typed, MemberRange now, Path out, String cluster) throws Exception {
-        JoinState earlier = JoinState.open(typed, null, now, out, false);
-        if (earlier.isResumed() && ClusterRun.of(earlier.folder()).session() == run.session()) {
-            return earlier;
-        }
-        if (earlier.isResumed()) {
-            earlier.close();
-        }
-        JoinState state = earlier.isResumed() ? JoinState.open(typed, null, now, out, true) : earlier;
-        try {
-            store(adaptedTo(typed), now, state, cluster);
-            return state;
-        } catch (Exception e) {
-            state.close();
-            throw e;
-        }
+    String sentence(MemberRange members) {
+        return (run.hasEnded()
+                        ? "the finished run trains on, from this machine's checkpoint in "
+                        : "this machine becomes the first, with its checkpoint in ")
+                + run.folder() + "; the run waits for " + members.min() + " of its " + members.max()
+                + (members.max() == 1 ? " machine" : " machines") + ", which --members can change";
     }
 
     /** The run's experiment, with this command's quorum, script and arguments. */
@@ -78,12 +61,13 @@ record Takeover(KeptRun run) {
                     typed.scriptIn(typed.scripts()).arguments()));
         }
         Experiment stored =
-                Experiment.parse(run.text(), run.folder().resolve(FILE).toString(), Path.of(""), overrides);
+                Experiment.parse(run.record().experiment(), run.folder().toString(), Path.of(""), overrides);
         return typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored;
     }
 
-    /** Leaves the state of a run that was stopped. */
-    private void store(Experiment adapted, MemberRange now, JoinState state, String cluster) throws Exception {
+    /** Fills a new directory with the state of a run that was stopped. */
+    void store(Experiment typed, MemberRange now, JoinState state) throws Exception {
+        Experiment adapted = adaptedTo(typed);
         Path last = adapted.slices() == 0 ? run.folder().resolve(WorkerFolders.SERVER) : null;
         if (last != null && !WorkerFolders.hasServer(run.folder())) {
             throw new BadInputException(
@@ -92,14 +76,12 @@ record Takeover(KeptRun run) {
         String experiment = adapted.text();
         ClusterMember.storeContinued(
                 run.session(), experiment, now.min(), state.server(), last, new ClusterProgram(false, true, null));
-        Files.writeString(state.folder().file(FILE), experiment);
+        Files.writeString(state.folder().file("experiment.conf"), experiment);
         RoundsCsv.create(state.folder().file("rounds.csv")).close();
         if (last != null && !adapted.gossips()) {
             ParticipationCsv.create(state.folder().file(ParticipationCsv.NAME)).close();
         }
-        new ClusterRun(run.session(), cluster).writeTo(state.folder());
-        OrderlyStop.record(
-                state.folder().checkpoint(), run.hasEnded() ? OrderlyStop.AT_END : OrderlyStop.read(run.folder()));
-        state.markResumed();
+        new ClusterRun(run.session(), "laconic join").writeTo(state.folder());
+        state.folder().record().enter(run.record().state());
     }
 }

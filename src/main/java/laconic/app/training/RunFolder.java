@@ -16,15 +16,13 @@ import laconic.experiment.BadInputException;
 import laconic.node.StoredText;
 import laconic.process.Script;
 import laconic.report.directory.RunDirectory;
+import laconic.store.RunRecord;
 import laconic.store.TemporaryFolder;
 
 /** Creates and manages one run's output directory. It is created before any work, so that an unwritable path fails at once. */
 public record RunFolder(Path path, boolean made, boolean fresh) {
     /** The default parent of run directories. */
     public static final Path RUNS = Path.of("runs");
-
-    /** The file in {@link #checkpoint} that an unfinished run of {@code laconic join} has. */
-    public static final String JOIN = "join";
 
     public static final String JOIN_HINT = "the same laconic join on each machine continues it";
 
@@ -170,8 +168,13 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
                 folder, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
+    public RunRecord record() {
+        return new RunRecord(checkpoint());
+    }
+
+    /** Whether the directory has an unfinished run of {@code laconic join}. */
     public boolean isOfJoin() {
-        return Files.exists(checkpoint().resolve(JOIN));
+        return !record().command().members().isEmpty();
     }
 
     public Path checkpoint() {
@@ -180,10 +183,14 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
 
     /** A new directory {@code runs/NAME-TIMESTAMP}. */
     public static RunFolder named(String name, Clock clock) {
+        return named(RUNS, name, clock);
+    }
+
+    public static RunFolder named(Path runs, String name, Clock clock) {
         String stem = name + "-" + stamp(clock);
-        Path path = RUNS.resolve(stem);
+        Path path = runs.resolve(stem);
         for (int k = 2; Files.exists(path); k++) {
-            path = RUNS.resolve(stem + "-" + k);
+            path = runs.resolve(stem + "-" + k);
         }
         return at(path);
     }

@@ -3,10 +3,12 @@ package laconic.app.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import laconic.cluster.host.PlannedReturn;
 import laconic.node.Report;
 import laconic.node.StoredText;
+import laconic.store.RunRecord;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,12 +28,14 @@ class OrderlyStopTest {
     })
     void aStopExplainsOneReturn(String said, String words, @TempDir Path directory) throws IOException {
         Report lost = warning("lost. The run returns to");
-        OrderlyStop.record(directory, said);
+        Files.writeString(directory.resolve("stopped"), said); // As release d744de27 has stored it.
+        RunRecord record = new RunRecord(directory);
 
-        PlannedReturn continued = OrderlyStop.take(directory);
+        PlannedReturn continued = new PlannedReturn(record.state().returnsAfter());
+        record.begin("first");
 
         assertThat(continued.apply(lost)).isEqualTo(warning(words));
         assertThat(continued.apply(lost)).isEqualTo(lost);
-        assertThat(OrderlyStop.take(directory).apply(lost)).isEqualTo(lost);
+        assertThat(new PlannedReturn(record.state().returnsAfter()).apply(lost)).isEqualTo(lost);
     }
 }

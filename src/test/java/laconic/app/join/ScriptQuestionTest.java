@@ -1,19 +1,18 @@
 package laconic.app.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import laconic.app.training.ClusterRun;
 import laconic.app.training.ExperimentOptions;
 import laconic.experiment.Experiment;
 import laconic.node.ScriptQuestion;
 import laconic.node.StoredText;
 import laconic.process.PythonScripts;
 import laconic.process.Scripts;
+import laconic.store.RunRecord;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -70,19 +69,15 @@ class ScriptQuestionTest {
     @Test
     void aRunThatAnEarlierReleaseHasAveragedIsContinuedButNotOneOfAnotherCommand() throws IOException {
         ExperimentOptions options = options("from laconic import sync\n");
-        Path out = directory.resolve("run");
-        try (JoinState begun = JoinState.open(options.ifServed(), null, MEMBERS, out, false)) {
-            new ClusterRun(1, "first:2551").writeTo(begun.folder());
-            Files.writeString(out.resolve("rounds.csv"), "");
-        }
-        assertThatThrownBy(() -> JoinState.open(options.readForCluster(), options.ifServed(), MEMBERS, out, false))
-                .hasMessageContaining("of another experiment");
+        JoinTraining asked = new JoinTraining(options, List.of(), false, MEMBERS);
+        String stored = "# laconic join --members 4\n" + RunChoice.portable(asked.ifServed());
 
-        Path command = out.resolve("checkpoint/join");
-        Files.writeString(command, Files.readString(command).replaceFirst("# These settings .*\n", ""));
+        Files.writeString(directory.resolve("join"), stored);
+        assertThat(RunChoice.isOf(new RunRecord(directory), asked)).isTrue();
 
-        try (JoinState continued = JoinState.open(options.readForCluster(), options.ifServed(), MEMBERS, out, false)) {
-            assertThat(continued.isResumed()).isTrue();
-        }
+        Files.writeString(
+                directory.resolve("join"),
+                stored + "# These settings follow from the command alone, and not from the script's text.\n");
+        assertThat(RunChoice.isOf(new RunRecord(directory), asked)).isFalse();
     }
 }
