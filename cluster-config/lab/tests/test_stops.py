@@ -167,7 +167,7 @@ EARLY_ENDS = {
     "a stop below the quorum": [kill(1, 2), steps(120), sigterm(0), again(0, 1, 2)],
     "the time-out below the quorum": [kill(1, 2), all_end, again(0, 1, 2)],
     "Ctrl-C on two survivors": [kill(0), says(1, "no server answers"), ctrl_c(1), ctrl_c(2), take_over(2), again(1)],
-    "a stop of a first machine that returns": [kill(0), again(0), says(1, "is there"), says(2, "is there"), sigterm(0), again(0, 1, 2)],
+    "a stop of a first machine that returns": [kill(0), again(0), says(0, "has joined as the first"), sigterm(0), again(0, 1, 2)],
 }
 
 
@@ -177,7 +177,7 @@ def test_a_run_that_ends_while_its_rounds_stand_still_keeps_its_steps_and_skips_
     monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
     monkeypatch.setenv("LACONIC_MEMBERS_TIMEOUT", "40s")
 
-    with Job(tmp_path, 3, OWN_LOOP, ["3", "own"], options=["--set", "durability.every=100000"]) as job:
+    with Job(tmp_path, 3, OWN_LOOP, ["10", "own"], options=["--set", "durability.every=100000"]) as job:
         job.inject([again(0, 1, 2), steps(180)])  # near the end of the first epoch
         job.inject(EARLY_ENDS[end][:1])
         ended = max(machine.steps()[-1].number for machine in job.machines)
@@ -189,6 +189,6 @@ def test_a_run_that_ends_while_its_rounds_stand_still_keeps_its_steps_and_skips_
     print(f"{end}: ended at step {ended}, continued at {resumed}; {result}")
     assert "their checkpoint of round" in job.first.printed()
     assert ended - 250 < resumed < ended + 250
-    assert set(result.rows) == {(epoch, row) for epoch in range(3) for row in range(task.ROWS)}
+    assert set(result.rows) == {(epoch, row) for epoch in range(10) for row in range(task.ROWS)}
     assert result.exit_codes[1:] == [0, 0]
     assert result.loss < task.GOOD_LOSS
