@@ -128,7 +128,7 @@ class ArchitectureTest {
                 .whereLayer("library")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "actors", "sim", "report"))
                 .whereLayer("batch")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "sim", "check", "report"))
+                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "sim", "check", "report"))
                 .whereLayer("lab")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "process", "sim", "actors", "report", "batch"))
                 .whereLayer("app")

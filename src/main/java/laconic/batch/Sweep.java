@@ -17,6 +17,7 @@ import laconic.experiment.Experiment;
 import laconic.report.Recorder;
 import laconic.report.directory.RunDirectory;
 import laconic.sim.Simulation;
+import laconic.store.TemporaryFolder;
 import laconic.trial.Trial;
 
 /**
@@ -84,7 +85,7 @@ public final class Sweep {
     /** The run directory appears atomically. */
     private void make(Point point, Path own, Path cache) throws IOException {
         Path temporary = directory.resolve("." + point.name);
-        delete(temporary);
+        TemporaryFolder.remove(temporary);
         Files.createDirectory(temporary);
         synchronized (this) {
             startNanos.put(point, System.nanoTime());
@@ -98,7 +99,7 @@ public final class Sweep {
                 recorder.close("nothing was left to happen");
             }
         } catch (RuntimeException e) {
-            delete(temporary);
+            TemporaryFolder.remove(temporary);
             throw e;
         }
         Files.move(temporary, own);
@@ -150,17 +151,5 @@ public final class Sweep {
 
     private static double mean(Stream<Double> values) {
         return values.mapToDouble(Double::doubleValue).average().orElse(Double.NaN);
-    }
-
-    private static void delete(Path directory) throws IOException {
-        if (Files.exists(directory)) {
-            List<Path> inside;
-            try (Stream<Path> all = Files.walk(directory)) {
-                inside = all.sorted(Comparator.reverseOrder()).toList();
-            }
-            for (Path each : inside) {
-                Files.delete(each);
-            }
-        }
     }
 }

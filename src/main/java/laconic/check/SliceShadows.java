@@ -107,14 +107,9 @@ final class SliceShadows implements SlicedNode.Observer {
      * @param onRound runs when the worker has the model of a round
      */
     Gradients recording(int worker, Gradients source, Runnable onRound) {
-        return new WatchedGradients() {
+        return new WatchedGradients(source) {
             private long round;
             private boolean hasCheckpoint;
-
-            @Override
-            public Gradients source() {
-                return source;
-            }
 
             @Override
             public void checkpointed() {

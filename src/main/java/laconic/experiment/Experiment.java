@@ -4,11 +4,10 @@ import com.typesafe.config.ConfigObject;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import laconic.coding.Sha256;
 import laconic.compress.Wire;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
@@ -431,11 +430,6 @@ public final class Experiment {
 
     /** A short hash that identifies an experiment's text; the same on every machine. */
     public static String hash(String text) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest, 0, 8);
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)), 0, 8);
     }
 }

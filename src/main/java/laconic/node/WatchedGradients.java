@@ -8,77 +8,81 @@ import laconic.math.Span;
 import laconic.math.StateVector;
 
 /** A wrapper of a gradient source, with which a host simulates or measures compute time. By default it delegates to the source. */
-public interface WatchedGradients extends Gradients {
+public abstract class WatchedGradients implements Gradients {
 
-    Gradients source();
+    protected final Gradients source;
 
-    @Override
-    default void begin(long round) {
-        source().begin(round);
+    protected WatchedGradients(Gradients source) {
+        this.source = source;
     }
 
     @Override
-    default void batch(int h) {
-        source().batch(h);
+    public void begin(long round) {
+        source.begin(round);
     }
 
     @Override
-    default boolean gradient(double[] x, double[] into) {
-        return source().gradient(x, into);
+    public void batch(int h) {
+        source.batch(h);
     }
 
     @Override
-    default void whenDone(Runnable callback) {
-        source().whenDone(callback);
+    public boolean gradient(double[] x, double[] into) {
+        return source.gradient(x, into);
     }
 
     @Override
-    default void await() {
-        source().await();
+    public void whenDone(Runnable callback) {
+        source.whenDone(callback);
     }
 
     @Override
-    default void settle(boolean counted) {
-        source().settle(counted);
+    public void await() {
+        source.await();
     }
 
     @Override
-    default void beforeChange(int offset, StateVector x, Span span, Payload counted) {
-        source().beforeChange(offset, x, span, counted);
+    public void settle(boolean counted) {
+        source.settle(counted);
     }
 
     @Override
-    default boolean prepareReturn(long round) {
-        return source().prepareReturn(round);
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+        source.beforeChange(offset, x, span, counted);
     }
 
     @Override
-    default boolean wantsCheckpoint(long round) {
-        return source().wantsCheckpoint(round);
+    public boolean prepareReturn(long round) {
+        return source.prepareReturn(round);
     }
 
     @Override
-    default double effectiveWorkers() {
-        return source().effectiveWorkers();
+    public boolean wantsCheckpoint(long round) {
+        return source.wantsCheckpoint(round);
     }
 
     @Override
-    default void checkpointed() {
-        source().checkpointed();
+    public double effectiveWorkers() {
+        return source.effectiveWorkers();
     }
 
     @Override
-    default void save(StateWriter out) {
-        source().save(out);
+    public void checkpointed() {
+        source.checkpointed();
     }
 
     @Override
-    default void load(StateReader in) throws DecodeException {
-        source().load(in);
+    public void save(StateWriter out) {
+        source.save(out);
     }
 
     @Override
-    default void onFetch(FetchProgress progress) {
-        source().onFetch(progress);
+    public void load(StateReader in) throws DecodeException {
+        source.load(in);
+    }
+
+    @Override
+    public void onFetch(FetchProgress progress) {
+        source.onFetch(progress);
     }
 }

@@ -289,11 +289,7 @@ public final class Simulator {
 
         /** The node's gradients, whose computing takes time. */
         Gradients charging(Gradients source) {
-            return new WatchedGradients() {
-                @Override
-                public Gradients source() {
-                    return source;
-                }
+            return new WatchedGradients(source) {
 
                 @Override
                 public void begin(long round) {

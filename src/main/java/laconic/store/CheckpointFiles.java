@@ -139,7 +139,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
             if (isLate.getAsBoolean()) {
                 throw new IOException(TOO_LATE);
             }
-            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException | UncheckedIOException e) {
             aside.toFile().delete();
             throw new Failure(e);

@@ -59,11 +59,7 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
 
     /** Renames the temporary file to {@code name}. It must be complete and on the disk. */
     void replace(String name) throws IOException {
-        Files.move(
-                file(name + TEMPORARY_SUFFIX),
-                file(name),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        Files.move(file(name + TEMPORARY_SUFFIX), file(name), StandardCopyOption.ATOMIC_MOVE);
         try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
             names.force(true);
         } catch (IOException unsupported) {

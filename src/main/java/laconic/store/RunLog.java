@@ -106,13 +106,9 @@ public final class RunLog implements Closeable {
     /**
      * Opens a run for recovery and raises its term. The new term is on the disk when this returns.
      *
+     * @param isLonger whether a run that has ended goes on from the state that {@link #finish} has kept
      * @throws CheckpointException if there is none, another process has it, or a file is damaged
      */
-    public static RunLog open(Path states, long session) throws IOException {
-        return open(states, session, false);
-    }
-
-    /** @param isLonger whether a run that has ended goes on from the state that {@link #finish} has kept */
     public static RunLog open(Path states, long session, boolean isLonger) throws IOException {
         Path path = new RunLogs(states).existing(session);
         OwnedDirectory directory = OwnedDirectory.open(path);

@@ -26,11 +26,7 @@ public record StoredModels(Path directory) {
             file.append(new SavedState(content, SavedState.FORMAT, false));
             file.force();
         }
-        Files.move(
-                directory.resolve(ASIDE),
-                file(round),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        Files.move(directory.resolve(ASIDE), file(round), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The model after a round; null if it is not stored. Throws {@link CheckpointException} if its file is damaged. */

@@ -108,9 +108,10 @@ public final class TemporaryFolder {
         }
     }
 
-    /** Removes a folder with all that it contains. Links are not followed. */
+    /** Removes a folder with all that it contains, if it exists. Links are not followed. */
     public static void remove(Path folder) throws IOException {
-        try (Stream<Path> paths = Files.walk(folder)) {
+        try (Stream<Path> paths =
+                Files.exists(folder, LinkOption.NOFOLLOW_LINKS) ? Files.walk(folder) : Stream.empty()) {
             for (Path path : paths.sorted(Comparator.reverseOrder()).toList()) {
                 Files.deleteIfExists(path);
             }

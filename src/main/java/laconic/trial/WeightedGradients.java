@@ -7,7 +7,14 @@ import laconic.node.Gradients;
 import laconic.node.WatchedGradients;
 
 /** Multiplies a node's gradients by its weight in the objective. The weights average 1 over the nodes. */
-record WeightedGradients(double weight, Gradients source) implements WatchedGradients {
+final class WeightedGradients extends WatchedGradients {
+
+    private final double weight;
+
+    WeightedGradients(double weight, Gradients source) {
+        super(source);
+        this.weight = weight;
+    }
 
     @Override
     public boolean gradient(double[] x, double[] into) {

@@ -5,21 +5,15 @@ import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 
 /** A stateful gradient source for tests: its gradients drift further with every step that counted. */
-public final class DriftingGradients implements WatchedGradients {
+public final class DriftingGradients extends WatchedGradients {
 
     private static final double DRIFT = 1e-3;
 
-    private final Gradients source;
     private long counted;
     private boolean open;
 
     public DriftingGradients(Gradients source) {
-        this.source = source;
-    }
-
-    @Override
-    public Gradients source() {
-        return source;
+        super(source);
     }
 
     @Override

@@ -3,18 +3,17 @@ package laconic.node;
 import java.util.Map;
 
 /** A gradient source that stops at a given round, like a training loop that has finished. */
-public final class EndingGradients implements WatchedGradients {
+public final class EndingGradients extends WatchedGradients {
 
     public static final String WHY = "its loop has come to its end";
 
     private final long end;
-    private final Gradients source;
     private long round;
 
     /** @param end the first round without a gradient */
     public EndingGradients(long end, Gradients source) {
+        super(source);
         this.end = end;
-        this.source = source;
     }
 
     /** The same nodes, of which some have loops that end; those of later processes do not. */
@@ -27,11 +26,6 @@ public final class EndingGradients implements WatchedGradients {
                         ends.containsKey(number) && process == 0
                                 ? new EndingGradients(ends.get(number), source)
                                 : source));
-    }
-
-    @Override
-    public Gradients source() {
-        return source;
     }
 
     @Override

@@ -9,13 +9,12 @@ import laconic.math.SeededRandomness;
  * A gradient source that answers late, like an external process: after up to two unsuccessful polls, as the seed decides. It detects a
  * caller that moves the point meanwhile or leaves a step unsettled.
  */
-public final class LateGradients implements WatchedGradients {
+public final class LateGradients extends WatchedGradients {
 
     private static final int EMPTY_POLLS_MAX = 2;
 
     private record Answer(double[] x, double[] gradient) {}
 
-    private final Gradients source;
     private final long seed;
     private final List<Answer> answers = new ArrayList<>();
     private long round;
@@ -23,7 +22,7 @@ public final class LateGradients implements WatchedGradients {
     private boolean open;
 
     public LateGradients(Gradients source, long seed) {
-        this.source = source;
+        super(source);
         this.seed = seed;
     }
 
@@ -36,11 +35,6 @@ public final class LateGradients implements WatchedGradients {
     /** Whether a swarm's seed has them: about every third, whatever else it has. */
     public static boolean drawn(long seed) {
         return Math.floorMod(SeededRandomness.mix(seed + 3), 3) == 0;
-    }
-
-    @Override
-    public Gradients source() {
-        return source;
     }
 
     @Override

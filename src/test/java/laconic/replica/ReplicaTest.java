@@ -72,7 +72,7 @@ class ReplicaTest {
     private static Stream inFragments(int length, LongToIntFunction count) {
         Compressor signs =
                 new Fragments(new int[] {0, length}, count).compressor(Span.all(length), round -> new BlockSigns(1));
-        return Stream.broadcast("H", new double[length], Fold.add(0.5), signs).inFloat32();
+        return Stream.broadcast("H", new double[length], Fold.add(0.5), signs).inFloat32(false);
     }
 
     /** Nobody asks for the reader's digest, so the reader adds and rounds in separate passes. The longest vector's passes are parallel. */

@@ -83,7 +83,7 @@ class ChromiumTest {
     @Test
     void theReportOfARunDrawsEveryChart() throws IOException, InterruptedException {
         Path file = directory.resolve("report.html");
-        RunReport.write(SampleRuns.run(directory.resolve("run"), SampleRuns.MCM), LoopProgress.NONE, file);
+        RunReport.write(SampleRuns.run(directory.resolve("run"), SampleRuns.MCM), LoopProgress.NONE, List.of(), file);
         String dom = opened(file, "");
         // The explorer; gap and loss against rounds, bits and time; bits by direction, participation, repairs,
         // staleness.
@@ -139,7 +139,7 @@ class ChromiumTest {
                         new IncidentMark(250, Double.NaN, "peer_lost", 1),
                         new IncidentMark(Double.NaN, plain.column(Column.TIME_S)[150], "epoch", -1)),
                 new TopologyFile(3, List.of(new int[] {0, 1}, new int[] {1, 2}), 0.25));
-        RunReport.write(marked, LoopProgress.NONE, file);
+        RunReport.write(marked, LoopProgress.NONE, List.of(), file);
         dom = opened(file, "");
         assertThat(dom)
                 .contains("Marked: ▼ peer lost ×2, ◆ epoch, ▲ peer returned.", "<title>peer lost: node 2</title>")
@@ -159,11 +159,11 @@ class ChromiumTest {
                         "diverges", new double[] {1, 1e300, Double.MAX_VALUE, Double.POSITIVE_INFINITY, Double.NaN}));
         for (Run run : runs) {
             Path file = directory.resolve(run.name() + ".html");
-            RunReport.write(run, LoopProgress.NONE, file);
+            RunReport.write(run, LoopProgress.NONE, List.of(), file);
             assertThat(opened(file, "")).doesNotContain("NaN,", ",NaN", "Infinity");
         }
         Path file = directory.resolve("below.html");
-        RunReport.write(runs.get(3), LoopProgress.NONE, file);
+        RunReport.write(runs.get(3), LoopProgress.NONE, List.of(), file);
         assertThat(opened(file, ""))
                 .contains("2 of 5 values are zero or negative and have no place on a logarithmic axis.");
         Comparison.write(runs, file);

@@ -341,17 +341,11 @@ class ComingAndGoingTest {
         }
     }
 
-    private static final class Failing implements WatchedGradients {
-        private final Gradients source;
+    private static final class Failing extends WatchedGradients {
         private long round;
 
         Failing(Gradients source) {
-            this.source = source;
-        }
-
-        @Override
-        public Gradients source() {
-            return source;
+            super(source);
         }
 
         @Override

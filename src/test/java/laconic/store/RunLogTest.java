@@ -55,7 +55,7 @@ class RunLogTest {
     }
 
     private RunLog open() throws IOException {
-        return RunLog.open(states(), SESSION);
+        return RunLog.open(states(), SESSION, false);
     }
 
     private static byte[] bytes(int value, int length) {

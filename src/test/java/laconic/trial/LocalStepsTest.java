@@ -40,15 +40,10 @@ class LocalStepsTest {
         private final AtomicInteger most = new AtomicInteger();
 
         Gradients counting(Gradients source) {
-            return new WatchedGradients() {
+            return new WatchedGradients(source) {
 
                 private int asked;
                 private int at;
-
-                @Override
-                public Gradients source() {
-                    return source;
-                }
 
                 @Override
                 public void begin(long round) {

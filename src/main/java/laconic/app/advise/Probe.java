@@ -52,11 +52,7 @@ public record Probe(
         private final List<Long> nanos = new ArrayList<>();
 
         Gradients watching(Gradients source) {
-            return new WatchedGradients() {
-                @Override
-                public Gradients source() {
-                    return source;
-                }
+            return new WatchedGradients(source) {
 
                 @Override
                 public boolean gradient(double[] x, double[] into) {

@@ -353,12 +353,7 @@ public final class ClusterProgram implements Program.Assembler {
 
     @Override
     public Program assemble(String text) {
-        return assemble(text, List.of());
-    }
-
-    @Override
-    public Program assemble(String text, List<Integer> nodes) {
-        return assemble(text, nodes, () -> null);
+        return assemble(text, List.of(), () -> null);
     }
 
     @Override

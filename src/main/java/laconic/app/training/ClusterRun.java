@@ -2,12 +2,12 @@ package laconic.app.training;
 
 import java.io.IOException;
 import java.io.Reader;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Properties;
 import laconic.experiment.BadInputException;
+import laconic.report.directory.AtomicFile;
 
 /** The file in {@code checkpoint/} that locates a run on a cluster for resuming: its session number and a member's host:port. */
 public record ClusterRun(long session, String cluster) {
@@ -37,9 +37,7 @@ public record ClusterRun(long session, String cluster) {
         Files.createDirectories(folder.checkpoint());
         String text = "# The server of this cluster keeps the run; laconic resume goes on with it.\nrun = "
                 + HexFormat.of().toHexDigits(session) + "\ncluster = " + cluster + "\n";
-        Path temporary = folder.checkpoint().resolve(NAME + ".tmp");
-        Files.write(temporary, text.getBytes(StandardCharsets.UTF_8));
-        Files.move(temporary, folder.checkpoint().resolve(NAME), java.nio.file.StandardCopyOption.REPLACE_EXISTING);
+        AtomicFile.write(folder.checkpoint().resolve(NAME), text);
     }
 
     /** Deletes the file when there is nothing left to resume. */

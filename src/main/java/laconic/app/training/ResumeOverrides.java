@@ -16,20 +16,10 @@ import laconic.store.Checkpoint;
 import laconic.trial.ResumeRules;
 
 /** Applies the overrides of {@code laconic resume --set}, such as a later {@code stop.rounds}, to an existing run directory. */
-public final class ResumeOverrides {
+public record ResumeOverrides(RunFolder folder, Experiment experiment, String text) {
 
     /** The first line of an extended run's experiment: the hash of the original experiment, then its own. */
     private static final String ORIGIN_LINE = "# goes on with the run of experiment %s as %s\n";
-
-    private final RunFolder folder;
-    private final Experiment experiment;
-    private final String text;
-
-    private ResumeOverrides(RunFolder folder, Experiment experiment, String text) {
-        this.folder = folder;
-        this.experiment = experiment;
-        this.text = text;
-    }
 
     /** @throws BadInputException if the run cannot continue with these changes */
     public static ResumeOverrides of(RunFolder folder, List<String> changes) throws IOException {
@@ -47,20 +37,12 @@ public final class ResumeOverrides {
         return new ResumeOverrides(folder, longer, originLine + text);
     }
 
-    public Experiment experiment() {
-        return experiment;
-    }
-
     /** Rewrites the directory for the extended run, whose state is then in {@link RunFolder#checkpoint}. */
     public void begin() throws IOException {
         Path temporary = folder.file("experiment.conf.tmp");
         Files.writeString(temporary, text);
         folder.reopen();
-        Files.move(
-                temporary,
-                folder.file("experiment.conf"),
-                StandardCopyOption.REPLACE_EXISTING,
-                StandardCopyOption.ATOMIC_MOVE);
+        Files.move(temporary, folder.file("experiment.conf"), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** The contract that a checkpoint must have for a run of this experiment text to resume from it. */

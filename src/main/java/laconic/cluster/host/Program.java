@@ -41,14 +41,9 @@ public record Program(
         /** @throws Exception if this machine cannot run the experiment; the user sees the one-sentence message */
         Program assemble(String experiment) throws Exception;
 
-        /** Builds the program for a member that is to host these nodes. */
-        default Program assemble(String experiment, List<Integer> nodes) throws Exception {
-            return assemble(experiment);
-        }
-
-        /** Builds the program for workers that store state in a folder. The supplier returns null if it cannot create one. */
+        /** Builds the program for a member that hosts these nodes, with their state in a folder. The supplier returns null if it cannot create one. */
         default Program assemble(String experiment, List<Integer> nodes, Supplier<Path> folder) throws Exception {
-            return assemble(experiment, nodes);
+            return assemble(experiment);
         }
 
         /** For a server: the members that are to host the first workers unless a client names one, in order, as host:port. */

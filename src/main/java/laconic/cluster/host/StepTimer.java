@@ -29,11 +29,7 @@ public final class StepTimer {
 
     /** Wraps a gradient source to time its calls. */
     public Gradients watching(Gradients source) {
-        return new WatchedGradients() {
-            @Override
-            public Gradients source() {
-                return source;
-            }
+        return new WatchedGradients(source) {
 
             @Override
             public void begin(long round) {

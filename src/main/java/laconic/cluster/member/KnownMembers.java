@@ -212,8 +212,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
         Path aside = states.resolve(FILE + ".tmp");
         try {
             Files.write(aside, known);
-            Files.move(
-                    aside, states.resolve(FILE), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+            Files.move(aside, states.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", states.resolve(FILE), e.toString());
         }

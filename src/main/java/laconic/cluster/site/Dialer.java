@@ -9,22 +9,10 @@ import laconic.cluster.site.Connection.Purpose;
 import laconic.cluster.site.Connection.Welcome;
 
 /** Opens links to one other site. */
-final class Dialer {
+record Dialer(String peer, SSLContext context, Token token, ProxySettings proxies) {
 
     /** A link has one bulk connection for each 3 ms of its round trip: TCP's rate under loss falls as the round trip grows. */
     private static final long NANOS_PER_CONNECTION = 3_000_000;
-
-    private final String peer;
-    private final SSLContext context;
-    private final Token token;
-    private final ProxySettings proxies;
-
-    Dialer(String peer, SSLContext context, Token token, ProxySettings proxies) {
-        this.peer = peer;
-        this.context = context;
-        this.token = token;
-        this.proxies = proxies;
-    }
 
     /**
      * Opens the control connection. The bulk connections follow in the background.

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
+import laconic.coding.Sha256;
 import laconic.frame.CompositeBuffer;
 import laconic.node.MeasuredLinks;
 import org.slf4j.Logger;
@@ -115,7 +116,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
     }
 
     static String hash(String experiment) {
-        return HexFormat.of().formatHex(Identity.sha256(experiment.getBytes(StandardCharsets.UTF_8)));
+        return HexFormat.of().formatHex(Sha256.of(experiment.getBytes(StandardCharsets.UTF_8)));
     }
 
     /** @param member as host:port; running the returned task detaches its endpoint */

@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletionException;
+import java.util.function.IntConsumer;
 import laconic.experiment.BadInputException;
 import laconic.process.ModelProcess;
 import laconic.process.ModelProcesses;
@@ -73,20 +74,14 @@ public final class ProcessBench {
         }
     }
 
-    private interface Work {
-        void run(int k);
-    }
-
     /** The median in milliseconds of the second half of the runs. The first half is warm-up. */
-    private static double median(Work work) {
+    private static double median(IntConsumer work) {
         double[] times = new double[REPEATS];
         for (int k = 0; k < REPEATS; k++) {
             long began = System.nanoTime();
-            work.run(k);
+            work.accept(k);
             times[k] = (System.nanoTime() - began) / 1e6;
         }
-        double[] warm = Arrays.copyOfRange(times, REPEATS / 2, REPEATS);
-        Arrays.sort(warm);
-        return warm[warm.length / 2];
+        return RoundsBench.median(Arrays.copyOfRange(times, REPEATS / 2, REPEATS));
     }
 }

@@ -162,7 +162,7 @@ public final class RoundsBench {
         return trial.experiment().stop().rounds() * NANOS / (times[1] - times[0]);
     }
 
-    private static double median(double[] values) {
+    static double median(double[] values) {
         double[] sorted = values.clone();
         Arrays.sort(sorted);
         return sorted[sorted.length / 2];

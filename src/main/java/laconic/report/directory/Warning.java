@@ -31,12 +31,11 @@ public record Warning(String text, List<Report.Absent> nodes) {
         this(text, List.of());
     }
 
-    /** Warns of nodes that dropped out before the end, with the effect on the trial's method and a remedy. */
-    public static Warning absent(Trial trial, List<Report.Absent> nodes) {
-        return absent(trial, nodes, false);
-    }
-
-    /** @param isDealt whether the workers train at their own pace */
+    /**
+     * Warns of nodes that dropped out before the end, with the effect on the trial's method and a remedy.
+     *
+     * @param isDealt whether the workers train at their own pace
+     */
     public static Warning absent(Trial trial, List<Report.Absent> nodes, boolean isDealt) {
         String kind = trial.experiment().gossips() ? "peer" : "worker";
         String named = nodes.stream()

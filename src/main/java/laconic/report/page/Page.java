@@ -6,14 +6,13 @@ import java.io.InputStream;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import laconic.coding.Sha256;
 import laconic.node.Column;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.IncidentMark;
@@ -80,7 +79,7 @@ public final class Page {
                 </body>
                 </html>
                 """.formatted(
-                        sha256(script),
+                        Base64.getEncoder().encodeToString(Sha256.of(script.getBytes(StandardCharsets.UTF_8))),
                         escape(title),
                         resource("report/report.css"),
                         body,
@@ -307,15 +306,6 @@ public final class Page {
     private static String resource(String name) throws IOException {
         try (InputStream in = Page.class.getResourceAsStream("/laconic/" + name)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
-    private static String sha256(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return Base64.getEncoder().encodeToString(hash);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new AssertionError(impossible);
         }
     }
 }

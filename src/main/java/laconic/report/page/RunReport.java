@@ -23,11 +23,6 @@ import laconic.report.directory.TopologyFile;
 public final class RunReport {
     private RunReport() {}
 
-    /** Writes the page of a run without a trainer's evaluations. */
-    public static void write(Run run, LoopProgress progress, Path file) throws IOException {
-        write(run, progress, List.of(), file);
-    }
-
     /** Writes the self-contained page atomically. */
     public static void write(Run run, LoopProgress progress, List<Validation> validations, Path file)
             throws IOException {

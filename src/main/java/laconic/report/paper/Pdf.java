@@ -13,19 +13,9 @@ import org.apache.pdfbox.pdmodel.graphics.state.PDExtendedGraphicsState;
 import org.apache.pdfbox.util.Matrix;
 
 /** Renders a drawing as a one-page PDF file with an embedded font. Equal drawings give equal files. */
-final class Pdf {
+record Pdf(Drawing drawing, PDFont font, PDPageContentStream out) {
 
     private static final int ROUND = 1;
-
-    private final Drawing drawing;
-    private final PDFont font;
-    private final PDPageContentStream out;
-
-    private Pdf(Drawing drawing, PDFont font, PDPageContentStream out) {
-        this.drawing = drawing;
-        this.font = font;
-        this.out = out;
-    }
 
     static void write(Drawing drawing, OutputStream file) throws IOException {
         try (PDDocument document = new PDDocument();

@@ -56,22 +56,16 @@ public class EmbeddedRunTest {
     }
 
     /** Computes a worker's gradients, and is done when all are at work. */
-    private static final class Accelerator implements WatchedGradients {
+    private static final class Accelerator extends WatchedGradients {
 
-        private final Gradients source;
         private final int all;
         private final List<Runnable> atWork;
         private boolean asked;
 
         Accelerator(Gradients source, int all, List<Runnable> atWork) {
-            this.source = source;
+            super(source);
             this.all = all;
             this.atWork = atWork;
-        }
-
-        @Override
-        public Gradients source() {
-            return source;
         }
 
         @Override

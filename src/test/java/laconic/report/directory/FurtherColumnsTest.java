@@ -71,7 +71,7 @@ class FurtherColumnsTest {
         assertThat(run.number("perplexity")).isEqualTo(11.25);
 
         Path page = directory.resolve("report.html");
-        RunReport.write(run, LoopProgress.NONE, page);
+        RunReport.write(run, LoopProgress.NONE, List.of(), page);
         JsonNode data = RunReportTest.data(Files.readString(page));
         assertThat(data.get("y").toString()).isEqualTo("[\"gap\",\"loss\",\"grad_norm_sq\",\"bleu\",\"perplexity\"]");
         assertThat(data.get("columns").get("bleu").get("label").textValue()).isEqualTo("bleu");

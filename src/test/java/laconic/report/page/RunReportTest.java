@@ -31,7 +31,7 @@ public class RunReportTest {
 
     private String page(Run run) throws IOException {
         Path file = directory.resolve("report.html");
-        RunReport.write(run, LoopProgress.NONE, file);
+        RunReport.write(run, LoopProgress.NONE, List.of(), file);
         return Files.readString(file);
     }
 
