@@ -60,7 +60,7 @@ def test_a_batch_that_spoils_twice_is_left_out_and_named(finished, bad, factor):
 
 
 def test_a_run_in_which_every_batch_spoils_ends(finished):
-    run = finished(accident("step > 5"), **AUTO)
+    run = finished(accident("step > 1"), **AUTO)
     assert all(each["isRetired"] for each in run.tallies.values()) and len(run.dealer.left_out) <= 16
 
 

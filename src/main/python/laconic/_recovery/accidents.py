@@ -32,7 +32,7 @@ class Accidents:
         self._accidents: list[set[Dealt]] = []  # the suspects of each recent one
         self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
         self._sound_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
-        self._is_given_up = False
+        self._is_given_up, self._step = False, 0
 
     @property
     def _dealer(self) -> Lanes | None:
@@ -49,8 +49,9 @@ class Accidents:
             batches = lanes.take_step()
             if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._soundness.is_all_sound():
                 self._culprits = batches
-            else:
+            elif self._position.step > self._step:  # Each accident has the same sound steps dealt again.
                 self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
+        self._step = self._position.step
         return self._culprits is not None
 
     def heals(self) -> bool:
