@@ -162,8 +162,7 @@ final class BlockingClient implements AutoCloseable {
                 answered |= reply != null;
             }
         }
-        throw new ClusterException(
-                ClusterException.NOT_FINISHED,
+        throw ClusterException.notFinished(
                 answered ? missingMessage : ContactActor.noAnswerMessage(contacts, REPLY_TIMEOUT));
     }
 

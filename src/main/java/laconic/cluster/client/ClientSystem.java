@@ -36,8 +36,10 @@ public final class ClientSystem implements AutoCloseable {
 
     private final ActorSystem<Void> system;
 
-    private ClientSystem(ActorSystem<Void> system) {
+    private ClientSystem(ActorSystem<Void> system, Consumer<Throwable> failed) {
         this.system = system;
+        system.getWhenTerminated()
+                .whenComplete((done, e) -> failed.accept(ClusterException.notFinished("this client was ended")));
     }
 
     /**
@@ -57,7 +59,7 @@ public final class ClientSystem implements AutoCloseable {
             Consumer<Throwable> failed)
             throws ClusterException, InterruptedException {
         if (client.site() != null) {
-            return started(
+            return new ClientSystem(
                     ActorSystems.create(
                             guardian(List.of(hostPort), actor, failed), client.settingsInSite(), client.site()),
                     failed);
@@ -67,7 +69,7 @@ public final class ClientSystem implements AutoCloseable {
         await(contact, hostPort, notices);
         String mistake = PortProbe.misconfiguration(contact, client.tls());
         if (mistake != null) {
-            throw new ClusterException(ClusterException.BAD_INPUT, mistake);
+            throw ClusterException.badInput(mistake);
         }
         // A member replies only under its canonical name, which may be its IP address.
         List<String> addresses = Stream.of(
@@ -75,14 +77,8 @@ public final class ClientSystem implements AutoCloseable {
                 .distinct()
                 .map(host -> host + ":" + contact.getPort())
                 .toList();
-        return started(ActorSystems.create(guardian(addresses, actor, failed), client.settings(here)), failed);
-    }
-
-    private static ClientSystem started(ActorSystem<Void> system, Consumer<Throwable> failed) {
-        system.getWhenTerminated()
-                .whenComplete((done, e) ->
-                        failed.accept(new ClusterException(ClusterException.NOT_FINISHED, "this client was ended")));
-        return new ClientSystem(system);
+        return new ClientSystem(
+                ActorSystems.create(guardian(addresses, actor, failed), client.settings(here), null), failed);
     }
 
     /** Waits for a future, and unwraps its failure. */
@@ -108,14 +104,12 @@ public final class ClientSystem implements AutoCloseable {
     /** Parses host:port; the result is unresolved for an unknown host. {@code option} names the command-line option in errors. */
     public static InetSocketAddress contact(String option, String hostPort) throws ClusterException {
         if (!hostPort.matches("[^:/@\\s]+:[0-9]{1,5}")) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT, option + " " + hostPort + " is not of the form HOST:PORT");
+            throw ClusterException.badInput(option + " " + hostPort + " is not of the form HOST:PORT");
         }
         int colon = hostPort.indexOf(':');
         int port = Integer.parseInt(hostPort.substring(colon + 1));
         if (port < 1 || port > 65535) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT, option + " " + hostPort + ": a port is in 1 … 65535");
+            throw ClusterException.badInput(option + " " + hostPort + ": a port is in 1 … 65535");
         }
         return new InetSocketAddress(hostPort.substring(0, colon), port);
     }
@@ -127,11 +121,9 @@ public final class ClientSystem implements AutoCloseable {
         boolean notified = false;
         while (!PortProbe.isListening(contact)) {
             if (System.nanoTime() > until) {
-                throw new ClusterException(
-                        ClusterException.NOT_FINISHED,
-                        "cannot connect to " + hostPort
-                                + ": no member runs there, or a firewall blocks the connection; any other member of the cluster "
-                                + "works, too");
+                throw ClusterException.notFinished("cannot connect to " + hostPort
+                        + ": no member runs there, or a firewall blocks the connection; any other member of the cluster "
+                        + "works, too");
             }
             if (!notified) {
                 notices.accept("cannot connect to " + hostPort + " yet; retrying for up to " + LISTEN_SECONDS + " s");
@@ -144,7 +136,7 @@ public final class ClientSystem implements AutoCloseable {
     /** This machine's address on the route to the contact. Connecting a datagram socket sends nothing. */
     public static String localHost(InetSocketAddress contact) throws ClusterException {
         if (contact.isUnresolved()) {
-            throw new ClusterException(ClusterException.BAD_INPUT, "there is no host " + contact.getHostString());
+            throw ClusterException.badInput("there is no host " + contact.getHostString());
         }
         try (DatagramSocket probe = new DatagramSocket()) {
             probe.connect(contact);
@@ -161,8 +153,7 @@ public final class ClientSystem implements AutoCloseable {
             Consumer<Throwable> fails) {
         return Behaviors.setup(context -> {
             Behavior<ThisActorSystemQuarantinedEvent> quarantined = Behaviors.receiveMessage(it -> {
-                fails.accept(new ClusterException(
-                        ClusterException.NOT_FINISHED,
+                fails.accept(ClusterException.notFinished(
                         "the cluster removed this client after too many missed heartbeats"));
                 return Behaviors.stopped();
             });

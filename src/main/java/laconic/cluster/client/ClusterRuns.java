@@ -46,7 +46,7 @@ public final class ClusterRuns {
             String hostPort, ClusterSubmission.Client client, Long cancelled, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         try (BlockingClient connection = BlockingClient.open(hostPort, client, notices)) {
-            ActorRef<Commands.Runs> self = connection.self();
+            ActorRef<Control.Runs> self = connection.self();
             Map<ActorRef<Commands.Server>, List<Run>> answers = new HashMap<>();
             List<ActorRef<Commands.Server>> servers = List.of();
             for (long began = System.nanoTime(); System.nanoTime() - began < REPLY_TIMEOUT.toNanos(); ) {
@@ -72,14 +72,12 @@ public final class ClusterRuns {
                             .toList();
                 }
             }
-            throw new ClusterException(
-                    ClusterException.NOT_FINISHED,
-                    "no answer within " + REPLY_TIMEOUT.toSeconds() + " s from the server "
-                            + servers.stream()
-                                    .filter(server -> !answers.containsKey(server))
-                                    .map(Addresses::name)
-                                    .collect(Collectors.joining(", "))
-                            + ": it is busy, or gone");
+            throw ClusterException.notFinished("no answer within " + REPLY_TIMEOUT.toSeconds() + " s from the server "
+                    + servers.stream()
+                            .filter(server -> !answers.containsKey(server))
+                            .map(Addresses::name)
+                            .collect(Collectors.joining(", "))
+                    + ": it is busy, or gone");
         }
     }
 }

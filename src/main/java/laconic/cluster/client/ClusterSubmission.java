@@ -3,7 +3,6 @@ package laconic.cluster.client;
 import akka.actor.typed.ActorRef;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.ConfigValueFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -82,10 +81,9 @@ public final class ClusterSubmission implements AutoCloseable {
         }
 
         Config settingsInSite() {
+            Config port = ConfigFactory.parseMap(Map.of("akka.remote.artery.canonical.port", site.newPort()));
             return AkkaSettings.client(
-                    AkkaSettings.inSite()
-                            .withValue(
-                                    "akka.remote.artery.canonical.port", ConfigValueFactory.fromAnyRef(site.newPort())),
+                    port.withFallback(AkkaSettings.inSite()),
                     site instanceof FirstSite first ? first.client() : site.name());
         }
 
@@ -166,9 +164,7 @@ public final class ClusterSubmission implements AutoCloseable {
             }
             Control.Resolved resolved = (Control.Resolved) reply.answer();
             if (!resolved.completed()) {
-                throw new ClusterException(
-                        ClusterException.BAD_INPUT,
-                        "member " + Addresses.name(member) + " declined: " + resolved.text());
+                throw ClusterException.badInput("member " + Addresses.name(member) + " declined: " + resolved.text());
             }
             return new Resolved(resolved.text(), Addresses.name(member));
         }
@@ -196,14 +192,11 @@ public final class ClusterSubmission implements AutoCloseable {
             Consumer<String> notices)
             throws ClusterException, InterruptedException {
         BlockingClient connection = BlockingClient.open(hostPort, client, notices);
-        ClusterSubmission run = null;
         try {
-            run = begun(connection, anywhere, request, notices);
-            return run;
-        } finally {
-            if (run == null) {
-                connection.close();
-            }
+            return begun(connection, anywhere, request, notices);
+        } catch (Throwable e) {
+            connection.close();
+            throw e;
         }
     }
 
@@ -281,8 +274,7 @@ public final class ClusterSubmission implements AutoCloseable {
 
     private ClusterException lost() {
         long pausedSeconds = pauses.check(System.nanoTime());
-        return new ClusterException(
-                ClusterException.NOT_FINISHED,
+        return ClusterException.notFinished(
                 (pausedSeconds == 0 ? "" : "this client was paused for " + pausedSeconds + " s, and ") + "the server "
                         + Addresses.name(server) + " was lost");
     }
@@ -346,7 +338,7 @@ public final class ClusterSubmission implements AutoCloseable {
             throws ClusterException {
         CompositeBuffer frame = reassembler.add(piece);
         if (reassembler.lost() > 0) {
-            throw new ClusterException(ClusterException.NOT_FINISHED, "reports of the run were lost");
+            throw ClusterException.notFinished("reports of the run were lost");
         }
         try {
             FrameCodec.Envelope envelope = frame == null ? null : codec.decode(0, frame, segments);

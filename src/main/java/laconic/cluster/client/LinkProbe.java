@@ -47,14 +47,10 @@ public record LinkProbe(double up, double down, Duration latency, int members) {
                 List<Long> trips = exchange(connection, member, 50, 1, 0, 0).trips;
                 Collections.sort(trips);
                 latency = Math.max(latency, trips.get(trips.size() / 2) / 2);
-                down = Math.min(
-                        down,
-                        exchange(connection, member, 64, WINDOW, Control.ECHO_MAX, 0)
-                                .rate());
-                up = Math.min(
-                        up,
-                        exchange(connection, member, 64, WINDOW, 0, Control.ECHO_MAX)
-                                .rate());
+                Exchange sent = exchange(connection, member, 64, WINDOW, Control.ECHO_MAX, 0);
+                Exchange received = exchange(connection, member, 64, WINDOW, 0, Control.ECHO_MAX);
+                down = Math.min(down, sent.rate());
+                up = Math.min(up, received.rate());
             }
             return new LinkProbe(up, down, Duration.ofNanos(latency), hosts.size());
         }
@@ -93,8 +89,7 @@ public record LinkProbe(double up, double down, Duration latency, int members) {
             }
             BlockingClient.Reply echoed = connection.next(TIMEOUT);
             if (echoed == null) {
-                throw new ClusterException(
-                        ClusterException.NOT_FINISHED, "member " + Addresses.name(member) + " does not answer");
+                throw ClusterException.notFinished("member " + Addresses.name(member) + " does not answer");
             }
             now = echoed.nanos();
             trips.add(now - sent.remove());

@@ -28,16 +28,6 @@ public final class CountedMailbox implements MailboxType, ProducesMessageQueue<C
             QUEUES.remove(this);
             super.cleanUp(owner, deadLetters);
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return this == other;
-        }
-
-        @Override
-        public int hashCode() {
-            return System.identityHashCode(this);
-        }
     }
 
     /** Akka calls this constructor by reflection. */

@@ -117,6 +117,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             StepTimer timer,
             FaultInjector injector) {}
 
+    private final ActorRef<Commands.Node> self = getContext().getSelf();
     private final Hosting hosting;
     private final Node node;
     private final Router router;
@@ -286,7 +287,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     @Override
     public void wakeAfter(long nanos, Timer timer) {
         if (nanos == 0) {
-            getContext().getSelf().tell(new Wake(timer)); // The scheduler's clock ticks every 10 ms.
+            self.tell(new Wake(timer)); // The scheduler's clock ticks every 10 ms.
         } else {
             tellAfter(nanos, new Wake(timer));
         }
@@ -300,13 +301,11 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     @Override
     public Runnable alarm(Timer timer) {
-        ActorRef<Commands.Node> self = getContext().getSelf();
         return () -> self.tell(new Wake(timer));
     }
 
     private void tellAfter(long nanos, Commands.Node command) {
-        getContext()
-                .scheduleOnce(Duration.ofNanos(Math.max(0, nanos)), getContext().getSelf(), command);
+        getContext().scheduleOnce(Duration.ofNanos(Math.max(0, nanos)), self, command);
     }
 
     @Override

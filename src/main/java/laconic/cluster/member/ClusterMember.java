@@ -82,19 +82,16 @@ public final class ClusterMember {
     public static ClusterMember start(MemberConfig config, String version, Program.Assembler assembler)
             throws ClusterException, InterruptedException {
         ClusterMember member = new ClusterMember(config, version, assembler);
-        boolean joined = false;
         try {
             member.prepareStates();
             member.serveMetrics();
             member.join();
             member.serveRuns();
-            joined = true;
             return member;
-        } finally {
-            if (!joined) {
-                member.leave();
-                member.await();
-            }
+        } catch (Throwable e) {
+            member.leave();
+            member.await();
+            throw e;
         }
     }
 
@@ -111,8 +108,7 @@ public final class ClusterMember {
             try {
                 new RunLogs(states).prepare();
             } catch (IOException e) {
-                throw new ClusterException(
-                        ClusterException.BAD_INPUT,
+                throw ClusterException.badInput(
                         "state = " + states + " is no directory in which this server can keep its runs: " + e);
             }
         }
@@ -151,17 +147,11 @@ public final class ClusterMember {
             Path tls = config.certificates();
             try {
                 LocalRuns own = new LocalRuns(
-                        () -> membership.system(),
-                        () -> membership.runner(),
-                        assembler,
-                        config.recovery().states());
+                        () -> membership, assembler, config.recovery().states());
                 runs = new WebServer(
                         new InetSocketAddress(config.host(), port), tls, new RunsPages(config.host(), own));
-                LOG.info(
-                        "its runs are served at {}://{}:{}/runs",
-                        tls == null ? "http" : "https",
-                        config.host(),
-                        runs.port());
+                String scheme = tls == null ? "http" : "https";
+                LOG.info("its runs are served at {}://{}:{}/runs", scheme, config.host(), runs.port());
             } catch (IOException e) {
                 throw ActorSystems.cannotListen("runs", config.host(), port, e);
             }
@@ -191,12 +181,8 @@ public final class ClusterMember {
             Duration waited = Duration.ofNanos(System.nanoTime() - began);
             Duration most = known ? limit.multipliedBy(KNOWN_TIMEOUT_FACTOR) : limit;
             if (leaving || waited.compareTo(most) >= 0) {
-                throw new ClusterException(
-                        ClusterException.NOT_FINISHED,
-                        "no cluster let this member in within " + most.toSeconds() + " s; "
-                                + membership.obstacles(true).stream()
-                                        .map(Finding::text)
-                                        .collect(Collectors.joining("; ")));
+                throw ClusterException.notFinished("no cluster let this member in within " + most.toSeconds() + " s; "
+                        + membership.obstacles(true).stream().map(Finding::text).collect(Collectors.joining("; ")));
             }
             if (!removed) {
                 boolean late = waited.compareTo(JoinDiagnosis.ANSWER_TIME) >= 0; // A healthy start may wait, too.
@@ -215,7 +201,9 @@ public final class ClusterMember {
 
     /** Ends a sentence about this member with the address of its page; empty if it serves none. */
     public String pageRemark() {
-        return server == null ? "" : "; its page is at http://" + pageHost() + ":" + server.port();
+        String bound = config.metrics().host();
+        String host = bound.equals("0.0.0.0") ? config.host() : bound;
+        return server == null ? "" : "; its page is at http://" + host + ":" + server.port();
     }
 
     private synchronized void enter() throws ClusterException {
@@ -240,12 +228,6 @@ public final class ClusterMember {
         if (membership != null) {
             membership.leave();
         }
-    }
-
-    private String pageHost() {
-        return config.metrics().host().equals("0.0.0.0")
-                ? config.host()
-                : config.metrics().host();
     }
 
     /** For a server: stops its runs, then makes all members leave the cluster, including this one. Later calls do nothing. */

@@ -69,25 +69,27 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
      * The run to deploy.
      *
      * @param hub behaviour of the hub's actor
+     * @param codec the hub's codec, which is set to the newest wire version that all members support
      * @param live the run's state for the live page
      * @param actor the {@link RunActor}, which is notified of progress
      */
     record Plan(
             PersistentRun run,
             Behavior<Commands.Node> hub,
-            Encoding encoding,
+            FrameCodec codec,
+            NodeKeys keys,
             RunActor.Host host,
             LiveRun live,
             ActorRef<Commands.Run> actor) {}
-
-    /** The run's frame encoding. The hub's {@code codec} is set to the newest wire version that all members support. */
-    record Encoding(FrameCodec codec, NodeKeys keys, FrameVersions wires) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
     /** If the live page is not shared, a status only checks that a member still hosts its slots, once in this many ticks. */
     private static final int TICKS_WITHOUT_PAGE = 10;
 
+    private final ActorRef<Commands.Deployment> self = getContext().getSelf();
     private final Plan plan;
+    private final PersistentRun run;
+    private final RunActor.Host server;
     private final Program program;
     private final ActorRef<Commands.Node> hub;
     private final Placement<ActorRef<Commands.Member>, ActorRef<Commands.Node>> placement;
@@ -112,29 +114,29 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private DeploymentActor(ActorContext<Commands.Deployment> context, Plan plan) {
         super(context);
         this.plan = plan;
-        program = plan.run().program();
+        run = plan.run();
+        server = plan.host();
+        program = run.program();
         sharesPage = context.getSystem().settings().config().getBoolean(AkkaSettings.SHARE_PAGE);
         givesUp = context.getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
         // A resumed run waits one time-out for the members that it knew, and a second one for any members.
-        resumeWait = MemberWait.beforeContinuing(plan.host().membersTimeout().multipliedBy(2), this::notice);
-        memberWait = new MemberWait(plan.host().membersTimeout(), this::notice);
+        resumeWait = MemberWait.beforeContinuing(server.membersTimeout().multipliedBy(2), this::notice);
+        memberWait = new MemberWait(server.membersTimeout(), this::notice);
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         // By now the file may lack the first machine's member: the old one is removed, and the new one has not joined.
-        int known = givesUp
-                ? plan.host().formerHosts()
-                : KnownMembers.hosts(plan.host().states(), program.peerToPeer());
+        int known = givesUp ? server.formerHosts() : KnownMembers.hosts(server.states(), program.peerToPeer());
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
                 program.peerToPeer(),
                 program.survives(),
-                plan.run().members(),
-                plan.run().term(),
-                plan.run().resumes(),
-                known == 0 && givesUp ? plan.run().members() : known,
-                plan.run().hub().lost(),
-                plan.encoding().wires(),
-                plan.host().membersTimeout(),
-                plan.host().assembler().membersMax());
+                run.members(),
+                run.term(),
+                run.resumes(),
+                known == 0 && givesUp ? run.members() : known,
+                run.hub().lost(),
+                server.wires(),
+                server.membersTimeout(),
+                server.assembler().membersMax());
         placement = new Placement<>(terms, order(this::firstMembers), Addresses::name, this, System.nanoTime());
         subscribe();
     }
@@ -159,9 +161,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     }
 
     private List<String> firstMembers() {
-        return plan.run().firstMember().isEmpty()
-                ? plan.host().assembler().firstMembers()
-                : List.of(plan.run().firstMember());
+        return run.firstMember().isEmpty() ? server.assembler().firstMembers() : List.of(run.firstMember());
     }
 
     private void subscribe() {
@@ -216,17 +216,16 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     /** Applies an event to the placement. Stops this actor if the placement has ended the run. */
     private Behavior<Commands.Deployment> place(Runnable event) {
-        synchronized (plan.host().claims()) {
+        synchronized (server.claims()) {
             event.run();
-            plan.host().claims().reserve(plan.run().session(), placement.taken());
+            server.claims().reserve(run.session(), placement.taken());
         }
         return ended ? Behaviors.stopped() : this;
     }
 
     /** Passes members to the placement. Members claimed by another run, or of the wrong release, count as unreachable. */
     private void offer(Members of) {
-        Set<ActorRef<Commands.Member>> usable =
-                new HashSet<>(plan.host().claims().free(plan.run().session(), of.up));
+        Set<ActorRef<Commands.Member>> usable = new HashSet<>(server.claims().free(run.session(), of.up));
         usable.removeIf(member -> program.contract().containsKey(Program.RELEASE) && refusesRelease(member));
         placement.members(of.kind, of.all, usable);
     }
@@ -254,9 +253,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         }
         sendStatus();
         if (givesUp && begun) {
-            ActorRef<Commands.Deployment> self = getContext().getSelf();
             hub.tell(new NodeActor.Inquire(lacksNodes -> self.tell(new HubState(lacksNodes))));
-        } else if (givesUp && plan.run().resumes() && placement.missingMembers() != null) {
+        } else if (givesUp && run.resumes() && placement.missingMembers() != null) {
             String reason = resumeWait.update(placement.missingMembers(), System.nanoTime(), ZonedDateTime.now());
             if (reason != null) {
                 end(ClusterException.NOT_FINISHED, reason);
@@ -280,7 +278,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public Seating seating() {
-        return plan.host().assembler().seating();
+        return server.assembler().seating();
     }
 
     @Override
@@ -290,22 +288,21 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                         ? request(host)
                         : question instanceof Placement.Begin begin
                                 ? request(member, begin)
-                                : new Control.Recall(
-                                        plan.run().session(), getContext().getSelf()));
+                                : new Control.Recall(run.session(), self));
     }
 
     private Control.Host request(Placement.Host host) {
         return new Control.Host(
-                plan.run().session(),
-                plan.run().experiment(),
+                run.session(),
+                run.experiment(),
                 host.slots(),
                 keys(host.slots()),
                 host.process(),
                 host.returning(),
-                plan.run().holdsNodes(),
+                run.holdsNodes(),
                 program.contract(),
                 placement.wires(),
-                getContext().getSelf());
+                self);
     }
 
     private Control.Begin request(ActorRef<Commands.Member> member, Placement.Begin begin) {
@@ -315,20 +312,20 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 placement.tasks().stream().collect(Collectors.toMap(Roster.Task::member, Roster.Task::slots));
         List<Integer> own = blocks.get(member);
         return new Control.Begin(
-                plan.run().session(),
+                run.session(),
                 begin.process(),
                 begin.table(),
                 wire,
                 paired ? keys(own) : List.of(),
                 paired && program.peerToPeer()
-                        ? plan.encoding().keys().pairs(own, List.copyOf(blocks.values()), program.n())
+                        ? plan.keys().pairs(own, List.copyOf(blocks.values()), program.n())
                         : List.of(),
                 known(),
-                getContext().getSelf());
+                self);
     }
 
     private List<Long> keys(List<Integer> slots) {
-        return slots.stream().map(plan.encoding().keys()::applyAsLong).toList();
+        return slots.stream().map(plan.keys()::applyAsLong).toList();
     }
 
     /** Whether the actors are the member's own. Otherwise one member could ask for the frames of another's nodes. */
@@ -347,7 +344,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public void release(ActorRef<Commands.Member> member) {
-        member.tell(new Control.End(plan.run().session()));
+        member.tell(new Control.End(run.session()));
     }
 
     @Override
@@ -362,7 +359,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
-        plan.encoding().codec().speak(placement.wires().newest());
+        plan.codec().speak(placement.wires().newest());
         hub.tell(new NodeActor.Connect(Map.copyOf(nodes)));
     }
 
@@ -380,9 +377,9 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         hub.tell(new NodeActor.Reachable(slots));
         plan.live().reachable(slots);
         int present = slots.get(0, program.n()).cardinality();
-        boolean grows = plan.host().assembler().membersMax() > plan.run().members();
+        boolean grows = server.assembler().membersMax() > run.members();
         expected = grows ? Math.max(expected, present) : program.n();
-        plan.host().runs().lost(program.outline(), expected - present);
+        server.runs().lost(program.outline(), expected - present);
     }
 
     @Override
@@ -393,7 +390,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     @Override
     public void end(int exitCode, String reason) {
         ended = true;
-        over |= !begun && !plan.run().resumes();
+        over |= !begun && !run.resumes();
         plan.actor().tell(new RunActor.Ended(exitCode, reason));
     }
 
@@ -406,23 +403,20 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         if (!sharesPage && ++ticks % TICKS_WITHOUT_PAGE != 0) {
             return;
         }
-        String run = sharesPage ? LivePage.json(plan.live()) : "null";
-        String status = run.length() <= Control.EXPERIMENT_MAX ? run : "null";
+        String page = sharesPage ? LivePage.json(plan.live()) : "null";
+        String status = page.length() <= Control.EXPERIMENT_MAX ? page : "null";
         placement
                 .hosts()
-                .forEach((member, process) -> member.tell(new Control.RunStatus(
-                        plan.run().session(), process, status, getContext().getSelf())));
+                .forEach((member, process) -> member.tell(new Control.RunStatus(run.session(), process, status, self)));
     }
 
     private Behavior<Commands.Deployment> release() {
         sendStatus();
-        boolean forGood = over || !plan.run().holdsNodes();
+        boolean forGood = over || !run.holdsNodes();
         if (forGood || broken) {
-            placement
-                    .involved()
-                    .forEach(member -> member.tell(new Control.End(plan.run().session(), forGood)));
+            placement.involved().forEach(member -> member.tell(new Control.End(run.session(), forGood)));
         }
-        plan.host().claims().reserve(plan.run().session(), Set.of());
+        server.claims().reserve(run.session(), Set.of());
         return this;
     }
 }

@@ -2,12 +2,10 @@ package laconic.cluster.member;
 
 import akka.actor.ActorSystem;
 import akka.actor.Address;
-import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.eventstream.EventStream;
-import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.event.LogMarker;
@@ -99,9 +97,7 @@ final class HostAliases {
             context.getSystem()
                     .eventStream()
                     .tell(new EventStream.Subscribe<>(Logging.Warning.class, context.getSelf()));
-            String own = hostPort(Cluster.get(Adapter.toClassic(context.getSystem()))
-                    .selfAddress()
-                    .toString());
+            String own = Addresses.hostPort(context.getSystem().address());
             Set<String> logged = new HashSet<>();
             return Behaviors.receiveMessage(warning -> {
                 Matcher dropped = DROPPED.matcher(String.valueOf(warning.message()));
@@ -129,9 +125,9 @@ final class HostAliases {
      */
     static Behavior<Control.Found> seedResolver(Collection<String> seeds, Consumer<String> onServerName) {
         return Behaviors.setup(context -> {
-            Cluster cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
+            Cluster cluster = Cluster.get(context.getSystem());
             Set<Address> addresses = new LinkedHashSet<>();
-            seeds.forEach(seed -> addresses.add(AddressFromURIString.parse(Addresses.address(seed))));
+            seeds.forEach(seed -> addresses.add(Addresses.parse(seed)));
             Set<Integer> ports = addresses.stream().map(HostAliases::port).collect(Collectors.toSet());
             return Behaviors.receiveMessage(found -> {
                 if (cluster.state().getMembers().iterator().hasNext()) {

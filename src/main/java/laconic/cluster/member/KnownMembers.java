@@ -1,14 +1,12 @@
 package laconic.cluster.member;
 
 import akka.actor.Address;
-import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.javadsl.TimerScheduler;
@@ -19,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
@@ -66,7 +63,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     private final Path states;
     private final List<String> seeds;
     private final ActorRef<Commands.Contact> contact;
-    private final Cluster cluster = Cluster.get(Adapter.toClassic(getContext().getSystem()));
+    private final Cluster cluster = Cluster.get(getContext().getSystem());
     private final ActorRefResolver names = ActorRefResolver.get(getContext().getSystem());
     private List<String> known;
     private final List<ActorRef<Commands.Contact>> formerContacts;
@@ -155,9 +152,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     }
 
     private Behavior<Commands.Known> found(Control.Found found) {
-        List<ActorRef<?>> present = Stream.<Collection<? extends ActorRef<?>>>of(found.servers(), found.hosts())
-                .flatMap(Collection::stream)
-                .<ActorRef<?>>map(each -> each)
+        List<ActorRef<?>> present = Stream.<ActorRef<?>>concat(found.servers().stream(), found.hosts().stream())
                 .filter(each -> each.path().address().hasGlobalScope())
                 .toList();
         List<String> now =
@@ -180,7 +175,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
      */
     private void join(List<Address> found) {
         joining = true;
-        Stream<Address> own = seeds.stream().map(Addresses::address).map(AddressFromURIString::parse);
+        Stream<Address> own = seeds.stream().map(Addresses::parse);
         cluster.joinSeedNodes(Stream.concat(found.stream(), own).distinct().toList());
         if (!found.isEmpty()) {
             timers.startSingleTimer(Time.GONE, REPLY_TIMEOUT.multipliedBy(2));

@@ -1,7 +1,7 @@
 package laconic.cluster.member;
 
 import akka.actor.typed.ActorRef;
-import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Scheduler;
 import akka.actor.typed.javadsl.AskPattern;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -41,22 +41,15 @@ import laconic.store.TemporaryFolder;
  *
  * @param states the state directory; null if runs are not stored
  */
-record LocalRuns(
-        Supplier<ActorSystem<Void>> system,
-        Supplier<ActorRef<Commands.Server>> server,
-        Program.Assembler assembler,
-        Path states)
-        implements RunsPages.Runs {
+record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, Path states) implements RunsPages.Runs {
 
     private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
 
     private <T> T ask(Function<ActorRef<T>, Commands.Server> question) throws InterruptedException, ClusterException {
+        Membership now = membership.get();
+        Scheduler scheduler = now.system().scheduler();
         try {
-            return AskPattern.ask(
-                            server.get(),
-                            question::apply,
-                            REPLY_TIMEOUT,
-                            system.get().scheduler())
+            return AskPattern.ask(now.runner(), question::apply, REPLY_TIMEOUT, scheduler)
                     .toCompletableFuture()
                     .get();
         } catch (ExecutionException e) {
@@ -66,12 +59,12 @@ record LocalRuns(
 
     @Override
     public List<Run> all() throws Exception {
-        return ((Control.Runs) this.<Commands.Runs>ask(Control.ListRuns::new)).runs();
+        return this.<Control.Runs>ask(Control.ListRuns::new).runs();
     }
 
     @Override
     public void cancel(long session) throws Exception {
-        this.<Commands.Runs>ask(client -> new Control.Cancel(session, client));
+        this.<Control.Runs>ask(client -> new Control.Cancel(session, client));
     }
 
     @Override
@@ -89,8 +82,7 @@ record LocalRuns(
     @Override
     public Chunks directory(long session) throws Exception {
         if (states == null) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT, "this server keeps no runs; it has no state directory");
+            throw ClusterException.badInput("this server keeps no runs; it has no state directory");
         }
         RunLogs.Ended run;
         List<Report> reports = new ArrayList<>();
@@ -103,7 +95,7 @@ record LocalRuns(
                         .ifPresent(reports::add);
             }
         } catch (CheckpointException | DecodeException e) {
-            throw new ClusterException(ClusterException.BAD_INPUT, e.getMessage(), e);
+            throw ClusterException.badInput(e.getMessage(), e);
         }
         Path folder = Files.createTempDirectory(TemporaryFolder.onDisk(), "run-");
         try {

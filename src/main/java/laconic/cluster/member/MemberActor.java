@@ -60,7 +60,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     /** The result of resolving an experiment, for the client that requested it. */
-    private record Answered(ActorRef<Commands.Resolve> client, Control.Resolved answer) implements Commands.Member {}
+    private record Answered(ActorRef<Control.Resolved> client, Control.Resolved answer) implements Commands.Member {}
 
     private record Made(Node node, StepTimer timer) {}
 
@@ -106,6 +106,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
 
+    private final ActorRef<Commands.Member> self = getContext().getSelf();
     private final Program.Assembler assembler;
     private final NodeMetrics metrics;
     private final LivePage page;
@@ -113,7 +114,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     private final Duration serverTimeout;
     private final WorkerFolders folders;
     private final Hosting<ActorRef<Commands.Deployment>, Hosted> hosting;
-    private final Set<ActorRef<Commands.Resolve>> resolving = new HashSet<>();
+    private final Set<ActorRef<Control.Resolved>> resolving = new HashSet<>();
     /** Completes when the scripts of all released nodes have ended. */
     private CompletableFuture<Void> closed = CompletableFuture.completedFuture(null);
 
@@ -217,7 +218,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     private Behavior<Commands.Member> recall(Control.Recall recall) {
         Hosted held = hosting.recall(recall.session(), recall.stage());
-        ActorRef<Commands.Member> self = getContext().getSelf();
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));
         } else {
@@ -282,7 +282,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         String difference = program.difference(host.contract());
         boolean isOfJoin = getContext().getSystem().settings().config().hasPath(AkkaSettings.ONE_RUN);
         if (isOfJoin && program.hasOtherRelease(host.contract())) { // An earlier server would let this member idle.
-            getContext().getSelf().tell(new Control.Dismiss(ClusterException.BAD_INPUT, difference));
+            self.tell(new Control.Dismiss(ClusterException.BAD_INPUT, difference));
         }
         if (difference != null) {
             program.factory().close();
@@ -321,7 +321,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         Transports transports = Transports.of(getContext().getSystem());
         Map<Integer, ActorRef<Commands.Node>> nodes = new HashMap<>();
         prepared.nodes.forEach((slot, made) -> {
-            ActorRef<Commands.Member> self = getContext().getSelf();
             NodeActor.Hosting hosting = new NodeActor.Hosting(
                     slot,
                     hub,
@@ -374,22 +373,22 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
 
     @Override
     public void hosted(ActorRef<Commands.Deployment> deployment, long process, Hosted hosted) {
-        deployment.tell(new Control.Hosted(getContext().getSelf(), process, hosted.nodes, wires));
+        deployment.tell(new Control.Hosted(self, process, hosted.nodes, wires));
     }
 
     @Override
     public void declined(ActorRef<Commands.Deployment> deployment, long process, String reason) {
-        deployment.tell(new Control.Declined(getContext().getSelf(), process, reason));
+        deployment.tell(new Control.Declined(self, process, reason));
     }
 
     @Override
     public void begun(ActorRef<Commands.Deployment> deployment, long table) {
-        deployment.tell(new Control.Begun(getContext().getSelf(), table));
+        deployment.tell(new Control.Begun(self, table));
     }
 
     @Override
     public void released(ActorRef<Commands.Deployment> deployment, long process) {
-        deployment.tell(new Control.Released(getContext().getSelf(), process));
+        deployment.tell(new Control.Released(self, process));
     }
 
     @Override
@@ -421,7 +420,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 "the run has stopped on its server; this member keeps {} for {} s",
                 Roster.workers(hosted.slots()),
                 serverTimeout.toSeconds());
-        getContext().scheduleOnce(serverTimeout, getContext().getSelf(), new Forget(session, deployment));
+        getContext().scheduleOnce(serverTimeout, self, new Forget(session, deployment));
     }
 
     @Override

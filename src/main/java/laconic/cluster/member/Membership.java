@@ -1,7 +1,5 @@
 package laconic.cluster.member;
 
-import akka.Done;
-import akka.actor.AddressFromURIString;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.Dropped;
 import akka.actor.typed.ActorRef;
@@ -84,7 +82,6 @@ final class Membership {
     private final CompletableFuture<Void> end;
     private volatile ActorRef<Commands.Server> runner;
     private volatile boolean strayed;
-    private Rendezvous rendezvous;
 
     /** Starts the actors, which look for their cluster. */
     Membership(
@@ -120,18 +117,11 @@ final class Membership {
                 config.site());
         cluster = Cluster.get(Adapter.toClassic(system));
         if (config.site() != null && !remembers()) { // Only now does the site carry the system's messages.
-            cluster.joinSeedNodes(seeds.stream()
-                    .map(Addresses::address)
-                    .map(AddressFromURIString::parse)
-                    .toList());
+            cluster.joinSeedNodes(seeds.stream().map(Addresses::parse).toList());
         }
         end = system.getWhenTerminated().thenAccept(done -> {}).toCompletableFuture();
         CompletableFuture.anyOf(end, dismissal).thenRun(() -> joined.complete(false));
-        CoordinatedShutdown.get(Adapter.toClassic(system))
-                .addTask(CoordinatedShutdown.PhaseBeforeServiceUnbind(), "limit", () -> {
-                    limit();
-                    return CompletableFuture.completedFuture(Done.getInstance());
-                });
+        ActorSystems.onShutdown(system, CoordinatedShutdown.PhaseBeforeServiceUnbind(), "limit", this::limit);
         metrics.mailboxDepth(() -> CountedMailbox.deepest(Adapter.toClassic(system)));
         metrics.members(
                 () -> cluster.state().members().size()
@@ -162,7 +152,9 @@ final class Membership {
                             : "; there is no server yet");
             joined.complete(true);
         });
-        rendezvous = seeds.isEmpty() ? Rendezvous.start(system) : null;
+        if (seeds.isEmpty()) {
+            Rendezvous.start(system);
+        }
     }
 
     /** Whether this member also joins through the members of its former cluster. */
@@ -172,24 +164,21 @@ final class Membership {
 
     private Behavior<Void> guardian() {
         return Behaviors.setup(context -> {
+            Cluster here = Cluster.get(context.getSystem());
+            ActorRef<EventStream.Command> events = context.getSystem().eventStream();
             Behavior<Dropped> dropped = Behaviors.receiveMessage(it -> {
                 metrics.dropped(Traffic.Loss.TRANSPORT);
                 LOG.info("Akka dropped a message: {}", it.reason());
                 return Behaviors.same();
             });
             context.spawn(MembershipListener.create(page), "departures");
-            context.getSystem()
-                    .eventStream()
-                    .tell(new EventStream.Subscribe<>(Dropped.class, context.spawn(dropped, "dropped")));
+            events.tell(new EventStream.Subscribe<>(Dropped.class, context.spawn(dropped, "dropped")));
             Behavior<Control.Dismiss> dismissed = Behaviors.receiveMessage(it -> {
                 dismissal.complete(it);
-                Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
                 here.leave(here.selfAddress());
                 return Behaviors.same();
             });
-            context.getSystem()
-                    .eventStream()
-                    .tell(new EventStream.Subscribe<>(Control.Dismiss.class, context.spawn(dismissed, "dismissed")));
+            events.tell(new EventStream.Subscribe<>(Control.Dismiss.class, context.spawn(dismissed, "dismissed")));
             ActorRef<Commands.Contact> contact = context.spawn(ContactActor.create(), ContactActor.NAME);
             FrameVersions wires =
                     AkkaSettings.versions(context.getSystem().settings().config());
@@ -202,7 +191,6 @@ final class Membership {
             context.spawn(HostAliases.aliasResponder(contact), "other-names");
             context.spawn(HostAliases.seedResolver(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {
-                Cluster here = Cluster.get(Adapter.toClassic(context.getSystem()));
                 ClusterSubmission.Client client =
                         config.site() != null || config.akka().hasPath(AkkaSettings.ONE_RUN)
                                 ? new ClusterSubmission.Client(config.certificates(), null, config.site())
@@ -274,9 +262,9 @@ final class Membership {
         String own = Addresses.hostPort(cluster.selfAddress());
         Stream<Finding> found = isKnown()
                 ? Stream.of(JoinDiagnosis.unreachable(cluster.state()))
-                : rendezvous == null
+                : !seeds.isEmpty()
                         ? seeds.stream().map(seed -> diagnosis.probe(seed, own, System.nanoTime(), isLast))
-                        : Stream.of(Finding.waiting(rendezvous.found()));
+                        : Stream.of(Finding.waiting(Rendezvous.found(system)));
         Stream<Finding> further = isLast && names.isEmpty()
                 ? JoinDiagnosis.load()
                 : names.stream().map(JoinDiagnosis::otherName);

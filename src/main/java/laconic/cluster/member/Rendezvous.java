@@ -16,23 +16,16 @@ import laconic.cluster.protocol.ClusterException;
 final class Rendezvous {
 
     private static final Duration LOOK_UP = Duration.ofSeconds(10);
+    private static final String DISCOVERY = "akka.management.cluster.bootstrap.contact-point-discovery.";
 
-    private final ActorSystem<Void> system;
-    private final String service;
-
-    private Rendezvous(ActorSystem<Void> system) {
-        this.system = system;
-        service = system.settings()
-                .config()
-                .getString("akka.management.cluster.bootstrap.contact-point-discovery.service-name");
-    }
+    private Rendezvous() {}
 
     /**
      * Starts discovery.
      *
      * @throws ClusterException if this member's contact-point port is in use
      */
-    static Rendezvous start(ActorSystem<Void> system) throws ClusterException {
+    static void start(ActorSystem<Void> system) throws ClusterException {
         try {
             AkkaManagement.get(system)
                     .start()
@@ -40,20 +33,16 @@ final class Rendezvous {
                     .orTimeout(LOOK_UP.toSeconds(), TimeUnit.SECONDS)
                     .join();
         } catch (CompletionException e) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT,
-                    "cannot listen for contact points: " + e.getCause().getMessage(),
-                    e);
+            throw ClusterException.badInput(
+                    "cannot listen for contact points: " + e.getCause().getMessage(), e);
         }
         ClusterBootstrap.get(system).start();
-        return new Rendezvous(system);
     }
 
     /** Describes what discovery finds, to explain a failed join to the user. */
-    String found() {
-        int wanted = system.settings()
-                .config()
-                .getInt("akka.management.cluster.bootstrap.contact-point-discovery.required-contact-point-nr");
+    static String found(ActorSystem<Void> system) {
+        String service = system.settings().config().getString(DISCOVERY + "service-name");
+        int wanted = system.settings().config().getInt(DISCOVERY + "required-contact-point-nr");
         String what = "service " + service + " by " + system.settings().config().getString("akka.discovery.method");
         try {
             int there = Discovery.get(system)

@@ -108,6 +108,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
 
     private static final long ROUND_REPORT_NANOS = 100_000_000L;
 
+    private final ActorRef<Commands.Run> self = getContext().getSelf();
     private final Host host;
     private final LiveRun live;
     private final ActorRef<Commands.Server> server;
@@ -122,7 +123,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private boolean hasEnded;
     private PersistentRun.Retention retention = PersistentRun.Retention.STATE;
 
-    private RunActor(
+    /** {@code name} identifies the run in logs, {@code opening} creates or opens it, and {@code live} receives its progress. */
+    RunActor(
             ActorContext<Commands.Run> context,
             String name,
             Callable<PersistentRun> opening,
@@ -158,12 +160,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 ? ""
                 : "; it stays in " + stored
                         + ": a server of the release that wrote it goes on with it, or remove that directory";
-    }
-
-    /** {@code name} identifies the run in logs, {@code opening} creates or opens it, and {@code live} receives its progress. */
-    static Behavior<Commands.Run> create(
-            String name, Callable<PersistentRun> opening, Host host, LiveRun live, ActorRef<Commands.Server> server) {
-        return Behaviors.setup(context -> new RunActor(context, name, opening, host, live, server));
     }
 
     private boolean isOneRun() {
@@ -212,13 +208,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             return this;
         }
         long from = Math.min(request.round, run.settledRound());
-        Control.Started started = new Control.Started(
-                run.session(),
-                wires.newest(),
-                run.isPersistent(),
-                from,
-                run.experiment(),
-                getContext().getSelf());
+        Control.Started started =
+                new Control.Started(run.session(), wires.newest(), run.isPersistent(), from, run.experiment(), self);
         request.client.tell(started);
         if (newest != null && !reported) {
             request.client.tell(new Control.Notice(newest.text));
@@ -283,7 +274,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         } catch (Exception e) {
             return reject(ClusterException.BAD_INPUT, "the server declined: " + messageOf(e));
         }
-        ActorRef<Commands.Run> self = getContext().getSelf();
         Program program = run.program();
         int hub = program.n();
         live.begins(program.outline());
@@ -301,23 +291,19 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         run.takeReports().forEach(watching);
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
-            reports(self).accept(new Report.Script(hub, run.settledRound(), back));
+            reports().accept(new Report.Script(hub, run.settledRound(), back));
         }
         NodeKeys keys = new NodeKeys(run.secret());
         FrameCodec codec = new FrameCodec(run.session(), hub, keys);
+        TrafficMeter meter = new TrafficMeter(hub, hub, host.metrics(), run.wireBytes());
+        Transports transports = Transports.of(getContext().getSystem());
         NodeActor.Hosting hosting = new NodeActor.Hosting(
                 hub,
                 hub,
                 run.hub(),
-                new Router(
-                        hub,
-                        hub,
-                        codec,
-                        new TrafficMeter(hub, hub, host.metrics(), run.wireBytes()),
-                        Transports.of(getContext().getSystem()),
-                        null),
+                new Router(hub, hub, codec, meter, transports, null),
                 run,
-                reports(self),
+                reports(),
                 e -> {
                     LOG.atLevel(e instanceof UncheckedIOException ? Level.INFO : Level.ERROR)
                             .setCause(e)
@@ -329,16 +315,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 },
                 null,
                 program.injectedFaults().of(hub, hub, run.term()));
-        deployment = getContext()
-                .spawn(
-                        DeploymentActor.create(new DeploymentActor.Plan(
-                                run,
-                                NodeActor.create(hosting),
-                                new DeploymentActor.Encoding(codec, keys, host.wires()),
-                                host,
-                                live,
-                                self)),
-                        "deployment");
+        var plan = new DeploymentActor.Plan(run, NodeActor.create(hosting), codec, keys, host, live, self);
+        deployment = getContext().spawn(DeploymentActor.create(plan), "deployment");
         getContext().watchWith(deployment, Event.CLEARED);
         return this;
     }
@@ -352,11 +330,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
      * The hub's report consumer, which runs in the hub's actor. It forwards only some of the rounds in which all workers counted and none
      * joined or was lost. A client can infer their participants from the other rounds.
      */
-    private Consumer<Report> reports(ActorRef<Commands.Run> self) {
+    private Consumer<Report> reports() {
         long[] lastForwarded = {System.nanoTime()};
         boolean[] changed = {false};
         boolean[] hasTraining = {run.resumes()};
         boolean keepsFailed = isOneRun() && run.holdsNodes();
+        boolean hasCheckpoints = run.program().factory().hasLoopCheckpoints();
         PersistentRun stored = run;
         Consumer<Report> watched = watching;
         UnaryOperator<Report> corrected = run.isLonger() ? new PlannedReturn(null) : host.assembler()::corrected;
@@ -378,10 +357,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                             || keepsFailed
                                     && hasTraining[0]
                                     && (end.hasFailed()
-                                            || end.outcome() == Report.Outcome.DIVERGED
-                                                    && stored.program()
-                                                            .factory()
-                                                            .hasLoopCheckpoints()))) {
+                                            || end.outcome() == Report.Outcome.DIVERGED && hasCheckpoints))) {
                 self.tell(new Suspended(end.outcome(), end.reason()));
                 return;
             }
@@ -423,7 +399,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             return this;
         }
         if (reported && run.program().factory().cancelSoon()) {
-            getContext().scheduleOnce(CANCEL_WITHIN, getContext().getSelf(), Event.CANCEL);
+            getContext().scheduleOnce(CANCEL_WITHIN, self, Event.CANCEL);
             return notice(
                     new Notice(
                             "the run is cancelled, and ends with its model after this round; cancel it again to end it at once"));

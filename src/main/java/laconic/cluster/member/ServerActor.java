@@ -71,6 +71,7 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private static final int WAITING_MAX = 100;
     private static final int ENDED_MAX = 32;
 
+    private final ActorRef<Commands.Server> self = getContext().getSelf();
     private final RunActor.Host host;
     private final RateLimiter submissions = new RateLimiter(SUBMISSIONS, SUBMISSIONS);
     private final Map<Long, Known> runs = new LinkedHashMap<>();
@@ -187,11 +188,9 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
     private Known enqueue(long session, Instant since, Callable<PersistentRun> opening) {
         Known known = new Known(session, since);
         String name = HexFormat.of().toHexDigits(session);
-        known.run = getContext()
-                .spawnAnonymous(
-                        RunActor.create(
-                                name, opening, host, known.live, getContext().getSelf()),
-                        DispatcherSelector.blocking());
+        Behavior<Commands.Run> actor =
+                Behaviors.setup(context -> new RunActor(context, name, opening, host, known.live, self));
+        known.run = getContext().spawnAnonymous(actor, DispatcherSelector.blocking());
         getContext().watch(known.run);
         runs.put(session, known);
         if (placing != null) {
@@ -220,14 +219,9 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
                 }
             }
         }
-        runs.values().stream()
-                .filter(each -> each.run == null)
-                .map(each -> each.session)
-                .limit(Math.max(
-                        0,
-                        runs.values().stream().filter(each -> each.run == null).count() - ENDED_MAX))
-                .toList()
-                .forEach(runs::remove);
+        List<Known> ended =
+                runs.values().stream().filter(each -> each.run == null).toList();
+        runs.values().removeAll(ended.subList(0, Math.max(0, ended.size() - ENDED_MAX)));
         return this;
     }
 
@@ -239,10 +233,10 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
         return tell(cancel.client());
     }
 
-    private Behavior<Commands.Server> tell(ActorRef<Commands.Runs> client) {
+    private Behavior<Commands.Server> tell(ActorRef<Control.Runs> client) {
         Instant now = Instant.now();
         client.tell(new Control.Runs(
-                getContext().getSelf(),
+                self,
                 runs.values().stream()
                         .map(each -> new Run(
                                 each.session,

@@ -4,7 +4,6 @@ import akka.actor.typed.Behavior;
 import akka.actor.typed.DispatcherSelector;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
@@ -41,9 +40,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
 
     sealed interface Command permits Tick, Probed, Answered {}
 
-    private enum Tick implements Command {
-        NOW
-    }
+    private record Tick() implements Command {}
 
     /** Whether a non-member accepts connections at a server's address. */
     private record Probed(boolean open) implements Command {}
@@ -109,7 +106,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         this.strayed = strayed;
         servers.addAll(seeds);
         seed = seeds.stream().findFirst().orElse("");
-        cluster = Cluster.get(Adapter.toClassic(context.getSystem()));
+        cluster = Cluster.get(context.getSystem());
         Config settings = context.getSystem().settings().config();
         firstMachine = settings.hasPath(AkkaSettings.SERVER_NAME) ? settings.getString(AkkaSettings.SERVER_NAME) : null;
         foreignListener = new ForeignListener(settings.getDuration(STRAY_AFTER).toNanos());
@@ -124,7 +121,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
     static Behavior<Command> create(
             Collection<String> seeds, ClusterSubmission.Client client, BooleanSupplier holding, Runnable strayed) {
         return Behaviors.withTimers(timers -> {
-            timers.startTimerWithFixedDelay(Tick.NOW, EVERY);
+            timers.startTimerWithFixedDelay(new Tick(), EVERY);
             return Behaviors.setup(context -> new ServerWatch(context, seeds, client, holding, strayed));
         });
     }

@@ -22,7 +22,7 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     private record Listed(Set<ActorRef<Commands.Member>> members) implements Command {}
 
     /** @param answer null after the time-out */
-    private record Answered(ActorRef<Commands.Member> member, Commands.Resolve answer) implements Command {}
+    private record Answered(ActorRef<Commands.Member> member, Control.Resolved answer) implements Command {}
 
     private static final Duration RETRY = Duration.ofSeconds(3);
 
@@ -32,13 +32,9 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     SurveyActor(ActorContext<Command> context, Program.Survey survey) {
         super(context);
         this.survey = survey;
-        context.getSystem()
-                .receptionist()
-                .tell(Receptionist.subscribe(
-                        Services.WORKERS,
-                        context.messageAdapter(
-                                Receptionist.Listing.class,
-                                listing -> new Listed(listing.getServiceInstances(Services.WORKERS)))));
+        ActorRef<Receptionist.Listing> listener = context.messageAdapter(
+                Receptionist.Listing.class, listing -> new Listed(listing.getServiceInstances(Services.WORKERS)));
+        context.getSystem().receptionist().tell(Receptionist.subscribe(Services.WORKERS, listener));
     }
 
     @Override
@@ -58,7 +54,7 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     private void ask(ActorRef<Commands.Member> member) {
         getContext()
                 .ask(
-                        Commands.Resolve.class,
+                        Control.Resolved.class,
                         member,
                         RETRY,
                         reply -> new Control.Resolve(survey.question(), reply),
@@ -66,9 +62,9 @@ final class SurveyActor extends AbstractBehavior<SurveyActor.Command> {
     }
 
     private Behavior<Command> onAnswered(Answered answered) {
-        if (answered.answer instanceof Control.Resolved resolved) {
-            if (resolved.completed()) { // Earlier releases and members of laconic node decline.
-                survey.onAnswer(Addresses.name(answered.member), resolved.text());
+        if (answered.answer != null) {
+            if (answered.answer.completed()) { // Earlier releases and members of laconic node decline.
+                survey.onAnswer(Addresses.name(answered.member), answered.answer.text());
             }
         } else if (members.contains(answered.member)) {
             ask(answered.member);

@@ -1,6 +1,7 @@
 package laconic.cluster.protocol;
 
 import akka.actor.Address;
+import akka.actor.AddressFromURIString;
 import akka.actor.typed.ActorRef;
 import akka.cluster.Member;
 
@@ -37,5 +38,9 @@ public final class Addresses {
 
     public static String hostPort(Address address) {
         return address.getHost().orElse("") + ":" + address.getPort().orElse(0);
+    }
+
+    public static Address parse(String hostPort) {
+        return AddressFromURIString.parse(address(hostPort));
     }
 }

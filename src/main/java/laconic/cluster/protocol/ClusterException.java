@@ -28,6 +28,18 @@ public final class ClusterException extends Exception {
         over = rejected.over();
     }
 
+    public static ClusterException badInput(String message) {
+        return badInput(message, null);
+    }
+
+    public static ClusterException badInput(String message, Throwable cause) {
+        return new ClusterException(BAD_INPUT, message, cause);
+    }
+
+    public static ClusterException notFinished(String message) {
+        return new ClusterException(NOT_FINISHED, message);
+    }
+
     /** Whether no run is left to resume. */
     public boolean isOver() {
         return over;
@@ -41,10 +53,8 @@ public final class ClusterException extends Exception {
     /** Rejects an experiment whose text, with all defaults, exceeds {@link Control#EXPERIMENT_MAX}. */
     public static void checkLength(String experiment) throws ClusterException {
         if (experiment.length() > Control.EXPERIMENT_MAX) {
-            throw new ClusterException(
-                    BAD_INPUT,
-                    "the experiment has " + experiment.length() + " characters; a cluster takes "
-                            + Control.EXPERIMENT_MAX);
+            throw badInput("the experiment has " + experiment.length() + " characters; a cluster takes "
+                    + Control.EXPERIMENT_MAX);
         }
     }
 }

@@ -9,23 +9,14 @@ public final class Commands {
     /** To the server's actor that searches for previously known members. */
     public interface Known {}
 
-    /** To a client that measures links. */
-    public interface Link {}
-
     /** To a member that hosts nodes. */
     public interface Member {}
 
     /** To the host of one node. */
     public interface Node {}
 
-    /** To a client that asks a member to complete an experiment. */
-    public interface Resolve {}
-
     /** To a run, at its server. */
     public interface Run {}
-
-    /** To a client that asks for runs. */
-    public interface Runs {}
 
     /** To a server. */
     public interface Server {}

@@ -61,7 +61,7 @@ public sealed interface Control {
 
     /** Member to client: the reachable servers, and the {@code hosts}: members that host workers or peers. */
     record Found(List<ActorRef<Commands.Server>> servers, List<ActorRef<Commands.Member>> hosts)
-            implements Control, Commands.Submit, Commands.Resolve, Commands.Link, Commands.Known, Commands.Runs {}
+            implements Control, Commands.Submit, Commands.Known {}
 
     /**
      * Client to server: run this experiment.
@@ -101,13 +101,13 @@ public sealed interface Control {
     }
 
     /** Client to server: list the runs. */
-    record ListRuns(ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
+    record ListRuns(ActorRef<Runs> client) implements Control, Commands.Server {}
 
     /** Client to server: end this run, and list the runs. */
-    record Cancel(long session, ActorRef<Commands.Runs> client) implements Control, Commands.Server {}
+    record Cancel(long session, ActorRef<Runs> client) implements Control, Commands.Server {}
 
     /** Server to client: the runs, in the order of submission. */
-    record Runs(ActorRef<Commands.Server> server, List<Run> runs) implements Control, Commands.Runs {}
+    record Runs(ActorRef<Commands.Server> server, List<Run> runs) implements Control {}
 
     /**
      * Server to client: the run is accepted. Its reports follow as pieces of frames of this session.
@@ -232,10 +232,10 @@ public sealed interface Control {
     record Dismiss(int exitCode, String reason) implements Control, Commands.Member {}
 
     /** Client to member: complete this experiment with the member's description of the model. */
-    record Resolve(String experiment, ActorRef<Commands.Resolve> client) implements Control, Commands.Member {}
+    record Resolve(String experiment, ActorRef<Resolved> client) implements Control, Commands.Member {}
 
     /** Member to client: the reply to {@link Resolve}. {@code text} is the completed experiment, or one sentence on why that failed. */
-    record Resolved(boolean completed, String text) implements Control, Commands.Resolve {}
+    record Resolved(boolean completed, String text) implements Control {}
 
     /** The most bytes that an {@link Echo} may ask for. */
     int ECHO_MAX = 1 << 17;
@@ -246,8 +246,8 @@ public sealed interface Control {
      * @param load padding for the request
      * @param answerBytes the size of the reply's padding, at most {@link #ECHO_MAX}
      */
-    record Echo(byte[] load, int answerBytes, ActorRef<Commands.Link> client) implements Control, Commands.Member {}
+    record Echo(byte[] load, int answerBytes, ActorRef<Echoed> client) implements Control, Commands.Member {}
 
     /** Member to client: the answer to an {@link Echo}. */
-    record Echoed(byte[] load) implements Control, Commands.Link {}
+    record Echoed(byte[] load) implements Control {}
 }

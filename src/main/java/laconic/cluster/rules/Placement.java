@@ -137,15 +137,7 @@ public final class Placement<M, N> {
         OVER
     }
 
-    private static final class PendingRequest {
-        private final Request request;
-        private long at;
-
-        PendingRequest(Request request, long at) {
-            this.request = request;
-            this.at = at;
-        }
-    }
+    private record PendingRequest(Request request, long at) {}
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
     private static final long RETRY_NANOS = 2_000_000_000L;
@@ -198,7 +190,7 @@ public final class Placement<M, N> {
         process = (long) terms.term << Integer.SIZE;
         table = process;
         if (terms.term == 0) {
-            awaitMembers();
+            enter(Phase.WAITING, terms.timeout, null);
         } else {
             enter(Phase.RECALLING, terms.resumes ? terms.timeout : Duration.ZERO, null);
         }
@@ -208,10 +200,6 @@ public final class Placement<M, N> {
         phase = next;
         deadline = now + atMost.toNanos();
         timeoutReason = reason;
-    }
-
-    private void awaitMembers() {
-        enter(Phase.WAITING, terms.timeout, null);
     }
 
     /** Updates the members of one kind: {@code all} are in the cluster, and {@code up} are reachable. */
@@ -230,8 +218,7 @@ public final class Placement<M, N> {
         now = to;
         for (Map.Entry<M, PendingRequest> each : List.copyOf(open.entrySet())) {
             if (now - each.getValue().at >= RETRY_NANOS) {
-                each.getValue().at = now;
-                effects.ask(each.getKey(), each.getValue().request);
+                ask(each.getKey(), each.getValue().request);
             }
         }
         refused.retainAll(roster.reachableMembers());
@@ -330,7 +317,7 @@ public final class Placement<M, N> {
     private void resumeRun() {
         open.clear();
         if (recalling.slots() == 0) {
-            awaitMembers();
+            enter(Phase.WAITING, terms.timeout, null);
             place();
         } else {
             roster.adopt(terms.n, recalling.tasks(), Math.max(1, terms.most));

@@ -205,8 +205,7 @@ public final class Roster<M> {
         List<Task<M>> lost = new ArrayList<>();
         for (M member : hosts()) {
             if (present.values().stream().noneMatch(all -> all.contains(member))) {
-                lost.add(task(member));
-                free(member);
+                lost.addAll(release(member));
             }
         }
         return lost;
@@ -234,11 +233,7 @@ public final class Roster<M> {
     /** The confirmed slots of members that are not lost. */
     BitSet confirmedSlots() {
         BitSet slots = new BitSet();
-        for (M member : hosts()) {
-            if (confirmed.contains(member)) {
-                task(member).slots().forEach(slots::set);
-            }
-        }
+        confirmedHosts().forEach(member -> task(member).slots().forEach(slots::set));
         return slots;
     }
 }

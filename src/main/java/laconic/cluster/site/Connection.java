@@ -2,7 +2,6 @@ package laconic.cluster.site;
 
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import laconic.cluster.tls.TlsEngines;
-import org.slf4j.LoggerFactory;
 
 /** One TLS connection between two sites, and its handshake: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
 final class Connection implements AutoCloseable {
@@ -99,7 +97,7 @@ final class Connection implements AutoCloseable {
         try {
             return new Connection(socket, context, true, address.host());
         } catch (IOException e) {
-            close(socket);
+            Threads.close(socket);
             throw e.getCause() instanceof Identity.Unexpected
                     ? new Refused(
                             "has another certificate than the token names: the token's run has ended, or this is another machine"
@@ -207,14 +205,6 @@ final class Connection implements AutoCloseable {
     /** Closes the plain socket: closing TLS would wait for a blocked writer. */
     @Override
     public void close() {
-        close(plain);
-    }
-
-    static void close(Closeable socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            LoggerFactory.getLogger("laconic.cluster").debug("a socket did not close", e);
-        }
+        Threads.close(plain);
     }
 }

@@ -28,16 +28,14 @@ record Directory(Map<String, String> sites, Set<String> experiments) {
 
     static Directory of(byte[] bytes) {
         Directory directory = new Directory(new TreeMap<>(), new HashSet<>());
-        new String(bytes, StandardCharsets.UTF_8)
-                .lines()
-                .map(line -> line.split(" ", 2))
-                .forEach(words -> {
-                    if (words.length == 2) {
-                        directory.sites.put(words[0], words[1]);
-                    } else {
-                        directory.experiments.add(words[0]);
-                    }
-                });
+        new String(bytes, StandardCharsets.UTF_8).lines().forEach(line -> {
+            String[] words = line.split(" ", 2);
+            if (words.length == 2) {
+                directory.sites.put(words[0], words[1]);
+            } else {
+                directory.experiments.add(words[0]);
+            }
+        });
         return directory;
     }
 

@@ -57,7 +57,7 @@ public record HostPort(String host, int port) {
                 socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
                 return socket;
             } catch (IOException e) {
-                Connection.close(socket);
+                Threads.close(socket);
                 failure = failure == null || Objects.equals(failure.getMessage(), e.getMessage())
                         ? e
                         : new IOException(failure.getMessage() + ", " + e.getMessage(), e);

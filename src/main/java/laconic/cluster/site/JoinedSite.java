@@ -43,7 +43,7 @@ public final class JoinedSite extends Site {
         try {
             proxy = proxies.proxyFor(HostPort.parse(token.address()));
         } catch (Proxy.Denied e) {
-            throw new ClusterException(ClusterException.BAD_INPUT, e.getMessage(), e);
+            throw ClusterException.badInput(e.getMessage(), e);
         }
         this.notices = notices;
     }
@@ -75,10 +75,9 @@ public final class JoinedSite extends Site {
             if (site.welcome.isDone()) {
                 return site;
             }
-            throw new ClusterException(ClusterException.BAD_INPUT, site.refusal.join());
+            throw ClusterException.badInput(site.refusal.join());
         } catch (TimeoutException | ExecutionException e) {
-            throw new ClusterException(
-                    ClusterException.NOT_FINISHED,
+            throw ClusterException.notFinished(
                     site.silence() + " within " + timeout.toSeconds() + " s" + site.causes());
         } finally {
             if (!site.welcome.isDone()) {

@@ -62,7 +62,7 @@ final class Listener {
     }
 
     void start(Threads threads) {
-        threads.onEnd(() -> Connection.close(port));
+        threads.onEnd(() -> Threads.close(port));
         threads.start(() -> {
             while (!port.isClosed()) {
                 try {
@@ -93,7 +93,7 @@ final class Listener {
     private synchronized void drop(Socket socket) {
         if (unverified.remove(socket)) {
             LoggingTrust.REFUSED.increment();
-            Connection.close(socket);
+            Threads.close(socket);
         }
     }
 
@@ -119,6 +119,6 @@ final class Listener {
             LOG.debug("a connection has ended in its handshake", e);
         }
         drop(socket);
-        Connection.close(socket);
+        Threads.close(socket);
     }
 }

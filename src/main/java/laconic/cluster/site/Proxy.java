@@ -9,8 +9,12 @@ import java.util.Base64;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** An HTTP proxy, which opens tunnels with CONNECT. No message shows its credentials. */
-final class Proxy {
+/**
+ * An HTTP proxy, which opens tunnels with CONNECT. No message shows its credentials.
+ *
+ * @param authorization a line of the request; empty without credentials
+ */
+record Proxy(String variable, HostPort address, String authorization) {
 
     /** The proxy has given no tunnel. The message names the proxy. */
     static class Failed extends IOException {
@@ -38,17 +42,6 @@ final class Proxy {
 
     private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] +(([0-9]{3})[ -~]{0,60})");
     private static final int HEADER_MAX = 1 << 16;
-
-    private final String variable;
-    private final HostPort address;
-    /** A line of the request; empty without credentials. */
-    private final String authorization;
-
-    private Proxy(String variable, HostPort address, String authorization) {
-        this.variable = variable;
-        this.address = address;
-        this.authorization = authorization;
-    }
 
     /** @param variable the environment variable that has the URL */
     static Proxy parse(String variable, String url) throws Denied {
@@ -89,7 +82,7 @@ final class Proxy {
             check(readHeader(socket.getInputStream()), to);
             return socket;
         } catch (IOException e) {
-            Connection.close(socket);
+            Threads.close(socket);
             throw e instanceof Failed failed ? failed : new Failed(this + " gives no answer: " + e.getMessage());
         }
     }

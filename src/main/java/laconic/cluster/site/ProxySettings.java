@@ -7,13 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Chooses the proxy for an address, by {@code https_proxy} and {@code no_proxy}. As in curl, a name in lower case wins over capitals. */
-final class ProxySettings {
-
-    private final Map<String, String> environment;
-
-    ProxySettings(Map<String, String> environment) {
-        this.environment = environment;
-    }
+record ProxySettings(Map<String, String> environment) {
 
     /**
      * Null for a direct connection. No name is resolved: behind a proxy, often only the proxy can do that.

@@ -206,8 +206,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         try {
             return new Listener(new InetSocketAddress(port), identity, token, this::accept);
         } catch (IOException e) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT, "cannot listen on port " + port + ": " + e.getMessage(), e);
+            throw ClusterException.badInput("cannot listen on port " + port + ": " + e.getMessage(), e);
         }
     }
 

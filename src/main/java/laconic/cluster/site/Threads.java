@@ -1,12 +1,13 @@
 package laconic.cluster.site;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Threads and connections that end together: when one thread fails, or on request. */
-final class Threads {
+public final class Threads {
 
     @FunctionalInterface
     interface Work {
@@ -23,21 +24,17 @@ final class Threads {
 
     /** Runs the work on a new thread. If the work throws, all threads end. */
     void start(Work work) {
-        Thread thread = new Thread(
-                () -> {
-                    Runnable interrupt = Thread.currentThread()::interrupt;
-                    try {
-                        onEnd(interrupt);
-                        work.run();
-                    } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
-                        end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
-                    } finally {
-                        closers.remove(interrupt);
-                    }
-                },
-                name);
-        thread.setDaemon(true);
-        thread.start();
+        daemon(name, () -> {
+            Runnable interrupt = Thread.currentThread()::interrupt;
+            try {
+                onEnd(interrupt);
+                work.run();
+            } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
+                end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+            } finally {
+                closers.remove(interrupt);
+            }
+        });
     }
 
     /** Runs {@code close} when the threads end, or now if they have ended. It may run twice. */
@@ -57,5 +54,21 @@ final class Threads {
     /** Completes with the reason why the threads have ended. */
     CompletableFuture<String> ended() {
         return ended;
+    }
+
+    public static Thread daemon(String name, Runnable work) {
+        Thread thread = new Thread(work, name);
+        thread.setDaemon(true);
+        thread.start();
+        return thread;
+    }
+
+    /** Closes a socket, which ends the threads that wait on it. */
+    public static void close(Closeable socket) {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            Site.LOG.debug("a socket did not close", e);
+        }
     }
 }

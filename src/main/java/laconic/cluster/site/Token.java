@@ -45,8 +45,7 @@ public final class Token {
                 return token;
             }
         }
-        throw new ClusterException(
-                ClusterException.BAD_INPUT,
+        throw ClusterException.badInput(
                 "the token is damaged or incomplete: copy all of it from the line that laconic join --invite has printed");
     }
 

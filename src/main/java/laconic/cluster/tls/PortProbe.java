@@ -112,7 +112,7 @@ public final class PortProbe {
             return at.getHostString() + ":" + at.getPort() + " and this process do not agree on TLS: it refuses this"
                     + " process's certificate, or it does not speak TLS (" + e.getMessage() + ")";
         } catch (GeneralSecurityException e) {
-            throw new ClusterException(ClusterException.BAD_INPUT, "tls: " + e.getMessage(), e);
+            throw ClusterException.badInput("tls: " + e.getMessage(), e);
         }
     }
 

@@ -159,6 +159,6 @@ public record TlsCredentials(PrivateKey key, List<X509Certificate> chain, List<X
     }
 
     private static ClusterException bad(String sentence, Exception cause) {
-        return new ClusterException(ClusterException.BAD_INPUT, "tls: " + sentence, cause);
+        return ClusterException.badInput("tls: " + sentence, cause);
     }
 }

@@ -66,8 +66,7 @@ public final class TlsEngines implements SSLEngineProvider {
                 context = now.context();
                 credentials = now;
             } catch (GeneralSecurityException | IOException e) {
-                throw new ClusterException(
-                        ClusterException.BAD_INPUT, "tls: the files of " + directory + " do not fit together: " + e, e);
+                throw ClusterException.badInput("tls: the files of " + directory + " do not fit together: " + e, e);
             }
         }
     }

@@ -70,36 +70,30 @@ public final class LivePage {
     }
 
     /** Marks a member as absent. If it was unreachable before, the absence counts from then. */
-    public void away(Member member, Away why) {
+    public synchronized void away(Member member, Away why) {
         String address = Addresses.hostPort(member);
-        synchronized (absences) {
-            Absence before = absences.remove(address);
-            long since = before == null ? System.nanoTime() : before.since;
-            absences.put(address, new Absence(role(member), why, since));
-            if (absences.size() > ABSENCES_MAX) {
-                absences.remove(absences.keySet().iterator().next());
-            }
+        Absence before = absences.remove(address);
+        long since = before == null ? System.nanoTime() : before.since;
+        absences.put(address, new Absence(role(member), why, since));
+        if (absences.size() > ABSENCES_MAX) {
+            absences.remove(absences.keySet().iterator().next());
         }
     }
 
     /** Marks a member as reachable again. */
-    public void back(Member member) {
-        synchronized (absences) {
-            absences.remove(Addresses.hostPort(member));
-        }
+    public synchronized void back(Member member) {
+        absences.remove(Addresses.hostPort(member));
     }
 
     /** Clears the absence that a new member replaces: the one at its address, or else that of a removed member with the same role. */
-    public void joined(Member member) {
-        synchronized (absences) {
-            if (absences.remove(Addresses.hostPort(member)) == null) {
-                absences.entrySet().stream()
-                        .filter(each -> each.getValue().why != Away.UNREACHABLE
-                                && each.getValue().role.equals(role(member)))
-                        .findFirst()
-                        .map(Map.Entry::getKey)
-                        .ifPresent(absences::remove);
-            }
+    public synchronized void joined(Member member) {
+        if (absences.remove(Addresses.hostPort(member)) == null) {
+            absences.entrySet().stream()
+                    .filter(each -> each.getValue().why != Away.UNREACHABLE
+                            && each.getValue().role.equals(role(member)))
+                    .findFirst()
+                    .map(Map.Entry::getKey)
+                    .ifPresent(absences::remove);
         }
     }
 
@@ -149,19 +143,18 @@ public final class LivePage {
             row.put("self", member.uniqueAddress().equals(cluster.selfUniqueAddress()));
             members.add(row);
         }
-        synchronized (absences) {
+        synchronized (this) {
             absences.forEach((address, absence) -> {
-                Map<String, Object> listed = members.stream()
-                        .filter(row -> row.get("address").equals(address))
+                String status = absence.why.name().toLowerCase(Locale.ROOT);
+                Map<String, Object> row = members.stream()
+                        .filter(each -> each.get("address").equals(address))
                         .findFirst()
                         .orElse(null);
-                Map<String, Object> row = listed != null
-                        ? listed
-                        : row(address, absence.role, absence.why.name().toLowerCase(Locale.ROOT), false);
-                row.put("away", (System.nanoTime() - absence.since) / 1e9);
-                if (listed == null) {
+                if (row == null) {
+                    row = row(address, absence.role, status, false);
                     members.add(row);
                 }
+                row.put("away", (System.nanoTime() - absence.since) / 1e9);
             });
         }
         members.sort(Comparator.comparing(row -> row.get("role") + " " + row.get("address")));

@@ -97,7 +97,7 @@ public final class WebServer implements AutoCloseable {
             });
             return secured;
         } catch (GeneralSecurityException e) {
-            throw new ClusterException(ClusterException.BAD_INPUT, "tls: " + e.getMessage(), e);
+            throw ClusterException.badInput("tls: " + e.getMessage(), e);
         }
     }
 

@@ -1,5 +1,8 @@
 package laconic.cluster.wire;
 
+import akka.Done;
+import akka.actor.ClassicActorSystemProvider;
+import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.Adapter;
@@ -30,22 +33,22 @@ public final class ActorSystems {
     public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings, Site site)
             throws ClusterException {
         if (settings.getBoolean("akka.actor.allow-java-serialization")) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT,
+            throw ClusterException.badInput(
                     "akka.actor.allow-java-serialization = on: Java serialization runs code of the sender's choice and"
                             + " stays off");
         }
         String host = settings.getString("akka.remote.artery.canonical.hostname");
         int port = settings.getInt("akka.remote.artery.canonical.port");
         String bindHost = AkkaSettings.bindHost(settings);
-        String bindPort = orElse(settings.getString("akka.remote.artery.bind.port"), Integer.toString(port));
+        String bound = settings.getString("akka.remote.artery.bind.port");
+        int bindPort = bound.isEmpty() ? port : Integer.parseInt(bound);
         // Akka would report a port in use with a stack trace. A ServerSocket would already listen, and then drop the
         // connections of processes that wait for this member.
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
-            probe.bind(new InetSocketAddress(bindHost, Integer.parseInt(bindPort)));
+            probe.bind(new InetSocketAddress(bindHost, bindPort));
         } catch (IOException e) {
-            throw cannotListen("the cluster", bindHost, Integer.parseInt(bindPort), e);
+            throw cannotListen("the cluster", bindHost, bindPort, e);
         }
         checkTransport(settings, host, bindHost);
         AkkaSettings.versions(settings);
@@ -55,8 +58,8 @@ public final class ActorSystems {
             return guardian;
         });
         ActorSystem<Void> created = ActorSystem.create(site == null ? guardian : first, Addresses.SYSTEM, settings);
-        Remoting.patch(Adapter.toClassic(created));
         try {
+            Remoting.patch(Adapter.toClassic(created));
             if (site != null) {
                 SiteTransport.attach(created, site);
             }
@@ -75,22 +78,22 @@ public final class ActorSystems {
             new TlsEngines(directory);
         } else if (!settings.getBoolean(AkkaSettings.PLAINTEXT)
                 && !new InetSocketAddress(bindHost, 0).getAddress().isLoopbackAddress()) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT,
-                    "host = " + bindHost
-                            + " is not the loopback and there is no tls.directory: whoever reaches this member"
-                            + " could join and command it; set tls.directory, or plaintext = on in a network that you trust");
+            throw ClusterException.badInput("host = " + bindHost
+                    + " is not the loopback and there is no tls.directory: whoever reaches this member"
+                    + " could join and command it; set tls.directory, or plaintext = on in a network that you trust");
         }
     }
 
     public static ClusterException cannotListen(String what, String host, int port, IOException e) {
-        return new ClusterException(
-                ClusterException.BAD_INPUT,
-                "cannot listen for " + what + " on " + host + ":" + port + ": " + e.getMessage(),
-                e);
+        return ClusterException.badInput(
+                "cannot listen for " + what + " on " + host + ":" + port + ": " + e.getMessage(), e);
     }
 
-    private static String orElse(String given, String other) {
-        return given.isEmpty() ? other : given;
+    /** Runs a task in a phase of the system's {@link CoordinatedShutdown}. */
+    public static void onShutdown(ClassicActorSystemProvider system, String phase, String name, Runnable task) {
+        CoordinatedShutdown.get(system).addTask(phase, name, () -> {
+            task.run();
+            return CompletableFuture.completedFuture(Done.getInstance());
+        });
     }
 }

@@ -54,13 +54,10 @@ public final class AkkaSettings {
      * @param seeds as host:port; empty with discovery
      */
     public static Config member(Config own, String role, String host, int port, List<String> seeds) {
-        Config given = ConfigFactory.parseMap(Map.of(
-                "akka.remote.artery.canonical.hostname",
-                host,
-                "akka.remote.artery.canonical.port",
-                port,
-                "akka.cluster.roles",
-                List.of(role)));
+        Config given = ConfigFactory.parseMap(Map.ofEntries(
+                Map.entry("akka.remote.artery.canonical.hostname", host),
+                Map.entry("akka.remote.artery.canonical.port", port),
+                Map.entry("akka.cluster.roles", List.of(role))));
         List<String> addresses = seeds.stream().map(Addresses::address).toList();
         return ConfigFactory.load(own.withFallback(given)
                 .withValue("akka.cluster.seed-nodes", ConfigValueFactory.fromIterable(addresses))
@@ -76,13 +73,10 @@ public final class AkkaSettings {
 
     /** Additional settings for TLS. The directory contains tls.key, tls.crt and ca.crt. */
     public static Config tls(Path directory) {
-        return ConfigFactory.parseMap(Map.of(
-                "akka.remote.artery.transport",
-                "tls-tcp",
-                "akka.remote.artery.ssl.ssl-engine-provider",
-                TlsEngines.class.getName(),
-                TlsEngines.DIRECTORY,
-                directory.toString()));
+        return ConfigFactory.parseMap(Map.ofEntries(
+                Map.entry("akka.remote.artery.transport", "tls-tcp"),
+                Map.entry("akka.remote.artery.ssl.ssl-engine-provider", TlsEngines.class.getName()),
+                Map.entry(TlsEngines.DIRECTORY, directory.toString())));
     }
 
     /**
@@ -94,22 +88,15 @@ public final class AkkaSettings {
      */
     public static Config discovery(String method, String service, int points, String host, int port) {
         String bootstrap = "akka.management.cluster.bootstrap.";
-        return ConfigFactory.parseMap(Map.of(
-                "akka.discovery.method",
-                method,
-                bootstrap + "contact-point-discovery.service-name",
-                service,
-                bootstrap + "contact-point-discovery.required-contact-point-nr",
-                points,
+        return ConfigFactory.parseMap(Map.ofEntries(
+                Map.entry("akka.discovery.method", method),
+                Map.entry(bootstrap + "contact-point-discovery.service-name", service),
+                Map.entry(bootstrap + "contact-point-discovery.required-contact-point-nr", points),
                 // Several members may share a host.
-                bootstrap + "contact-point.filter-on-fallback-port",
-                false,
-                bootstrap + "contact-point.fallback-port",
-                port,
-                "akka.management.http.hostname",
-                host,
-                "akka.management.http.port",
-                port));
+                Map.entry(bootstrap + "contact-point.filter-on-fallback-port", false),
+                Map.entry(bootstrap + "contact-point.fallback-port", port),
+                Map.entry("akka.management.http.hostname", host),
+                Map.entry("akka.management.http.port", port)));
     }
 
     /** Additional settings for a trusted network: they allow connections without TLS beyond the loopback. */
@@ -119,15 +106,11 @@ public final class AkkaSettings {
 
     /** Additional settings for a system whose messages a site carries. Akka still binds a port, which {@link SiteTransport} closes. */
     public static Config inSite() {
-        return ConfigFactory.parseMap(Map.of(
-                "akka.remote.artery.transport",
-                "tcp",
-                "akka.remote.artery.bind.hostname",
-                "127.0.0.1",
-                "akka.remote.artery.bind.port",
-                0,
-                DirectPort.ENABLED,
-                false));
+        return ConfigFactory.parseMap(Map.ofEntries(
+                Map.entry("akka.remote.artery.transport", "tcp"),
+                Map.entry("akka.remote.artery.bind.hostname", "127.0.0.1"),
+                Map.entry("akka.remote.artery.bind.port", 0),
+                Map.entry(DirectPort.ENABLED, false)));
     }
 
     /** A machine's name in a domain that derives names from addresses, as Kubernetes does for pods. */
@@ -141,8 +124,7 @@ public final class AkkaSettings {
         FrameVersions configured =
                 new FrameVersions(settings.getInt(WIRE + ".oldest"), settings.getInt(WIRE + ".newest"));
         if (configured.oldest() < ours.oldest() || configured.newest() > ours.newest() || configured.none()) {
-            throw new ClusterException(
-                    ClusterException.BAD_INPUT,
+            throw ClusterException.badInput(
                     "wire versions " + configured + " were asked for; this program speaks " + ours);
         }
         return configured;

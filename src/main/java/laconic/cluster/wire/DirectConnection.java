@@ -10,6 +10,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import laconic.cluster.protocol.Addresses;
+import laconic.cluster.site.Threads;
 import laconic.cluster.tls.TlsEngines;
 import laconic.frame.CompositeBuffer;
 import org.slf4j.Logger;
@@ -18,16 +21,8 @@ import org.slf4j.LoggerFactory;
 /** A TCP connection that sends frames to another member's {@link DirectPort}. Frames in flight are lost when it breaks, and nodes retry. */
 final class DirectConnection {
 
-    /** Is told, on any thread, whether a frame was sent or lost. */
-    interface Observer {
-
-        void onWritten(CompositeBuffer frame);
-
-        void onLost();
-    }
-
     /** @param to the receiving actor's name */
-    private record Outgoing(String to, CompositeBuffer frame, Observer observer) {}
+    private record Outgoing(String to, CompositeBuffer frame, Consumer<Boolean> written) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final int CONNECT_MILLIS = 5000;
@@ -56,13 +51,6 @@ final class DirectConnection {
         fallbackLogged = new AtomicBoolean(retry);
     }
 
-    static Thread thread(String name, Runnable work) {
-        Thread thread = new Thread(work, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
-    }
-
     /**
      * Connects, and reads heartbeats until the connection ends.
      *
@@ -83,11 +71,11 @@ final class DirectConnection {
                 throw new IOException("the member has refused it, or is of another release");
             }
             secured.setSoTimeout(0);
-            writer = thread(Thread.currentThread().getName() + "-writer", () -> write(out));
+            writer = Threads.daemon(Thread.currentThread().getName() + "-writer", () -> write(out));
             liveness.onHeartbeat(System.nanoTime());
             fallbackLogged.set(false);
             opened.complete(null);
-            LOG.info("messages to {} go over a direct connection", name());
+            LOG.info("messages to {} go over a direct connection", Addresses.hostPort(member));
             while (secured.getInputStream().read() >= 0) {
                 liveness.onHeartbeat(System.nanoTime());
             }
@@ -96,10 +84,6 @@ final class DirectConnection {
         } finally {
             close("the member has closed it");
         }
-    }
-
-    private String name() {
-        return member.getHost().orElseThrow() + ":" + member.getPort().orElseThrow();
     }
 
     private void write(DataOutputStream out) {
@@ -111,7 +95,7 @@ final class DirectConnection {
                     Outgoing after = queue.peek();
                     return after == null ? null : after.frame;
                 });
-                next.observer.onWritten(next.frame);
+                next.written.accept(true);
                 if (queue.isEmpty()) {
                     out.flush();
                 }
@@ -131,7 +115,7 @@ final class DirectConnection {
         if (ended.isDone() && !fallbackLogged.getAndSet(true)) {
             LOG.info(
                     "messages to {} go through Akka, without the direct connection to port {}: {}",
-                    name(),
+                    Addresses.hostPort(member),
                     port,
                     ended.join());
         }
@@ -158,21 +142,22 @@ final class DirectConnection {
         return ended.isDone() && (opened.isDone() || System.nanoTime() - createdAt > RETRY_NANOS);
     }
 
-    void send(String to, CompositeBuffer frame, Observer observer) {
+    /** Queues a frame. {@code written} is told, on any thread, whether the frame was sent or lost. */
+    void send(String to, CompositeBuffer frame, Consumer<Boolean> written) {
         liveness.onSend(System.nanoTime());
-        if (ended.isDone() || !queue.offer(new Outgoing(to, frame, observer))) {
-            observer.onLost();
+        if (ended.isDone() || !queue.offer(new Outgoing(to, frame, written))) {
+            written.accept(false);
         }
     }
 
     void close(String reason) {
         ended.complete(reason);
-        DirectPort.close(socket);
+        Threads.close(socket);
         if (writer != null) {
             writer.interrupt();
         }
         for (Outgoing unsent = queue.poll(); unsent != null; unsent = queue.poll()) {
-            unsent.observer.onLost();
+            unsent.written.accept(false);
         }
     }
 }

@@ -1,6 +1,5 @@
 package laconic.cluster.wire;
 
-import akka.Done;
 import akka.actor.Address;
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
@@ -8,10 +7,8 @@ import akka.actor.typed.ActorRefResolver;
 import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
-import akka.actor.typed.javadsl.Adapter;
 import com.typesafe.config.Config;
 import java.io.BufferedInputStream;
-import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.FilterInputStream;
@@ -25,12 +22,12 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.Threads;
 import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsEngines;
 import org.slf4j.Logger;
@@ -99,12 +96,9 @@ public final class DirectPort implements Extension {
                 : null;
         listening = new ServerSocket();
         listening.bind(new InetSocketAddress(AkkaSettings.bindHost(settings), settings.getInt(PORT)));
-        DirectConnection.thread("direct-port", this::listen);
-        CoordinatedShutdown.get(Adapter.toClassic(system))
-                .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-direct", () -> {
-                    closeAll();
-                    return CompletableFuture.completedFuture(Done.getInstance());
-                });
+        Threads.daemon("direct-port", this::listen);
+        ActorSystems.onShutdown(
+                system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-direct", this::closeAll);
     }
 
     /**
@@ -142,7 +136,7 @@ public final class DirectPort implements Extension {
         }
         DirectConnection connection = new DirectConnection(member, port, key, same);
         outgoing.put(member, connection);
-        DirectConnection.thread("direct-to-" + member.hostPort(), () -> connection.run(tls, system.address()));
+        Threads.daemon("direct-to-" + member.hostPort(), () -> connection.run(tls, system.address()));
         return connection;
     }
 
@@ -154,7 +148,7 @@ public final class DirectPort implements Extension {
         }
         incoming.forEach((socket, sender) -> {
             if (sender.equals(member.toString())) {
-                close(socket);
+                Threads.close(socket);
             }
         });
     }
@@ -165,8 +159,7 @@ public final class DirectPort implements Extension {
                 Socket socket = listening.accept();
                 if (unverified.tryAcquire()) {
                     incoming.put(socket, "");
-                    DirectConnection.thread(
-                            "direct-from-" + socket.getInetAddress().getHostAddress(), () -> serve(socket));
+                    Threads.daemon("direct-from-" + socket.getInetAddress().getHostAddress(), () -> serve(socket));
                 } else {
                     refuse(socket, "too many connections have not shown the key yet");
                     socket.close();
@@ -254,16 +247,8 @@ public final class DirectPort implements Extension {
     }
 
     private synchronized void closeAll() {
-        close(listening);
-        incoming.keySet().forEach(DirectPort::close);
+        Threads.close(listening);
+        incoming.keySet().forEach(Threads::close);
         outgoing.values().forEach(connection -> connection.close("this member ends"));
-    }
-
-    static void close(Closeable socket) {
-        try {
-            socket.close();
-        } catch (IOException e) {
-            LOG.debug("a socket did not close", e);
-        }
     }
 }

@@ -8,7 +8,7 @@ import laconic.frame.CompositeBuffer;
 import laconic.metrics.Traffic;
 
 /** One node's endpoint for a node in another JVM: it sends frames, reassembles pieces, and exchanges credits. */
-public final class RemoteNode implements FrameSender.Transports, DirectConnection.Observer {
+public final class RemoteNode implements FrameSender.Transports {
 
     private static final int QUEUE_MAX = 256;
     private static final long OFFER_NANOS = 5_000_000_000L;
@@ -99,22 +99,19 @@ public final class RemoteNode implements FrameSender.Transports, DirectConnectio
     public void sendDirectly(CompositeBuffer frame) {
         meter.count(number, frame.length());
         if (site == null) {
-            connection.send(name, frame, this);
+            connection.send(name, frame, written -> onDone(frame, written));
         } else {
-            site.accept(frame, written -> {
-                if (written) {
-                    onWritten(frame);
-                } else {
-                    onLost();
-                }
-            });
+            site.accept(frame, written -> onDone(frame, written));
         }
     }
 
-    @Override
-    public void onWritten(CompositeBuffer frame) {
-        meter.count(number, -frame.spared());
-        meter.sent(Traffic.Transport.DIRECT, frame.length() - frame.spared());
+    private void onDone(CompositeBuffer frame, boolean written) {
+        if (written) {
+            meter.count(number, -frame.spared());
+            meter.sent(Traffic.Transport.DIRECT, frame.length() - frame.spared());
+        } else {
+            onLost();
+        }
     }
 
     @Override

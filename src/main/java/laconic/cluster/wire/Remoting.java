@@ -1,6 +1,5 @@
 package laconic.cluster.wire;
 
-import akka.Done;
 import akka.NotUsed;
 import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
@@ -14,7 +13,6 @@ import akka.util.ByteString;
 import com.typesafe.config.Config;
 import java.lang.reflect.Field;
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import scala.concurrent.Future;
 
 /** Patches two defects of Akka 2.8.5's remoting: it closes connections with malformed frames, and TLS connections left open at shutdown. */
@@ -41,20 +39,13 @@ public final class Remoting {
     }
 
     /** Applies the patches for the lifetime of a system. */
-    static void patch(ActorSystem system) {
-        try {
-            Remoting remoting = new Remoting(system);
-            remoting.checkFrames();
-            // Akka recreates the flow after one of its streams fails.
-            remoting.repeat(CHECK_EVERY, remoting::checkFrames);
-            CoordinatedShutdown.get(system)
-                    .addTask(CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-tls", () -> {
-                        remoting.repeat(FLUSH_DELAY, remoting::endTls);
-                        return CompletableFuture.completedFuture(Done.getInstance());
-                    });
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
-        }
+    static void patch(ActorSystem system) throws ReflectiveOperationException {
+        Remoting remoting = new Remoting(system);
+        remoting.checkFrames();
+        // Akka recreates the flow after one of its streams fails.
+        remoting.repeat(CHECK_EVERY, remoting::checkFrames);
+        Runnable endTls = () -> remoting.repeat(FLUSH_DELAY, remoting::endTls);
+        ActorSystems.onShutdown(system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-tls", endTls);
     }
 
     private void repeat(Duration first, Runnable task) {

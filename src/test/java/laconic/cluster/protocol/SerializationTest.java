@@ -63,7 +63,7 @@ class SerializationTest {
         ActorRef<Commands.Run> run = ref();
         ActorRef<Commands.Deployment> deployment = ref();
         ActorRef<Commands.Member> member = ref();
-        ActorRef<Commands.Link> link = ref();
+        ActorRef<Control.Echoed> link = ref();
         Map<Integer, ActorRef<Commands.Node>> nodes = Map.of(3, ref(), 4, ref());
         return List.of(
                 new Control.Find(ref()),

@@ -61,7 +61,7 @@ final class Relay implements AutoCloseable {
     }
 
     void reset() {
-        sockets.forEach(Connection::close);
+        sockets.forEach(Threads::close);
     }
 
     @Override

@@ -19,6 +19,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import laconic.Ports;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.Certificates;
@@ -84,15 +85,12 @@ class DirectPortTest {
         return connection;
     }
 
-    private static final class Counts implements DirectConnection.Observer {
+    private static final class Counts implements Consumer<Boolean> {
         private final AtomicInteger lost = new AtomicInteger();
 
         @Override
-        public void onWritten(CompositeBuffer frame) {}
-
-        @Override
-        public void onLost() {
-            lost.incrementAndGet();
+        public void accept(Boolean written) {
+            lost.addAndGet(written ? 0 : 1);
         }
     }
 
