@@ -229,7 +229,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             if (due
                     && edge.hasNeighbourHalf()
                     && !edge.isWaiting()
-                    && !edge.suspended()
+                    && !edge.suspended
                     && sendHalf(edge, out)
                     && pausing) {
                 report(out);
@@ -307,7 +307,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
     }
 
     private boolean flow(AsynchronousEdge edge, Outbox out) {
-        boolean paused = pausing && edge.suspended(); // A lost peer must not change the state under evaluation.
+        boolean paused = pausing && edge.suspended; // A lost peer must not change the state under evaluation.
         if (broken != null || paused || steps.isWaiting() || !edge.tryComplete(tick)) {
             return false;
         }
@@ -342,7 +342,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** Whether the peer is paused and has no open exchange with a live neighbour. */
     private boolean isPaused() {
-        return pausing && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended());
+        return pausing && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended);
     }
 
     @Override
@@ -366,7 +366,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             advance(out);
         }
         for (AsynchronousEdge edge : edges) {
-            if (edge.isWaiting() && !edge.suspended()) {
+            if (edge.isWaiting() && !edge.suspended) {
                 if (edge.timeout.isExpired(out.nanos())) {
                     String what = "exchange " + edge.completed() + " with peer " + edge.neighbour + " is not complete";
                     incident(Report.Incident.Kind.ASKED_AGAIN, what, out);

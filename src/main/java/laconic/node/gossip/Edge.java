@@ -30,10 +30,6 @@ abstract class Edge {
         timeout = new AdaptiveTimeout(plan.retry());
     }
 
-    final boolean suspended() {
-        return suspended;
-    }
-
     /** Restarts sending this peer's vector. If {@code held}, the neighbour has this version already; otherwise it needs the whole state. */
     abstract void begin(boolean held, long version);
 

@@ -155,7 +155,7 @@ public final class PeerNode extends Peer<TickingEdge> {
 
     /** Whether the edge to a neighbour is suspended, for invariant checks. */
     public boolean isSuspended(int neighbour) {
-        return edge(neighbour).suspended();
+        return edge(neighbour).suspended;
     }
 
     @Override
@@ -218,7 +218,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     private void gossip(TickingEdge edge, Message.Gossip gossip, Outbox out) {
         if (gossip.epoch() > epoch.number() || phase == Phase.AWAY) {
             edge.defer(gossip);
-        } else if (gossip.epoch() < epoch.number() || edge.suspended()) {
+        } else if (gossip.epoch() < epoch.number() || edge.suspended) {
             return;
         } else {
             try {
@@ -331,12 +331,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     private boolean isLate(Outbox out) {
-        for (TickingEdge edge : edges) {
-            if (edge.isAwaited(tick) && edge.timeout.isExpired(out.nanos())) {
-                return true;
-            }
-        }
-        return false;
+        return Arrays.stream(edges).anyMatch(edge -> edge.isAwaited(tick) && edge.timeout.isExpired(out.nanos()));
     }
 
     private void send(TickingEdge edge, boolean isRetry, Outbox out) {

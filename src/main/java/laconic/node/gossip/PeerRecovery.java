@@ -33,7 +33,7 @@ final class PeerRecovery {
             asked = null;
         }
         for (Edge edge : edges) {
-            if (!edge.suspended() && edge.recalled() == null) {
+            if (!edge.suspended && edge.recalled() == null) {
                 out.send(edge.neighbour, new Message.Recall(edge.epoch, false));
             }
         }
@@ -55,7 +55,7 @@ final class PeerRecovery {
     boolean tryFinish(Outbox out) {
         Edge best = null;
         for (Edge edge : edges) {
-            if (edge.suspended()) {
+            if (edge.suspended) {
                 continue;
             }
             if (edge.recalled() == null) {
@@ -79,7 +79,7 @@ final class PeerRecovery {
 
     private boolean restore(Message.RecallReply best) {
         for (Edge edge : edges) {
-            boolean held = !edge.suspended() && edge.recalled().version() == best.version();
+            boolean held = !edge.suspended && edge.recalled().version() == best.version();
             if (held && edge.recalled().digest() != best.digest()) {
                 contradiction = "two neighbours hold different copies of this peer's vector";
                 return false;

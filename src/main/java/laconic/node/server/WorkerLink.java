@@ -3,6 +3,7 @@ package laconic.node.server;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -34,6 +35,7 @@ final class WorkerLink {
 
     private final int worker;
     private final ServerStreams ends;
+    private final List<Replica> uplinks;
     private final long[] acknowledged;
     private final long[] sent;
     private final AdaptiveTimeout timeout;
@@ -69,6 +71,10 @@ final class WorkerLink {
     WorkerLink(int worker, ServerStreams ends, RetryBounds retry) {
         this.worker = worker;
         this.ends = ends;
+        uplinks = IntStream.range(0, ends.streams().size())
+                .mapToObj(s -> ends.shared(s, worker))
+                .filter(copy -> copy.stream().way() == Stream.Way.UP)
+                .toList();
         acknowledged = new long[ends.streams().size()];
         sent = new long[acknowledged.length];
         updateVersions = new long[acknowledged.length];
@@ -408,11 +414,8 @@ final class WorkerLink {
 
     /** Whether an uplink matches the method's streams in shape, and names only versions that exist. */
     boolean isValid(Message.Uplink uplink) {
-        int ups = 0;
-        for (Stream stream : ends.streams()) {
-            ups += stream.way() == Stream.Way.UP ? 1 : 0;
-        }
-        boolean whole = uplink.increments().size() == ups || uplink.increments().isEmpty();
+        boolean whole = uplink.increments().size() == uplinks.size()
+                || uplink.increments().isEmpty();
         if (!whole || uplink.versions().length != acknowledged.length) {
             return false;
         }
@@ -427,27 +430,20 @@ final class WorkerLink {
 
     /** Folds the increments of an uplink that counts into the server's replicas. The payloads are in stream order. */
     void fold(Message.Uplink uplink, List<Payload> payloads) {
-        int k = 0;
-        for (int s = 0; s < sent.length && k < payloads.size(); s++) {
-            if (ends.streams().get(s).way() == Stream.Way.UP) {
-                ends.shared(s, worker).fold(uplink.increments().get(k), payloads.get(k));
-                k++;
-            }
+        for (int k = 0; k < payloads.size(); k++) {
+            uplinks.get(k).fold(uplink.increments().get(k), payloads.get(k));
         }
     }
 
     /** Decodes an uplink's increments, in stream order. */
     List<Payload> decode(Message.Uplink uplink) throws DecodeException {
         List<Payload> payloads = new ArrayList<>(uplink.increments().size());
-        for (int s = 0; s < sent.length && payloads.size() < uplink.increments().size(); s++) {
-            if (ends.streams().get(s).way() == Stream.Way.UP) {
-                Payload payload =
-                        ends.shared(s, worker).decode(uplink.increments().get(payloads.size()));
-                if (ends.streams().get(s).isRange()) {
-                    payload.shrink();
-                }
-                payloads.add(payload);
+        for (int k = 0; k < uplinks.size() && k < uplink.increments().size(); k++) {
+            Payload payload = uplinks.get(k).decode(uplink.increments().get(k));
+            if (uplinks.get(k).stream().isRange()) {
+                payload.shrink();
             }
+            payloads.add(payload);
         }
         return payloads;
     }

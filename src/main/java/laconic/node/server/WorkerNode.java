@@ -1,6 +1,7 @@
 package laconic.node.server;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import laconic.coding.DecodeException;
@@ -428,14 +429,8 @@ public final class WorkerNode implements Node {
 
     /** Commits or rolls back the step. Local vectors come first, because a range repeats its step to compute them. */
     private void settle(boolean counts) {
-        for (Local local : streams.locals()) {
-            local.settle(counts);
-        }
-        for (Replica end : streams.ends()) {
-            if (end instanceof Proposal proposal) {
-                proposal.settle(counts);
-            }
-        }
+        streams.locals().forEach(local -> local.settle(counts));
+        streams.uplinks().forEach(uplink -> uplink.settle(counts));
     }
 
     /** Brings every stream that has an offer to the server's version. Returns false if that fails; the worker must then join again. */
@@ -523,9 +518,7 @@ public final class WorkerNode implements Node {
      */
     private void sendUplink(List<Increment> increments, Outbox out) {
         long[] versions = new long[streams.ends().size()];
-        for (int s = 0; s < versions.length; s++) {
-            versions[s] = streams.ends().get(s).version();
-        }
+        Arrays.setAll(versions, s -> replica(s).version());
         sent = new Message.Uplink(incarnation, round, versions, increments, lostBits, repeatedBits);
         lostBitsReported = lostBits;
         repeatedBitsReported = repeatedBits;
@@ -537,11 +530,7 @@ public final class WorkerNode implements Node {
     /** The increments of the step, in the order of the uplink streams. */
     private List<Increment> pending() {
         List<Increment> increments = new ArrayList<>();
-        for (Replica end : streams.ends()) {
-            if (end instanceof Proposal proposal) {
-                increments.add(proposal.pending());
-            }
-        }
+        streams.uplinks().forEach(uplink -> increments.add(uplink.pending()));
         return increments;
     }
 }

@@ -20,6 +20,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     private final Plan plan;
     private final List<Stream> streams;
     private final List<Replica> ends = new ArrayList<>();
+    private final List<Proposal> uplinks = new ArrayList<>();
     private final List<Local> locals = new ArrayList<>();
     private final ServerMethod.Scratch scratchOfRanges;
     private int coins;
@@ -35,16 +36,23 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
         this.streams = streams;
         for (Stream stream : streams) {
             int copy = stream.copyOf(worker);
-            ends.add(
-                    stream.way() == Stream.Way.UP
-                            ? new Proposal(stream, copy, plan.n(), plan.randomness(), plan.wire())
-                            : new Replica(stream, stream.address(copy, plan.n()), plan.randomness()));
+            if (stream.way() == Stream.Way.UP) {
+                Proposal uplink = new Proposal(stream, copy, plan.n(), plan.randomness(), plan.wire());
+                uplinks.add(uplink);
+                ends.add(uplink);
+            } else {
+                ends.add(new Replica(stream, stream.address(copy, plan.n()), plan.randomness()));
+            }
         }
     }
 
     /** The replicas in stream order. Those of uplink streams are {@link Proposal}s. */
     public List<Replica> ends() {
         return ends;
+    }
+
+    List<Proposal> uplinks() {
+        return uplinks;
     }
 
     public List<Local> locals() {
@@ -75,11 +83,7 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
     }
 
     public void endStep(long round) {
-        for (Replica end : ends) {
-            if (end instanceof Proposal uplink) {
-                uplink.endStep(round);
-            }
-        }
+        uplinks.forEach(uplink -> uplink.endStep(round));
     }
 
     @Override
