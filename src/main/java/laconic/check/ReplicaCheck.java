@@ -94,10 +94,8 @@ final class ReplicaCheck {
             boolean together = host.host(slice).equals(worker.host(slice))
                     && host.server(slice) != null
                     && worker.worker(slice) != null;
-            for (int s = 0;
-                    together
-                            && s < trial.slices().methods().get(slice).streams().size();
-                    s++) {
+            int count = trial.slices().methods().get(slice).streams().size();
+            for (int s = 0; together && s < count; s++) {
                 compare(
                         "worker " + i + " in slice " + slice,
                         host.server(slice).shared(s, i),

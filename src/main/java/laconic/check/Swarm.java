@@ -51,13 +51,9 @@ public final class Swarm {
             "mode=null");
 
     private final SplittableRandom random;
+    private final Abilities method;
     private final boolean faults;
-    private final boolean gossips;
-    private final boolean sliced;
-    private final boolean fragmented;
-    private final boolean splits;
     private final boolean barrier;
-    private final boolean dying;
     /** Whether workers of the upper half come after the start, as with a range of members. */
     private final boolean comeLate;
 
@@ -68,20 +64,16 @@ public final class Swarm {
 
     public Swarm(long seed, Abilities method) {
         random = new SplittableRandom(SeededRandomness.mix(seed));
+        this.method = method;
         faults = seed % 5 != 0;
-        gossips = method.gossips;
-        sliced = method.sliced;
-        fragmented = method.fragmented;
-        splits = method.splits;
-        barrier = !method.asynchronous || sliced || seed % 3 != 0;
-        dying = method.survives;
-        comeLate = sliced && seed % 3 == 1;
-        powerCut = fragmented && sliced && seed % 4 == 2;
+        barrier = !method.asynchronous || method.sliced || seed % 3 != 0;
+        comeLate = method.sliced && seed % 3 == 1;
+        powerCut = method.fragmented && method.sliced && seed % 4 == 2;
         lost = "lost = " + (method.leaving && seed / 2 % 2 == 0 ? "leave" : "stand-in");
     }
 
     public List<String> overrides() {
-        int n = (gossips || sliced ? 2 : 1) + random.nextInt(1 + random.nextInt(WORKERS_MAX - 1));
+        int n = (method.gossips || method.sliced ? 2 : 1) + random.nextInt(1 + random.nextInt(WORKERS_MAX - 1));
         int d = 2 + random.nextInt(1 + random.nextInt(DIMENSION_MAX - 1));
         List<String> drawn = new ArrayList<>(List.of(
                 "workers=" + n,
@@ -92,31 +84,31 @@ public final class Swarm {
                 "optimum=none",
                 "network=" + network(),
                 "faults=" + (faults ? faults(n) : "{}")));
-        if (!barrier && gossips) {
+        if (!barrier && method.gossips) {
             drawn.add("mode={ type = asynchronous, staleness-max = " + pick("1", "2", "8") + " }");
         } else if (!barrier) {
             drawn.add("participation={ " + lost + " }");
             drawn.add("mode={ type = asynchronous, buffer = " + (1 + random.nextInt(n)) + " }");
-        } else if (gossips) {
+        } else if (method.gossips) {
             drawn.add("membership={ divided = " + pick("stop-minority", "continue") + " }");
         } else {
             drawn.add("participation=" + participation());
         }
         drawn.add("durability={ mode = " + pick("strict", "relaxed") + ", every = " + pick("1", "5", "20") + " }");
-        if (sliced) {
+        if (method.sliced) {
             drawn.addAll(slices(n, 2 + random.nextInt(Math.min(n, d) - 1)));
         }
-        if (fragmented) {
+        if (method.fragmented) {
             drawn.addAll(fragments(n));
         }
-        if (sliced) {
-            drawn.add("slice-parts=" + (fragmented && 3 * n <= d ? pick("null", "2", "3") : "null"));
+        if (method.sliced) {
+            drawn.add("slice-parts=" + (method.fragmented && 3 * n <= d ? pick("null", "2", "3") : "null"));
         }
         return drawn;
     }
 
     private String problem(int size) {
-        return splits
+        return method.splits
                 ? "{ type = mlp, hidden = [18], batch = 1, data { type = synthetic, rows = 40, classes = 2, features = "
                         + (36 + size) + " } }"
                 : "{ type = quadratic, dimension = " + size + ", strong-convexity = 0.1 }";
@@ -127,12 +119,12 @@ public final class Swarm {
         int steps = 1 + random.nextInt(3);
         List<String> drawn = new ArrayList<>(List.of(
                 "fragments=" + pick("changing", "changing", "1", "3", "8"),
-                "range=" + (splits ? pick("null", "400", "777") : pick("null", "3", "8")),
+                "range=" + (method.splits ? pick("null", "400", "777") : pick("null", "3", "8")),
                 "precision.model=" + pick("float32", "float32", "float64"),
                 "local={ steps = " + steps + ", delay = " + random.nextInt(1 + steps) + ", step = 0.02 }"));
         if (barrier && random.nextBoolean()) {
             drawn.add("participation={ lost = leave }");
-            if (sliced && random.nextBoolean()) {
+            if (method.sliced && random.nextBoolean()) {
                 drawn.addAll(List.of("slices=null", "slice-shares=[1" + ", 0".repeat(n - 1) + "]"));
             }
         }
@@ -168,9 +160,13 @@ public final class Swarm {
         double untilMs = 100 + random.nextDouble(3000);
         List<String> crashes = new ArrayList<>();
         for (int i = 0; i < n; i++) {
-            crashes("worker-" + i, comeLate && 2 * i >= n, dying ? random.nextInt(1 + CRASHES_MAX) : 0, crashes);
+            crashes(
+                    "worker-" + i,
+                    comeLate && 2 * i >= n,
+                    method.survives ? random.nextInt(1 + CRASHES_MAX) : 0,
+                    crashes);
         }
-        crashes("server", false, !gossips && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0, crashes);
+        crashes("server", false, !method.gossips && random.nextInt(3) == 0 ? 1 + random.nextInt(2) : 0, crashes);
         if (powerCut) {
             crashes = powerCut(n, random.nextDouble(untilMs));
         }
@@ -178,20 +174,13 @@ public final class Swarm {
         for (int k = random.nextInt(3); k > 0; k--) {
             double at = random.nextDouble(untilMs);
             String way = pick("both", "out", "in");
-            cuts.add(String.format(
-                    Locale.ROOT,
-                    "{ nodes = [%s], way = %s, at = %.6fms, back = %.6fms }",
-                    side(n),
-                    way,
-                    at,
-                    at + 1 + random.nextDouble(4000)));
+            cuts.add(fault("nodes = [" + side(n) + "], way = " + way, at, at + 1 + random.nextDouble(4000)));
         }
         List<String> pauses = new ArrayList<>();
         for (int k = random.nextInt(3); k > 0; k--) {
             double at = random.nextDouble(untilMs);
             double back = at + 1e-3 + random.nextDouble(random.nextBoolean() ? 50 : 3000);
-            pauses.add(String.format(
-                    Locale.ROOT, "{ node = worker-%d, at = %.6fms, back = %.6fms }", random.nextInt(n), at, back));
+            pauses.add(fault("node = worker-" + random.nextInt(n), at, back));
         }
         String slow = random.nextInt(4) > 0
                 ? ""
@@ -224,7 +213,7 @@ public final class Swarm {
             at += random.nextDouble(random.nextInt(3) == 0 ? 20 : 800);
             at = late && k == 0 ? 0 : at;
             double back = at + away();
-            into.add(String.format(Locale.ROOT, "{ node = %s, at = %.6fms, back = %.6fms }", node, at, back));
+            into.add(fault("node = " + node, at, back));
             at = back + 1e-3;
         }
     }
@@ -233,20 +222,19 @@ public final class Swarm {
         List<String> crashes = new ArrayList<>();
         for (int i = 0; i <= n; i++) {
             String node = i < n ? "worker-" + i : "server";
-            crashes.add(String.format(Locale.ROOT, "{ node = %s, at = %.6fms, back = %.6fms }", node, at, at + away()));
+            crashes.add(fault("node = " + node, at, at + away()));
         }
         return crashes;
     }
 
     private String limit(int n, double untilMs) {
         double at = random.nextDouble(untilMs);
-        return String.format(
-                Locale.ROOT,
-                "{ nodes = [%s], rate = %s, at = %.6fms, back = %.6fms }",
-                side(n),
-                pick("3 kbit", "30 kbit", "300 kbit"),
-                at,
-                at + 1 + random.nextDouble(4000));
+        String keys = "nodes = [" + side(n) + "], rate = " + pick("3 kbit", "30 kbit", "300 kbit");
+        return fault(keys, at, at + 1 + random.nextDouble(4000));
+    }
+
+    private static String fault(String keys, double atMs, double backMs) {
+        return String.format(Locale.ROOT, "{ %s, at = %.6fms, back = %.6fms }", keys, atMs, backMs);
     }
 
     /** A process's downtime in milliseconds: shorter than a message's flight, short, or so long that it is given up. */

@@ -88,9 +88,7 @@ public final class StateWriter {
 
     /** A count and that many bytes, which are read when the state is. */
     public StateWriter blob(Chunks.Chunk value) {
-        count(value.length()).endPart();
-        parts.add(value);
-        return this;
+        return count(value.length()).rest(value);
     }
 
     /** Writes a count and that many bytes. The caller must not modify the array afterwards. */

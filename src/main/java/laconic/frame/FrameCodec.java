@@ -3,6 +3,8 @@ package laconic.frame;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntToLongFunction;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.node.Message;
@@ -88,10 +90,7 @@ public final class FrameCodec {
     public FrameCodec(long session, int hub, IntToLongFunction keys) {
         this.session = session;
         this.hub = hub;
-        this.keys = new long[hub + 1];
-        for (int node = 0; node <= hub; node++) {
-            this.keys[node] = keys.applyAsLong(node);
-        }
+        this.keys = IntStream.rangeClosed(0, hub).mapToLong(keys).toArray();
     }
 
     /** Sets the only wire version that this codec writes and accepts. */
@@ -142,12 +141,8 @@ public final class FrameCodec {
         if (content.length() + FrameWriter.CHECKSUM_BYTES <= frameBytesMax) {
             return List.of(content.sealed(seal(from, to)));
         }
-        return Segments.cut(
-                        content,
-                        segmented.incrementAndGet(),
-                        frameBytesMax,
-                        () -> start(new FrameWriter(), Kind.SEGMENT, from))
-                .stream()
+        Supplier<FrameWriter> begin = () -> start(new FrameWriter(), Kind.SEGMENT, from);
+        return Segments.cut(content, segmented.incrementAndGet(), frameBytesMax, begin).stream()
                 .map(segment -> segment.sealed(seal(from, to)))
                 .toList();
     }

@@ -180,11 +180,9 @@ final class ReportFrames {
         int node = in.number();
         long round = in.zigzag();
         String detail = in.text();
-        if (!in.hasMore()) {
-            return new Report.Incident(kind, node, round, detail);
-        }
-        long nanos = in.varint();
-        if (nanos == 0) {
+        boolean hasTime = in.hasMore();
+        long nanos = hasTime ? in.varint() : 0;
+        if (hasTime && nanos == 0) {
             throw new DecodeException("an incident at no time");
         }
         return new Report.Incident(kind, node, round, detail, nanos);

@@ -115,32 +115,25 @@ public enum Metric {
     EPOCH("epoch", "", "Membership epoch of the run's live members; starts at 0"),
     INCARNATION("incarnation.max", "", "Largest number of restarts of one worker"),
     NODE_RESPONSES(
-            "node.responses",
-            "",
-            "Rounds in which the node's uplink counted, or ticks of the peer",
-            "node = 0 … metrics.nodes-max − 1"),
-    NODE_BEHIND("node.behind", "", "Rounds since the node's uplink last counted", "node = 0 … metrics.nodes-max − 1"),
+            "node.responses", "", "Rounds in which the node's uplink counted, or ticks of the peer", Metric.NODE),
+    NODE_BEHIND("node.behind", "", "Rounds since the node's uplink last counted", Metric.NODE),
     NODE_TIME(
             "node.time.share",
             "",
             "Shares of a training loop's last seconds; absent for other runs",
-            "node = 0 … metrics.nodes-max − 1",
+            Metric.NODE,
             "state = train, link_wait, peer_wait"),
-    NODE_STEP(
-            "node.step",
-            "seconds",
-            "Time of a training loop's step, without its waits",
-            "node = 0 … metrics.nodes-max − 1"),
+    NODE_STEP("node.step", "seconds", "Time of a training loop's step, without its waits", Metric.NODE),
     NODE_SHARE(
             "node.step.share",
             "",
             "A training loop's share of all workers' recent steps; absent without pace=\"own\"",
-            "node = 0 … metrics.nodes-max − 1"),
+            Metric.NODE),
     NODE_LINK(
             "node.link.busy.share",
             "",
             "Share of the time in which a training loop's messages are under way; absent in gossip",
-            "node = 0 … metrics.nodes-max − 1"),
+            Metric.NODE),
     SCRIPT_STEP(
             "script.step",
             "",
@@ -150,6 +143,8 @@ public enum Metric {
     SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; absent if the script does not say its length"),
     SCRIPT_SAMPLES("script.samples.per.second", "", "Samples that all loops together train on"),
     SCRIPT_TOKENS("script.tokens.per.second", "", "Tokens that all loops together train on");
+
+    private static final String NODE = "node = 0 … metrics.nodes-max − 1";
 
     final String id;
     /** bytes, seconds, or empty for a plain number. */

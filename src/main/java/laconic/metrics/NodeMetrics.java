@@ -39,16 +39,18 @@ public final class NodeMetrics implements AutoCloseable {
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collector = new JvmGcMetrics();
     private final Limits limits;
-    private final Counter sent;
-    private final Counter received;
-    private final Map<Traffic.Transport, Counter> sentBy;
+    private final Counter sent = Metric.WIRE_SENT.counter(registry);
+    private final Counter received = Metric.WIRE_RECEIVED.counter(registry);
+    private final Map<Traffic.Transport, Counter> sentBy =
+            Metric.TRANSPORT_SENT.counters(registry, Traffic.Transport.values());
     private final Map<Traffic.Direction, Map<Traffic.Phase, Counter>> frames = new EnumMap<>(Traffic.Direction.class);
-    private final Map<Traffic.Loss, Counter> dropped;
-    private final Map<Traffic.Bound, Counter> reached;
-    private final Timer gradient;
-    private final Timer compress;
-    private final Timer encode;
-    private final Timer waiting;
+    private final Map<Traffic.Loss, Counter> dropped = Metric.FRAMES_DROPPED.counters(registry, Traffic.Loss.values());
+    private final Map<Traffic.Bound, Counter> reached =
+            Metric.BOUNDS_REACHED.counters(registry, Traffic.Bound.values());
+    private final Timer gradient = Metric.STEP.timer(registry, "gradient");
+    private final Timer compress = Metric.STEP.timer(registry, "compress");
+    private final Timer encode = Metric.STEP.timer(registry, "encode");
+    private final Timer waiting = Metric.STEP.timer(registry, "wait");
     private final LongAdder savedBits = new LongAdder();
     private final LongAdder compressNanos = new LongAdder();
     private volatile long vectorBits;
@@ -69,23 +71,14 @@ public final class NodeMetrics implements AutoCloseable {
     public NodeMetrics(String role, String version, Limits limits) {
         this.limits = limits;
         Metric.BUILD.gauge(registry, () -> 1, version, System.getProperty("java.version"), role);
-        sent = Metric.WIRE_SENT.counter(registry);
-        received = Metric.WIRE_RECEIVED.counter(registry);
         for (Traffic.Direction direction : Traffic.Direction.values()) {
             frames.put(direction, new EnumMap<>(Traffic.Phase.class));
             for (Traffic.Phase phase : Traffic.Phase.values()) {
                 frames.get(direction).put(phase, Metric.FRAMES_SENT.counter(registry, direction.name(), phase.name()));
             }
         }
-        sentBy = Metric.TRANSPORT_SENT.counters(registry, Traffic.Transport.values());
-        dropped = Metric.FRAMES_DROPPED.counters(registry, Traffic.Loss.values());
-        reached = Metric.BOUNDS_REACHED.counters(registry, Traffic.Bound.values());
         Metric.CONNECTIONS_REFUSED.counter(registry, this, it -> it.refused.getAsLong());
         Metric.CERTIFICATE_LEFT.gauge(registry, this::certificateLeft);
-        gradient = Metric.STEP.timer(registry, "gradient");
-        compress = Metric.STEP.timer(registry, "compress");
-        encode = Metric.STEP.timer(registry, "encode");
-        waiting = Metric.STEP.timer(registry, "wait");
         Metric.PAYOFF.gauge(registry, this::payoff);
         Metric.NODES_HOSTED.gauge(registry, () -> hosted);
         Metric.MAILBOX_DEPTH.gauge(registry, () -> mailboxDepth.getAsInt());

@@ -14,7 +14,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import java.util.function.ToDoubleFunction;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
@@ -123,27 +122,27 @@ public final class RunMetrics implements Consumer<Report> {
         runs = Metric.RUNS.counters(registry, Report.Outcome.values());
         cancelled = Metric.RUNS.counter(registry, "cancelled");
         incidents = Metric.INCIDENTS.counters(registry, Report.Incident.Kind.values());
-        gauge(Metric.RUN_ACTIVE, it -> it.active ? 1 : 0);
-        gauge(Metric.LOSS, it -> it.row.loss());
-        gauge(Metric.GAP, it -> it.row.gap());
-        gauge(Metric.GRADIENT_NORM, it -> it.row.gradNormSq());
-        gauge(Metric.ACCURACY, it -> it.row.get(Column.ACCURACY));
-        gauge(Metric.CONSENSUS_DISTANCE, it -> it.row.consensusDistance());
-        gauge(Metric.SPECTRAL_GAP, it -> it.outline.spectralGap());
-        gauge(Metric.COMPRESSION_RATIO, it -> it.compressionRatio);
-        gauge(Metric.PARTICIPANTS, it -> it.participants);
-        gauge(Metric.RESPONDERS, it -> it.responders);
-        gauge(Metric.WORKERS_LOST, it -> it.active ? it.lost : 0);
-        gauge(Metric.RESPONSE_RATE, it -> it.active ? it.responseRate : Double.NaN);
-        gauge(Metric.STALENESS, it -> it.row.stalenessMax());
-        gauge(Metric.EPOCH, it -> Math.max(0, it.row.count(Column.EPOCH)));
-        gauge(Metric.INCARNATION, it -> it.incarnation);
-        gauge(Metric.SCRIPT_STEP, it -> it.loops.position(Field.STEP));
-        gauge(Metric.SCRIPT_EPOCH, it -> it.loops.position(Field.EPOCH));
-        gauge(Metric.SCRIPT_LOSS, it -> it.loops.mean(Field.TRAIN_LOSS));
-        gauge(Metric.SCRIPT_LEFT, it -> it.active ? it.recent.secondsLeft() : Double.NaN);
-        gauge(Metric.SCRIPT_SAMPLES, it -> it.loops.sum(Field.SAMPLES_PER_S));
-        gauge(Metric.SCRIPT_TOKENS, it -> it.loops.sum(Field.TOKENS_PER_S));
+        Metric.RUN_ACTIVE.gauge(registry, () -> active ? 1 : 0);
+        Metric.LOSS.gauge(registry, () -> row.loss());
+        Metric.GAP.gauge(registry, () -> row.gap());
+        Metric.GRADIENT_NORM.gauge(registry, () -> row.gradNormSq());
+        Metric.ACCURACY.gauge(registry, () -> row.get(Column.ACCURACY));
+        Metric.CONSENSUS_DISTANCE.gauge(registry, () -> row.consensusDistance());
+        Metric.SPECTRAL_GAP.gauge(registry, () -> outline.spectralGap());
+        Metric.COMPRESSION_RATIO.gauge(registry, () -> compressionRatio);
+        Metric.PARTICIPANTS.gauge(registry, () -> participants);
+        Metric.RESPONDERS.gauge(registry, () -> responders);
+        Metric.WORKERS_LOST.gauge(registry, () -> active ? lost : 0);
+        Metric.RESPONSE_RATE.gauge(registry, () -> active ? responseRate : Double.NaN);
+        Metric.STALENESS.gauge(registry, () -> row.stalenessMax());
+        Metric.EPOCH.gauge(registry, () -> Math.max(0, row.count(Column.EPOCH)));
+        Metric.INCARNATION.gauge(registry, () -> incarnation);
+        Metric.SCRIPT_STEP.gauge(registry, () -> loops.position(Field.STEP));
+        Metric.SCRIPT_EPOCH.gauge(registry, () -> loops.position(Field.EPOCH));
+        Metric.SCRIPT_LOSS.gauge(registry, () -> loops.mean(Field.TRAIN_LOSS));
+        Metric.SCRIPT_LEFT.gauge(registry, () -> active ? recent.secondsLeft() : Double.NaN);
+        Metric.SCRIPT_SAMPLES.gauge(registry, () -> loops.sum(Field.SAMPLES_PER_S));
+        Metric.SCRIPT_TOKENS.gauge(registry, () -> loops.sum(Field.TOKENS_PER_S));
     }
 
     private Total bytes(Metric metric, String... tags) {
@@ -151,10 +150,6 @@ public final class RunMetrics implements Consumer<Report> {
         totals.add(total);
         metric.counter(registry, total, it -> it.sum.get() / BITS, tags);
         return total;
-    }
-
-    private void gauge(Metric metric, ToDoubleFunction<RunMetrics> value) {
-        metric.gauge(registry, () -> value.applyAsDouble(this));
     }
 
     /**

@@ -13,7 +13,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /** A locked directory for stored state: only its owner may read it, and one process at a time can open it. */
-record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements Closeable {
+record OwnedDirectory(Path path, FileChannel lockFile) implements Closeable {
 
     private static final String LOCK = "lock";
     private static final String TEMPORARY_SUFFIX = ".tmp";
@@ -33,7 +33,7 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
             lockFile.close();
             throw new CheckpointException(path + " is in use: the run is going on");
         }
-        return new OwnedDirectory(path, lockFile, lock);
+        return new OwnedDirectory(path, lockFile);
     }
 
     static void make(Path path) throws IOException {
@@ -84,10 +84,7 @@ record OwnedDirectory(Path path, FileChannel lockFile, FileLock lock) implements
 
     @Override
     public void close() throws IOException {
-        if (lockFile.isOpen()) {
-            lock.close();
-            lockFile.close();
-        }
+        lockFile.close(); // This releases the lock.
     }
 
     @Override

@@ -165,19 +165,18 @@ final class NodeBuilder {
     }
 
     private Node hub(long term) {
-        Plan plan = plan();
         if (slices != null) {
             SliceSetup setup = sliceSetup();
             return new SlicedHubNode(setup, schedule(), setup.sendsModel() ? problem.start() : new double[0]);
         }
         if (method instanceof ServerMethod server) {
-            return server(server, plan, Math.toIntExact(term));
+            return server(server, plan(), Math.toIntExact(term));
         }
         GossipMethod gossip = (GossipMethod) method;
         double[][] starts = problem.starts();
         return experiment.asynchronous()
-                ? new AsynchronousCoordinatorNode(plan, schedule(), gossip, (MixingMatrix) trial.mixing(), starts)
-                : new CoordinatorNode(plan, schedule(), gossip, trial.mixing(), experiment.divided(), starts);
+                ? new AsynchronousCoordinatorNode(plan(), schedule(), gossip, (MixingMatrix) trial.mixing(), starts)
+                : new CoordinatorNode(plan(), schedule(), gossip, trial.mixing(), experiment.divided(), starts);
     }
 
     Peer<?> peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {

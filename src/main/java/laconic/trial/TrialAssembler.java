@@ -40,6 +40,7 @@ import laconic.node.gossip.CoordinatorNode;
 import laconic.node.slice.SliceLayout;
 import laconic.node.slice.Slices;
 import laconic.objective.Problem;
+import laconic.process.ScriptModel;
 import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
 import laconic.topology.Mixing;
@@ -85,33 +86,29 @@ final class TrialAssembler {
                 experiment.wire());
         Problems.Made made = part.entry().builder().make(part.settings(), given);
         Experiment asked = experiment;
+        ScriptModel script = made.script();
         try {
             if (ifServed != null
-                    && made.script() != null
-                    && (!made.script().description().loop()
-                            || made.script().description().countsBatches())) {
+                    && script != null
+                    && (!script.description().loop() || script.description().countsBatches())) {
                 experiment = ProcessProblem.evaluating(ifServed, scripts);
             }
             experiment = SliceRules.withParts(experiment, made.problem().dimension());
-            if (experiment != asked && made.script() != null) {
-                made = new Problems.Made(
-                        made.problem(),
-                        made.settings(),
-                        made.script().with(LocalConfig.rounds(experiment)),
-                        made.rows());
+            if (experiment != asked && script != null) {
+                script = script.with(LocalConfig.rounds(experiment));
+                made = new Problems.Made(made.problem(), made.settings(), script, made.rows());
             }
             experiment = AggregationConfig.resolved(
-                    experiment,
-                    made.script() != null && made.script().description().ownPace());
+                    experiment, script != null && script.description().ownPace());
             Trial trial =
                     of(RangeRules.withDefaultRange(experiment, made.problem().dimension()), cache, made, randomness);
-            if (made.script() != null && made.script().isAlone()) {
+            if (script != null && script.isAlone()) {
                 trial.planMemory(true, IntStream.range(0, n).boxed().toList());
             }
             return trial;
         } catch (RuntimeException e) {
-            if (made.script() != null) {
-                made.script().processes().close();
+            if (script != null) {
+                script.processes().close();
             }
             throw e;
         }
