@@ -22,7 +22,7 @@ public final class AggregationConfig {
 
     /** @param method the section {@code method} */
     static Rule of(Settings method) {
-        return method.has(KEY) && method.get(KEY) != null ? method.get(KEY) : Rule.MEAN;
+        return method.getOr(KEY, Rule.MEAN);
     }
 
     public static boolean splits(Experiment experiment) {

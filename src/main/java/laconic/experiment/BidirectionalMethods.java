@@ -191,7 +191,7 @@ final class BidirectionalMethods {
             return method;
         }
         // A packed residual has other bits, which a run with fixed settings must keep.
-        boolean packs = r.isAutomatic() && method.x().compressor() instanceof FragmentCompressor;
+        boolean packs = r.isAutomatic() && method.downlink().compressor() instanceof FragmentCompressor;
         return packs ? method.inFloat32().withPackedResidual() : method.inFloat32();
     }
 
@@ -211,12 +211,12 @@ final class BidirectionalMethods {
         double upRate = upMemoryRate(r);
         double downRate = downMemoryRate(r);
         Optimiser optimiser = preserved(r);
-        return new Mcm(r.n(), r.x0(), optimiser, upRate, downRate, groups, up, down, downMemory0(r), r.gradientStart());
+        double[] memory0 = r.get(DOWN_MEMORY_INIT) == MethodKeys.DownInit.MODEL ? r.x0() : new double[r.x0().length];
+        return new Mcm(r.n(), r.x0(), optimiser, upRate, downRate, groups, up, down, memory0, r.gradientStart());
     }
 
     private static int groups(Recipe r) {
-        Long given = r.get(GROUPS);
-        int groups = given == null ? r.n() : given.intValue();
+        int groups = r.resolved().intOr(GROUPS, r.n());
         if (groups > r.n()) {
             throw r.refuse(GROUPS, "= " + groups + " is more than the " + r.n() + " workers");
         }
@@ -227,10 +227,6 @@ final class BidirectionalMethods {
         return r.isUnbiased(DOWN)
                 ? r.number(DOWN_MEMORY_RATE, "1/(2 (omega + 1))", () -> 1 / (2 * (r.omega(DOWN) + 1)))
                 : r.number(DOWN_MEMORY_RATE, "1 (biased)", () -> 1);
-    }
-
-    private static double[] downMemory0(Recipe r) {
-        return r.get(DOWN_MEMORY_INIT) == MethodKeys.DownInit.MODEL ? r.x0() : new double[r.x0().length];
     }
 
     /** With a contractive downlink and rate 1, H is EF21-P's model, so EF21-P's step size rule applies. */

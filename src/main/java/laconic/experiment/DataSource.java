@@ -29,8 +29,7 @@ public record DataSource(String file, Settings options, int rows, int features, 
             Kind.text("a column's name, or its number from 1", "\\S(.*\\S)?"),
             "column or array of the labels; by default the column label, target, class or y, else the last");
 
-    private static final Kind<List<String>> COLUMNS =
-            Kind.listOf(Kind.text("a column's name, or its number from 1", "\\S(.*\\S)?"));
+    private static final Kind<List<String>> COLUMNS = Kind.listOf(LABEL.kind());
     private static final Key<Charset> ENCODING = Key.optional(
             "encoding",
             Kind.of("the name of an encoding, such as windows-1252 or GB18030", DataSource::charset, Charset::name),
@@ -105,15 +104,13 @@ public record DataSource(String file, Settings options, int rows, int features, 
     }
 
     public ReadOptions reading() {
-        List<String> words = options.get(WORDS);
-        ReadOptions.Missing missing = options.get(MISSING);
         return new ReadOptions(
                 options.get(LABEL),
                 options.get(ENCODING),
                 options.get(HEADER),
                 options.get(LEAVE_OUT),
-                words == null ? List.of() : words,
-                missing == null ? ReadOptions.Missing.REFUSE : missing,
+                options.getOr(WORDS, List.of()),
+                options.getOr(MISSING, ReadOptions.Missing.REFUSE),
                 options.get(DECIMAL),
                 options.get(FEATURES_OF));
     }
@@ -178,15 +175,13 @@ public record DataSource(String file, Settings options, int rows, int features, 
             throw place.refuse("has neither file nor type; it must be " + ALLOWED);
         }
         Settings settings = Settings.read(object, place, KEYS, "synthetic data");
-        if (settings.get(ROWS) * settings.get(FEATURES) > VALUES_MAX) {
-            throw place.refuse("has " + settings.get(ROWS) + " rows of " + settings.get(FEATURES)
-                    + " features; at most " + VALUES_MAX + " values are allowed");
+        long rows = settings.get(ROWS);
+        long features = settings.get(FEATURES);
+        if (rows * features > VALUES_MAX) {
+            throw place.refuse("has " + rows + " rows of " + features + " features; at most " + VALUES_MAX
+                    + " values are allowed");
         }
         return new DataSource(
-                null,
-                null,
-                settings.get(ROWS).intValue(),
-                settings.get(FEATURES).intValue(),
-                settings.get(CLASSES).intValue());
+                null, null, (int) rows, (int) features, settings.get(CLASSES).intValue());
     }
 }

@@ -83,11 +83,8 @@ public final class Experiment {
         if (root.get("method") instanceof ConfigObject method) {
             ExperimentKeys.checkKind(method, place.inside("method", method.origin()));
         }
-        Settings settings = Settings.read(
-                AutomaticSettings.completed(WorkerRange.completed(root), place),
-                place,
-                ExperimentKeys.ALL,
-                "an experiment");
+        ConfigObject completed = AutomaticSettings.completed(WorkerRange.completed(root), place);
+        Settings settings = Settings.read(completed, place, ExperimentKeys.ALL, "an experiment");
         if (!settings.given(ExperimentKeys.NAME)) {
             String allowed = name.replaceAll("[^A-Za-z0-9._-]", "-")
                     .replaceFirst("^[._-]+", "")
@@ -127,7 +124,7 @@ public final class Experiment {
                     .refuse("= " + workers() + " is not allowed without a server; it must be a whole number from 1 to "
                             + PEERS_MAX);
         }
-        Problems.check(problem());
+        SampleKeys.check(problem().settings());
         boolean consensus = problem().name().equals(Problems.CONSENSUS);
         if (consensus && !gossip) {
             throw settings.place(ExperimentKeys.PROBLEM)
@@ -207,8 +204,7 @@ public final class Experiment {
 
     /** The seed that generates the problem's data. */
     public long dataSeed() {
-        Long own = settings.get(ExperimentKeys.DATA_SEED);
-        return own == null ? seed() : own;
+        return settings.getOr(ExperimentKeys.DATA_SEED, seed());
     }
 
     /** n: workers, or peers where there is no server. */
@@ -368,7 +364,7 @@ public final class Experiment {
     }
 
     public boolean hasTestSet() {
-        return problem().settings().has(SampleKeys.TEST) && problem().settings().get(SampleKeys.TEST) != null;
+        return problem().settings().getOr(SampleKeys.TEST, null) != null;
     }
 
     public ParticipationConfig participation() {

@@ -241,12 +241,10 @@ public final class ExperimentKeys {
     /** Refuses gossip keys in a server method's section, and the reverse. */
     static void checkKind(ConfigObject method, Place place) {
         ConfigValue type = method.get("type");
-        Entry<MethodMaker> entry = type == null
-                ? null
-                : Methods.entries().stream()
-                        .filter(each -> each.name().equalsIgnoreCase(String.valueOf(type.unwrapped())))
-                        .findFirst()
-                        .orElse(null);
+        Entry<MethodMaker> entry = Methods.entries().stream()
+                .filter(each -> type != null && each.name().equalsIgnoreCase(String.valueOf(type.unwrapped())))
+                .findFirst()
+                .orElse(null);
         if (entry == null) {
             return;
         }
@@ -254,12 +252,10 @@ public final class ExperimentKeys {
         for (String key : gossip ? List.of("up", "down") : List.of("gossip", "consensus-step")) {
             if (method.containsKey(key) && method.get(key).valueType() != ConfigValueType.NULL) {
                 Place at = place.inside(key, method.get(key).origin());
-                throw at.refuse(
-                        gossip
-                                ? "contradicts method.type = " + entry.name() + ", which has no server; its compressor"
-                                        + " is the key gossip"
-                                : "contradicts method.type = " + entry.name() + ", which has a server; it is a key of"
-                                        + " choco-sgd and its kin");
+                String why = gossip
+                        ? "no server; its compressor is the key gossip"
+                        : "a server; it is a key of choco-sgd and its kin";
+                throw at.refuse("contradicts method.type = " + entry.name() + ", which has " + why);
             }
         }
     }

@@ -62,14 +62,10 @@ public final class Extensions {
             for (Entry<MethodMaker> entry : extension.methods()) {
                 check(name, "method", entry, Methods.ENTRIES, methods);
                 checkKeys(name, entry);
+                Class<? extends Method> type = entry.builder().type();
+                Function<Recipe, Method> maker = recipe -> made(entry, recipe);
                 Entry<MethodMaker> checked = MethodMaker.entry(
-                        entry.builder().type(),
-                        entry.name(),
-                        entry.summary(),
-                        entry.source(),
-                        entry.keys(),
-                        entry.example(),
-                        recipe -> made(entry, recipe));
+                        type, entry.name(), entry.summary(), entry.source(), entry.keys(), entry.example(), maker);
                 add(name, checked, methods);
             }
         }
@@ -133,25 +129,19 @@ public final class Extensions {
                 .orElse(null);
     }
 
-    private void check(
-            String extension,
-            String what,
-            Entry<?> entry,
-            List<? extends Entry<?>> builtIn,
-            List<? extends Entry<?>> own) {
+    private <B> void check(String extension, String what, Entry<?> entry, List<Entry<B>> builtIn, List<Entry<B>> own) {
         String named = "extension " + extension + ": " + what + " " + entry.name();
         if (!entry.name().matches("[a-z0-9-]+")) {
             throw new BadInputException(named + " must have a name of small letters, digits and dashes");
         }
-        Stream.concat(builtIn.stream(), own.stream())
-                .filter(each -> each.name().equals(entry.name()))
-                .findFirst()
-                .ifPresent(other -> {
-                    String origin = origins.get(other);
-                    throw new BadInputException(named + " has a name that is taken, by "
-                            + (origin == null ? "Laconic's own" : "extension " + origin)
-                            + "; it must have another one");
-                });
+        for (Entry<B> other : Stream.concat(builtIn.stream(), own.stream()).toList()) {
+            if (other.name().equals(entry.name())) {
+                String origin = origins.get(other);
+                throw new BadInputException(named + " has a name that is taken, by "
+                        + (origin == null ? "Laconic's own" : "extension " + origin)
+                        + "; it must have another one");
+            }
+        }
     }
 
     private static void checkKeys(String extension, Entry<MethodMaker> entry) {

@@ -121,8 +121,8 @@ public record FaultsConfig(
                     + "which restarts from its disk as durability says");
     private static final Key<String> NODE =
             Key.required("node", Kind.text("worker-0, worker-1, …", "worker-\\d{1,9}"), "the process that pauses");
-    private static final Key<List<String>> NODES = Key.required(
-            "nodes", Kind.listOf(Kind.text("worker-0, worker-1, …", "worker-\\d{1,9}")), "the workers on one side");
+    private static final Key<List<String>> NODES =
+            Key.required("nodes", Kind.listOf(NODE.kind()), "the workers on one side");
     private static final Key<Way> WAY = Key.of(
             "way", Kind.choice(Way.class), Way.BOTH, "direction of lost messages: both, from the nodes, or to them");
     private static final Key<Long> FROM = Key.required("at", Kind.duration(), "start");
@@ -133,11 +133,10 @@ public record FaultsConfig(
             List.of(),
             "partitions between some workers and all others: { nodes = [worker-0], way = out, at = 1s, back "
                     + "= 3s }. way: both, out or in");
-    private static final Key<Long> PAUSE_START = Key.required("at", Kind.duration(), "start of the pause");
     private static final Key<Long> PAUSE_END = Key.required("back", Kind.duration(), "end of the pause");
     private static final Key<List<Settings>> PAUSE = Key.of(
             "pause",
-            Kind.listOf(Settings.kind(List.of(NODE, PAUSE_START, PAUSE_END), "a pause")),
+            Kind.listOf(Settings.kind(List.of(NODE, FROM, PAUSE_END), "a pause")),
             List.of(),
             "processes that pause: { node = worker-3, at = 2s, back = 4s }");
     private static final Key<Long> LATE = Key.required("delay", Kind.duration(), "delay of each message");
@@ -181,11 +180,8 @@ public record FaultsConfig(
                 s.get(BANDWIDTH).stream().map(each -> limit(each, workers)).toList();
         Disk disk = new Disk(s.get(DISK).get(DISK_LATENCY), s.get(DISK).get(TORN));
         int queue = s.get(QUEUE).intValue();
-        return new FaultsConfig(odds, queue, crashes, partitions, pauses, slow, limits, disk, orNever(s.get(UNTIL)));
-    }
-
-    private static long orNever(Long nanos) {
-        return nanos == null ? Long.MAX_VALUE : nanos;
+        return new FaultsConfig(
+                odds, queue, crashes, partitions, pauses, slow, limits, disk, s.getOr(UNTIL, Long.MAX_VALUE));
     }
 
     private static Crash crash(Settings s, int workers) {
@@ -195,22 +191,22 @@ public record FaultsConfig(
             throw s.place(DIES).refuse("= server needs back: without its server a run does not end");
         }
         int worker = server ? SERVER : number(s.get(DIES), s.place(DIES), workers);
-        return new Crash(worker, s.get(AT), orNever(s.get(BACK)));
+        return new Crash(worker, s.get(AT), s.getOr(BACK, Long.MAX_VALUE));
     }
 
     private static Partition partition(Settings s, int workers) {
         checkBack(s, FROM, WHOLE);
-        return new Partition(numbers(s, workers), s.get(WAY), s.get(FROM), orNever(s.get(WHOLE)));
+        return new Partition(numbers(s, workers), s.get(WAY), s.get(FROM), s.getOr(WHOLE, Long.MAX_VALUE));
     }
 
     private static Limit limit(Settings s, int workers) {
         checkBack(s, FROM, WHOLE);
-        return new Limit(numbers(s, workers), s.get(RATE), s.get(FROM), orNever(s.get(WHOLE)));
+        return new Limit(numbers(s, workers), s.get(RATE), s.get(FROM), s.getOr(WHOLE, Long.MAX_VALUE));
     }
 
     private static Pause pause(Settings s, int workers) {
-        checkBack(s, PAUSE_START, PAUSE_END);
-        return new Pause(number(s.get(NODE), s.place(NODE), workers), s.get(PAUSE_START), s.get(PAUSE_END));
+        checkBack(s, FROM, PAUSE_END);
+        return new Pause(number(s.get(NODE), s.place(NODE), workers), s.get(FROM), s.get(PAUSE_END));
     }
 
     private static List<Integer> numbers(Settings s, int workers) {
@@ -242,19 +238,14 @@ public record FaultsConfig(
         unusual(CORRUPT, odds.corrupt(), parts);
         unusual(DELAY, odds.delayNanos(), parts);
         unusual(QUEUE, (long) queue, parts);
-        list(
-                CRASH,
-                crashes,
-                each -> "node = " + (each.ofServer() ? "server" : "worker-" + each.worker)
-                        + span(each.atNanos, each.backNanos),
-                parts);
+        list(CRASH, crashes, each -> node(each.worker) + span(each.atNanos, each.backNanos), parts);
         list(
                 PARTITION,
                 partitions,
                 each -> names(each.workers) + ", way = " + WAY.kind().text(each.way)
                         + span(each.atNanos, each.backNanos),
                 parts);
-        list(PAUSE, pauses, each -> "node = worker-" + each.worker + span(each.atNanos, each.backNanos), parts);
+        list(PAUSE, pauses, each -> node(each.worker) + span(each.atNanos, each.backNanos), parts);
         list(SLOW, slow, each -> names(each.workers) + ", " + assignment(LATE, each.delayNanos), parts);
         list(
                 BANDWIDTH,
@@ -285,6 +276,10 @@ public record FaultsConfig(
             into.add(key.name() + " = ["
                     + all.stream().map(each -> "{ " + text.apply(each) + " }").collect(Collectors.joining(", ")) + "]");
         }
+    }
+
+    private static String node(int worker) {
+        return "node = " + (worker == SERVER ? "server" : "worker-" + worker);
     }
 
     private static String names(List<Integer> workers) {

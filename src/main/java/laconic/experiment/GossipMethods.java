@@ -37,7 +37,7 @@ final class GossipMethods {
                     "Koloskova et al. 2019, arXiv:1907.09356, algorithm 1; arXiv:1902.00340, algorithm 2",
                     List.of(STEP, GOSSIP, CONSENSUS_STEP, ORDER, MOMENTUM, NESTEROV, WEIGHT_DECAY, REPLICAS),
                     "step = 0.1, gossip { type = top-k, ratio = 0.25 }",
-                    GossipMethods::chocoSgd),
+                    r -> choco(r, r.givenSteps())),
             entry(
                     ChocoSgd.class,
                     "choco-gossip",
@@ -45,17 +45,7 @@ final class GossipMethods {
                     "Koloskova, Stich, Jaggi 2019, arXiv:1902.00340, algorithm 1",
                     List.of(GOSSIP, CONSENSUS_STEP, ORDER, REPLICAS),
                     "gossip { type = top-k, ratio = 0.25 }",
-                    r -> summed(
-                            r,
-                            new ChocoSgd(
-                                    r.starts(),
-                                    StepSize.constant(0),
-                                    consensusStep(r),
-                                    r.contractive(GOSSIP),
-                                    r.get(ORDER),
-                                    0,
-                                    false,
-                                    0))),
+                    r -> choco(r, StepSize.constant(0))),
             entry(
                     DPsgd.class,
                     "d-psgd",
@@ -87,7 +77,7 @@ final class GossipMethods {
                     "Tang et al. 2019, arXiv:1907.07346, algorithm 1",
                     List.of(STEP, GOSSIP, CONSENSUS_STEP.defaulting(OptionalDouble.of(0.2))),
                     "step = 0.05, gossip { type = top-k, ratio = 0.25 }",
-                    GossipMethods::deepSqueeze),
+                    r -> new DeepSqueeze(r.starts(), r.givenSteps(), consensusStep(r), r.contractive(GOSSIP))),
             entry(
                     Motef.class,
                     "beer",
@@ -115,21 +105,17 @@ final class GossipMethods {
 
     private GossipMethods() {}
 
-    private static Method chocoSgd(Recipe r) {
-        return summed(
-                r,
-                new ChocoSgd(
-                        r.starts(),
-                        r.givenSteps(),
-                        consensusStep(r),
-                        r.contractive(GOSSIP),
-                        r.get(ORDER),
-                        r.get(MOMENTUM),
-                        r.nesterov(),
-                        r.get(WEIGHT_DECAY)));
-    }
-
-    private static Method summed(Recipe r, GossipMethod method) {
+    /** Without the keys of a gradient step, this is CHOCO-Gossip. */
+    private static Method choco(Recipe r, StepSize gamma) {
+        GossipMethod method = new ChocoSgd(
+                r.starts(),
+                gamma,
+                consensusStep(r),
+                r.contractive(GOSSIP),
+                r.get(ORDER),
+                r.momentum(),
+                r.resolved().has(NESTEROV) && r.nesterov(),
+                r.resolved().getOr(WEIGHT_DECAY, 0.0));
         return r.get(REPLICAS) == MethodKeys.Replicas.THREE_VECTORS ? new SummedGossip(method) : method;
     }
 
@@ -138,10 +124,6 @@ final class GossipMethods {
                 CONSENSUS_STEP,
                 "rho^2 alpha / (16 rho + rho^2 + 4 beta^2 + 2 rho beta^2 - 8 rho alpha)",
                 () -> r.mixing().theoryConsensusStep(r.alpha(GOSSIP)));
-    }
-
-    private static Method deepSqueeze(Recipe r) {
-        return new DeepSqueeze(r.starts(), r.givenSteps(), consensusStep(r), r.contractive(GOSSIP));
     }
 
     private static Method motef(Recipe r, double momentumRate) {

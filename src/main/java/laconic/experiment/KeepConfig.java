@@ -35,9 +35,7 @@ public final class KeepConfig {
     }
 
     static ModelRetention of(Settings keep) {
-        return keep == null
-                ? ModelRetention.NOTHING
-                : new ModelRetention(keep.get(EVERY) == null ? 0 : keep.get(EVERY), keep.get(BEST));
+        return keep == null ? ModelRetention.NOTHING : new ModelRetention(keep.getOr(EVERY, 0L), keep.get(BEST));
     }
 
     /** Whether the final state is retained. {@code numbers} is the length of one vector, summed over all nodes. */

@@ -58,8 +58,7 @@ public final class LocalConfig {
     }
 
     private static boolean hasResidualInModel(Settings experiment) {
-        Settings how = experiment.get(ExperimentKeys.METHOD).settings();
-        return how.has(RESIDUAL_IN_MODEL) && Boolean.TRUE.equals(how.get(RESIDUAL_IN_MODEL));
+        return experiment.get(ExperimentKeys.METHOD).settings().getOr(RESIDUAL_IN_MODEL, false);
     }
 
     public static LocalStepPlan rounds(Experiment experiment) {
@@ -142,18 +141,16 @@ public final class LocalConfig {
 
     static void check(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
+        Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
+        Settings how = method.settings();
         if (local == null && hasResidualInModel(experiment)) {
-            throw experiment
-                    .get(ExperimentKeys.METHOD)
-                    .settings()
-                    .place(RESIDUAL_IN_MODEL)
+            throw how.place(RESIDUAL_IN_MODEL)
                     .refuse(
                             "= true needs local steps, such as local.steps = 2: a worker without them has no model of its own");
         }
         if (local == null) {
             return;
         }
-        Part<MethodMaker> method = experiment.get(ExperimentKeys.METHOD);
         if (method.entry().keys().contains(MethodKeys.ROUND_PROBABILITY)) {
             throw local.place()
                     .refuse(
@@ -185,7 +182,6 @@ public final class LocalConfig {
             throw local.place(STEP)
                     .refuse("is missing; it must be " + STEP.kind().allowed());
         }
-        Settings how = method.settings();
         if (how.has(MethodKeys.STEP) && how.get(MethodKeys.STEP).theory()) {
             throw how.place(MethodKeys.STEP)
                     .refuse(

@@ -150,7 +150,7 @@ public final class MethodKeys {
     }
 
     public static double momentum(Settings method) {
-        return method.has(MOMENTUM) && method.get(MOMENTUM) != null ? method.get(MOMENTUM) : 0;
+        return method.getOr(MOMENTUM, 0.0);
     }
 
     private static Key<OptionalDouble> rate(String name, String meaning) {

@@ -78,6 +78,7 @@ public record NetworkConfig(
         }
         Settings straggler = s.get(STRAGGLER);
         Settings server = s.get(SERVER);
+        double unlimited = Double.POSITIVE_INFINITY;
         return new NetworkConfig(
                 s.get(LATENCY),
                 s.get(UP),
@@ -85,14 +86,10 @@ public record NetworkConfig(
                 s.get(COMPUTE),
                 straggler.get(FRACTION),
                 straggler.get(SLOWDOWN),
-                s.get(LOSS) == null ? 0 : s.get(LOSS),
+                s.getOr(LOSS, 0.0),
                 server == null
                         ? Server.UNLIMITED
-                        : new Server(orUnlimited(server.get(SERVER_UP)), orUnlimited(server.get(SERVER_DOWN))));
-    }
-
-    private static double orUnlimited(Double rate) {
-        return rate == null ? Double.POSITIVE_INFINITY : rate;
+                        : new Server(server.getOr(SERVER_UP, unlimited), server.getOr(SERVER_DOWN, unlimited)));
     }
 
     /** A copy whose compute time is multiplied by {@code steps}. */

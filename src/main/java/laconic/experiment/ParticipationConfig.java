@@ -4,6 +4,7 @@ import java.util.List;
 import laconic.math.Randomness;
 import laconic.node.Plan;
 import laconic.node.server.Participation;
+import laconic.node.server.Participation.Deadline;
 import laconic.node.server.Sampling;
 
 /**
@@ -14,8 +15,7 @@ import laconic.node.server.Sampling;
  * @param deadline when a round closes without everyone
  * @param lost the policy for lost workers
  */
-public record ParticipationConfig(
-        double fraction, Rule rule, double quorum, Participation.Deadline deadline, Plan.Lost lost) {
+public record ParticipationConfig(double fraction, Rule rule, double quorum, Deadline deadline, Plan.Lost lost) {
 
     /** How workers are sampled. */
     public enum Rule {
@@ -40,10 +40,10 @@ public record ParticipationConfig(
             Kind.share(),
             0.5,
             "share of sampled workers that must answer before the deadline; otherwise the server asks again");
-    private static final Key<Participation.Deadline> DEADLINE = Key.of(
+    private static final Key<Deadline> DEADLINE = Key.of(
             "deadline",
             deadlines(),
-            Participation.Deadline.NONE,
+            Deadline.NONE,
             "when a round closes without all answers; none: waits for all reachable workers; auto: 3 times "
                     + "the running median response time");
 
@@ -57,7 +57,7 @@ public record ParticipationConfig(
     static final List<Key<?>> KEYS = List.of(FRACTION, SAMPLING, QUORUM, DEADLINE, LOST);
 
     static ParticipationConfig of(Settings s) {
-        if (s.get(QUORUM) == 1 && !s.get(DEADLINE).equals(Participation.Deadline.NONE)) {
+        if (s.get(QUORUM) == 1 && !s.get(DEADLINE).equals(Deadline.NONE)) {
             throw s.place(DEADLINE)
                     .refuse("contradicts quorum = 1, which waits for everyone; it must be none, or quorum"
                             + " below 1");
@@ -81,21 +81,21 @@ public record ParticipationConfig(
                 : Sampling.bernoulli(n, fraction, randomness);
     }
 
-    private static Kind<Participation.Deadline> deadlines() {
+    private static Kind<Deadline> deadlines() {
         Kind<Long> duration = Kind.duration();
         return Kind.of(
                 "none, auto, or " + duration.allowed(),
                 value -> switch (String.valueOf(value.unwrapped())) {
-                    case "none" -> Participation.Deadline.NONE;
-                    case "auto" -> Participation.Deadline.AUTO;
+                    case "none" -> Deadline.NONE;
+                    case "auto" -> Deadline.AUTO;
                     default ->
                         Hocon.as(duration, value)
                                 .filter(nanos -> nanos > 0)
-                                .map(Participation.Deadline::new)
+                                .map(Deadline::new)
                                 .orElse(null);
                 },
-                value -> value.equals(Participation.Deadline.NONE)
+                value -> value.equals(Deadline.NONE)
                         ? "none"
-                        : value.equals(Participation.Deadline.AUTO) ? "auto" : duration.text(value.nanos()));
+                        : value.equals(Deadline.AUTO) ? "auto" : duration.text(value.nanos()));
     }
 }

@@ -165,11 +165,6 @@ public final class Problems {
         return ENTRIES.contains(problem.entry());
     }
 
-    /** Checks the settings before any data are read. */
-    static void check(Part<Builder> problem) {
-        SampleKeys.check(problem.settings());
-    }
-
     /**
      * Why the optimum is not computed although it may exist: that would take longer than training. A Newton step on softmax regression
      * takes a product with all data for each of several thousand directions.

@@ -210,12 +210,13 @@ public final class ProcessProblem {
                 given.rounds().steps() != 0,
                 given.range(),
                 float64 && given.wire() == Wire.FLOAT64);
+        Duration timeout = timeout(System.getenv(Watchdog.VARIABLE), setup.steps());
         try {
             return new ModelProcesses(
                     script,
                     setup,
                     s.intOr(PROCESSES, 0),
-                    timeout(System.getenv(Watchdog.VARIABLE), setup.steps()),
+                    timeout,
                     given.scripts().workers());
         } catch (IOException e) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + " cannot be run: " + e);

@@ -490,11 +490,8 @@ public final class Recipe {
         if (settings.get(other).isPresent()) {
             throw refuse(key, "is 1/" + other.name() + ", which is given, too; give one of them");
         }
-        settings = settings.with(
-                        other,
-                        OptionalDouble.of(1 / given),
-                        "1/" + key.name() + " with " + key.name() + " = " + Decimal.exact(given))
-                .with(key, null, null);
+        String note = "1/" + key.name() + " with " + key.name() + " = " + Decimal.exact(given);
+        settings = settings.with(other, OptionalDouble.of(1 / given), note).with(key, null, null);
     }
 
     private double noted(Key<OptionalDouble> key, String formula, DoubleSupplier computed) {
@@ -513,16 +510,11 @@ public final class Recipe {
         if (value > 0 && value < Double.POSITIVE_INFINITY) {
             return value;
         }
-        if (used.containsValue(Double.POSITIVE_INFINITY)) {
-            throw refuse(
-                    key,
-                    "= theory: " + formula + " needs constants that problem type " + problem.type()
-                            + " does not have (its gradient is not known to be Lipschitz); give a number instead");
-        }
-        throw refuse(
-                key,
-                "= theory: " + formula + " with " + constants() + " is " + Decimal.exact(value)
-                        + "; give a number instead");
+        String why = used.containsValue(Double.POSITIVE_INFINITY)
+                ? " needs constants that problem type " + problem.type()
+                        + " does not have (its gradient is not known to be Lipschitz)"
+                : " with " + constants() + " is " + Decimal.exact(value);
+        throw refuse(key, "= theory: " + formula + why + "; give a number instead");
     }
 
     private String note(String formula) {

@@ -7,6 +7,8 @@ import laconic.objective.Regulariser;
 /** Declares and checks the configuration keys that problems with a data set share, such as data file, split and batch size. */
 public final class SampleKeys {
 
+    private static final Kind<String> DIGEST = Kind.text("16 hexadecimal digits", "[0-9a-f]{16}");
+
     /** How rows are split among workers; the first three are those of {@link laconic.data.Split}. */
     enum Split {
         CONTIGUOUS,
@@ -51,10 +53,8 @@ public final class SampleKeys {
             "split-file",
             Kind.text("a file with a line of row numbers for each worker", ".*\\S.*"),
             "for split = file; like split.txt");
-    static final Key<String> SPLIT_DIGEST = Key.optional(
-            "split-digest",
-            Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
-            "expected hash of the rows in split-file; run directories contain it");
+    static final Key<String> SPLIT_DIGEST =
+            Key.optional("split-digest", DIGEST, "expected hash of the rows in split-file; run directories contain it");
 
     /** How workers are weighted in f. */
     enum Weights {
@@ -72,12 +72,10 @@ public final class SampleKeys {
             "initial model, in an earlier run's directory; columns are matched by name");
     static final Key<String> START_DIGEST = Key.optional(
             "start-digest",
-            Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
+            DIGEST,
             "expected digest of that model, as in its summary.json; run directories contain it");
-    public static final Key<String> DATA_DIGEST = Key.optional(
-            "data-digest",
-            Kind.text("16 hexadecimal digits", "[0-9a-f]{16}"),
-            "expected hash of the samples; run directories contain it");
+    public static final Key<String> DATA_DIGEST =
+            Key.optional("data-digest", DIGEST, "expected hash of the samples; run directories contain it");
 
     static final List<Key<?>> LINEAR_KEYS = List.of(
             DATA,
@@ -139,7 +137,6 @@ public final class SampleKeys {
 
     /** The mini-batch size; 0 for all samples. */
     public static int batch(Settings s) {
-        Long batch = s.has(BATCH) ? s.get(BATCH) : null;
-        return batch == null ? 0 : batch.intValue();
+        return s.getOr(BATCH, 0L).intValue();
     }
 }

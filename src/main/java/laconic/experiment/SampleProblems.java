@@ -354,29 +354,19 @@ final class SampleProblems {
             String where = (title == null ? "" : "the title " + title + "; ")
                     + (leftOut == null ? "" : "without " + leftOut + "; ")
                     + (data.labels().isEmpty() ? LABELS : LABELS + " in " + data.labels());
-            Sources all = of(
-                    data.samples(),
-                    data.features(),
-                    where,
-                    data.words(),
-                    s.with(DATA, source.at(absolute(file)), null));
+            Settings located = s.with(DATA, source.at(absolute(file)), null);
+            Sources all = of(data.samples(), data.features(), where, data.words(), located);
             TestSource test = s.get(TEST);
             if (test == null || test.file() == null) {
                 return all;
             }
             Path path = DataSource.file(test.file()).in(given.directory(), moved);
             SampleFile more = refusing(s, TEST, () -> data.alike(path, reading));
-            return new Sources(
-                    all.train,
-                    more.samples(),
-                    List.of(),
-                    all.names,
-                    all.where,
-                    all.words,
-                    Stream.ofNullable(more.understood().get(SampleFile.UNKNOWN))
-                            .map(how -> path.getFileName() + ": " + how + ".")
-                            .toList(),
-                    all.settings.with(TEST, new TestSource(absolute(path), 0), null));
+            List<String> notes = Stream.ofNullable(more.understood().get(SampleFile.UNKNOWN))
+                    .map(how -> path.getFileName() + ": " + how + ".")
+                    .toList();
+            Settings found = all.settings.with(TEST, new TestSource(absolute(path), 0), null);
+            return new Sources(all.train, more.samples(), List.of(), all.names, where, all.words, notes, found);
         }
 
         private static Sources of(Samples all, List<String> names, String where, List<String> words, Settings s) {

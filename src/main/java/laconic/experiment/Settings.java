@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The validated values of a configuration file or one of its sections, with their source locations; immutable. */
@@ -139,10 +140,7 @@ public final class Settings {
 
     /** Levenshtein's distance. */
     private static int distance(String a, String b) {
-        int[] row = new int[b.length() + 1];
-        for (int j = 0; j < row.length; j++) {
-            row[j] = j;
-        }
+        int[] row = IntStream.rangeClosed(0, b.length()).toArray();
         for (int i = 1; i <= a.length(); i++) {
             int diagonal = row[0];
             row[0] = i;
@@ -196,6 +194,11 @@ public final class Settings {
 
     Place place() {
         return place;
+    }
+
+    /** The key's value, or {@code otherwise} if the section lacks the key or its value. */
+    <T> T getOr(Key<T> key, T otherwise) {
+        return has(key) && get(key) != null ? get(key) : otherwise;
     }
 
     /** A copy with another value of a key, and a note on its origin (null for none). */
@@ -258,10 +261,8 @@ public final class Settings {
             @Override
             public Settings parse(ConfigValue value, Place place) {
                 if (!(value instanceof ConfigObject object)) {
-                    throw place.refuse(
-                            value,
-                            "a section { … } with the keys "
-                                    + keys.stream().map(Key::name).collect(Collectors.joining(", ")));
+                    String names = keys.stream().map(Key::name).collect(Collectors.joining(", "));
+                    throw place.refuse(value, "a section { … } with the keys " + names);
                 }
                 return read(object, place, keys, owner);
             }

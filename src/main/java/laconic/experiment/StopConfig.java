@@ -68,17 +68,13 @@ public final class StopConfig {
             throw s.place().refuse("needs metric and patience together, as in { metric = test_loss, patience = 5 }");
         }
         return new Stop(
-                limit(s.get(ROUNDS)),
-                s.get(GAP) == null ? Double.NEGATIVE_INFINITY : s.get(GAP),
-                limit(s.get(UP_BITS)),
-                limit(s.get(DOWN_BITS)),
-                limit(s.get(TOTAL_BITS)),
+                s.getOr(ROUNDS, Long.MAX_VALUE),
+                s.getOr(GAP, Double.NEGATIVE_INFINITY),
+                s.getOr(UP_BITS, Long.MAX_VALUE),
+                s.getOr(DOWN_BITS, Long.MAX_VALUE),
+                s.getOr(TOTAL_BITS, Long.MAX_VALUE),
                 s.get(SECONDS) == null ? Long.MAX_VALUE : (long) Math.ceil(s.get(SECONDS) * NANOS),
                 s.get(METRIC),
-                limit(s.get(PATIENCE)));
-    }
-
-    private static long limit(Long given) {
-        return given == null ? Long.MAX_VALUE : given;
+                s.getOr(PATIENCE, Long.MAX_VALUE));
     }
 }

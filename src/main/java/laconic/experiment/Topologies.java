@@ -33,10 +33,6 @@ public final class Topologies {
             this.matrix = matrix;
         }
 
-        MixingMatrix of(EdgeList edges) {
-            return matrix.apply(edges);
-        }
-
         String summary() {
             return summary;
         }
@@ -84,9 +80,7 @@ public final class Topologies {
                     "erdos-renyi",
                     "each pair with the same probability; drawn again until connected",
                     List.of(PROBABILITY),
-                    s -> {
-                        return new RandomGraph.ErdosRenyi(s.get(PROBABILITY));
-                    }),
+                    s -> new RandomGraph.ErdosRenyi(s.get(PROBABILITY))),
             random("random-regular", "every node with the same number of neighbours", List.of(DEGREE), s -> {
                 return new RandomGraph.RandomRegular(s.get(DEGREE).intValue());
             }),
@@ -119,13 +113,8 @@ public final class Topologies {
     private Topologies() {}
 
     private static Entry<Builder> graph(String name, String summary, IntFunction<Graph> graph) {
-        return new Entry<>(
-                name,
-                "graph",
-                summary,
-                "",
-                List.of(WEIGHTS, ACTIVATION),
-                (s, given) -> weighted(s, given, graph.apply(given.n)));
+        Builder builder = (s, given) -> weighted(s, given, graph.apply(given.n));
+        return new Entry<>(name, "graph", summary, "", List.of(WEIGHTS, ACTIVATION), builder);
     }
 
     private static Entry<Builder> random(
@@ -141,7 +130,7 @@ public final class Topologies {
     }
 
     private static Mixing weighted(Settings s, Given given, EdgeList edges) {
-        MixingMatrix whole = s.get(WEIGHTS).of(edges);
+        MixingMatrix whole = s.get(WEIGHTS).matrix.apply(edges);
         Double activation = s.get(ACTIVATION);
         return activation == null || activation == 1 ? whole : new FailingEdges(whole, activation, given.randomness);
     }

@@ -79,16 +79,7 @@ final class UplinkMethods {
                     "Beznosikov et al. 2020, arXiv:2002.12410, algorithm 1",
                     List.of(STEP, UP, RESIDUAL_DECAY, MOMENTUM, NESTEROV),
                     "up { type = top-k, ratio = 0.25 }",
-                    r -> {
-                        Compressor up = r.contractive(UP);
-                        return new EfSgd(
-                                r.n(),
-                                r.x0(),
-                                r.sgd("alpha / (28 L)", () -> r.alpha(UP) / (28 * r.l())),
-                                r.get(RESIDUAL_DECAY),
-                                up,
-                                r.copies());
-                    }),
+                    UplinkMethods::efSgd),
             entry(
                     Ef21.class,
                     "ef21",
@@ -144,14 +135,7 @@ final class UplinkMethods {
                     "Karimireddy et al. 2019, arXiv:1910.06378, algorithm 1, option II",
                     optimising(STEP),
                     "",
-                    r -> new Scaffold(
-                            r.n(),
-                            r.x0(),
-                            r.optimiser("1/L", () -> 1 / r.l()),
-                            r.localSteps(),
-                            r.localStep(),
-                            r.localDelay(),
-                            r.copies())),
+                    UplinkMethods::scaffold),
             entry(
                     Scaffnew.class,
                     "scaffnew",
@@ -244,5 +228,16 @@ final class UplinkMethods {
         double gamma = r.step("1/L_max", () -> 1 / r.lMax());
         double p = r.number(ROUND_PROBABILITY, "sqrt(mu/L_max)", () -> Math.sqrt(r.mu() / r.lMax()));
         return new Scaffnew(r.n(), r.x0(), gamma, p, r.copies());
+    }
+
+    private static Method efSgd(Recipe r) {
+        Compressor up = r.contractive(UP);
+        Optimiser.Sgd sgd = r.sgd("alpha / (28 L)", () -> r.alpha(UP) / (28 * r.l()));
+        return new EfSgd(r.n(), r.x0(), sgd, r.get(RESIDUAL_DECAY), up, r.copies());
+    }
+
+    private static Method scaffold(Recipe r) {
+        Optimiser optimiser = r.optimiser("1/L", () -> 1 / r.l());
+        return new Scaffold(r.n(), r.x0(), optimiser, r.localSteps(), r.localStep(), r.localDelay(), r.copies());
     }
 }

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Identity;
 import laconic.math.Vectors;
 import laconic.replica.Stream;
@@ -13,8 +12,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x, y → {@code x}, {@code y}; L → {@code smoothness}; μ → {@code strongConvexity}.
  */
-public record Agd(double smoothness, double ratio, Stream y, Stream g)
-        implements ServerMethod.Coordinatewise, Method.OfGradients {
+public record Agd(double smoothness, double ratio, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Coordinatewise, Method.OfGradients {
 
     /**
      * @param n workers
@@ -32,22 +31,17 @@ public record Agd(double smoothness, double ratio, Stream y, Stream g)
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(y, g);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Messages.worker(ends, y, g);
+        return Messages.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model y = new Model(ends, this.y);
-        double[] x = ends.model(this.y.start(), this.y);
+        Model y = new Model(ends, downlink);
+        double[] x = ends.model(downlink.start(), downlink);
         double[] previous = ends.scratch("previous", x.length);
         double[] gradient = ends.scratch("gradient", x.length);
-        Messages messages = new Messages(ends, g);
+        Messages messages = new Messages(ends, uplink);
         return ServerHalf.of(() -> x, y::open, (t, responders) -> {
             messages.mean(responders).copyTo(gradient);
             Vectors.copy(x, previous);

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
@@ -16,11 +15,11 @@ import laconic.replica.Writer;
  * both sides take x ← x − γΩ. Under partial participation {@link Correction#PP2} estimates ĝ = h + (1/(pn)) Σ_S D_i with the
  * memory of all workers, {@link Correction#PP1} ĝ = (1/(pn)) Σ_S (D_i + h_i), which saturates.
  *
- * <p>Symbols (paper → here): w, x → {@code x}, a replica; h_i → {@code h}, the up memory; α → {@code upMemoryRate}; γ →
+ * <p>Symbols (paper → here): w, x → {@code x}, a replica; h_i → {@code uplink}, the up memory; α → {@code upMemoryRate}; γ →
  * {@code gamma}; Ω → the increment of x.
  */
-public record Artemis(Correction correction, Stream x, Stream h)
-        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+public record Artemis(Correction correction, Stream downlink, Stream uplink)
+        implements TwoStreams.SendingModel, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /** How the gradient is estimated if only some workers take part. */
     public enum Correction {
@@ -52,11 +51,6 @@ public record Artemis(Correction correction, Stream x, Stream h)
                 Memory.stream("h", n, x0.length, upMemoryRate, up, gradientStart));
     }
 
-    @Override
-    public List<Stream> streams() {
-        return List.of(x, h);
-    }
-
     /** PP1 does not use the memories of missing workers. */
     @Override
     public boolean remembers() {
@@ -64,20 +58,15 @@ public record Artemis(Correction correction, Stream x, Stream h)
     }
 
     @Override
-    public List<Stream> modelStreams() {
-        return List.of(x);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, x, h);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Writer x = ends.down(this.x);
-        double[] gHat = new double[this.x.width()];
-        Memories memories = new Memories(ends, h, gHat);
+        Writer x = ends.down(downlink);
+        double[] gHat = new double[downlink.width()];
+        Memories memories = new Memories(ends, uplink, gHat);
         return ServerHalf.of(x::now, (t, responders) -> {
             if (correction == Correction.PP1) {
                 ofResponders(ends, responders, gHat);
@@ -94,7 +83,7 @@ public record Artemis(Correction correction, Stream x, Stream h)
     private void ofResponders(ServerEnds ends, Responders responders, double[] gHat) {
         Vectors.zero(gHat);
         for (int r = 0; r < responders.count(); r++) {
-            Reader memory = ends.up(h, responders.workers()[r]);
+            Reader memory = ends.up(uplink, responders.workers()[r]);
             double weight = responders.inverseProbabilities()[r];
             memory.before(held -> Vectors.axpy(weight, held, gHat));
             memory.newest().addTo(gHat, weight);

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.replica.Stream;
 
@@ -11,11 +10,11 @@ import laconic.replica.Stream;
  * <p>Round t: worker i sends Q(∇f_i(x) − h_i), h_i += α Q(…); the server takes ĝ = h + mean_i Q(…), h += α mean_i Q(…) with h = mean_i h_i,
  * x ← x − γĝ, and sends x. Where an uplink is missing, its memory is used instead.
  *
- * <p>Symbols (paper → here): x → {@code x}; h_i → {@code h}, the up memory; α → {@code upMemoryRate}; γ → {@code optimiser};
+ * <p>Symbols (paper → here): x → {@code downlink}; h_i → {@code uplink}, the up memory; α → {@code upMemoryRate}; γ → {@code optimiser};
  * ĝ → {@code gHat}.
  */
-public record Diana(Optimiser optimiser, Stream x, Stream h)
-        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+public record Diana(Optimiser optimiser, Stream downlink, Stream uplink)
+        implements TwoStreams.SendingModel, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -38,26 +37,16 @@ public record Diana(Optimiser optimiser, Stream x, Stream h)
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(x, h);
-    }
-
-    @Override
-    public List<Stream> modelStreams() {
-        return List.of(x);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, x, h);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, x);
+        Model model = new Model(ends, downlink);
         Descent descent = new Descent(ends, model.x(), optimiser);
-        double[] gHat = new double[x.width()];
-        Memories memories = new Memories(ends, h, gHat);
+        double[] gHat = new double[downlink.width()];
+        Memories memories = new Memories(ends, uplink, gHat);
         return ServerHalf.sending(model, (t, responders) -> {
             memories.estimate(responders);
             if (t >= 0) {

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
@@ -14,10 +13,11 @@ import laconic.replica.Writer;
  * broadcasts q̂ = Q(q), sets e = q − q̂; both sides take x̂ += β q̂. Where an uplink is missing, its memory is used instead. Needs η² ω_dwn
  * &lt; 1 and β ≤ 1/(1 + ω_dwn).
  *
- * <p>Symbols (paper → here): x̂ → {@code xHat}; h_i → {@code h}; e → {@code residual}; α → {@code upMemoryRate}; β → {@code
+ * <p>Symbols (paper → here): x̂ → {@code xHat}; h_i → {@code uplink}; e → {@code residual}; α → {@code upMemoryRate}; β → {@code
  * beta}; η → {@code eta}; γ → {@code gamma}.
  */
-public record Dore(StepSize gamma, double eta, Stream xHat, Stream h) implements ServerMethod.Coordinatewise {
+public record Dore(StepSize gamma, double eta, Stream downlink, Stream uplink)
+        implements TwoStreams.SendingModel, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -48,26 +48,16 @@ public record Dore(StepSize gamma, double eta, Stream xHat, Stream h) implements
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(xHat, h);
-    }
-
-    @Override
-    public List<Stream> modelStreams() {
-        return List.of(xHat);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, xHat, h);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Writer xHat = ends.down(this.xHat);
-        double[] residual = ends.vector(new double[this.xHat.width()]);
+        Writer xHat = ends.down(downlink);
+        double[] residual = ends.vector(new double[downlink.width()]);
         double[] gHat = new double[residual.length];
-        Memories memories = new Memories(ends, h, gHat);
+        Memories memories = new Memories(ends, uplink, gHat);
         return ServerHalf.of(xHat::now, (t, responders) -> {
             memories.estimate(responders);
             if (t < 0) {

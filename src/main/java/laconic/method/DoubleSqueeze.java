@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.compress.FragmentCompressor;
 import laconic.compress.Payload;
@@ -31,8 +30,13 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): x → {@code x}, a replica; δ, e → {@code residual}; γ → {@code optimiser}.
  */
 public record DoubleSqueeze(
-        Optimiser.Sgd optimiser, Stream x, Stream c, Residual residual, Aggregation aggregation, boolean packsResidual)
-        implements ServerMethod.Coordinatewise {
+        Optimiser.Sgd optimiser,
+        Stream downlink,
+        Stream uplink,
+        Residual residual,
+        Aggregation aggregation,
+        boolean packsResidual)
+        implements TwoStreams.SendingModel, ServerMethod.Coordinatewise {
 
     /** Where a worker stores its residual, the part that it has not sent. */
     public enum Residual {
@@ -65,21 +69,22 @@ public record DoubleSqueeze(
 
     /** A copy with the workers' residuals in another place. */
     public DoubleSqueeze with(Residual place) {
-        return new DoubleSqueeze(optimiser, x, c, place, aggregation, packsResidual);
+        return new DoubleSqueeze(optimiser, downlink, uplink, place, aggregation, packsResidual);
     }
 
     public DoubleSqueeze with(Aggregation rule) {
-        return new DoubleSqueeze(optimiser, x, c, residual, rule, packsResidual);
+        return new DoubleSqueeze(optimiser, downlink, uplink, residual, rule, packsResidual);
     }
 
     /** A copy whose model is rounded to float32 after each increment. A training loop's model is then stored in float32, too. */
     public DoubleSqueeze inFloat32() {
-        return new DoubleSqueeze(optimiser, x.inFloat32(leavesResidual()), c, residual, aggregation, packsResidual);
+        return new DoubleSqueeze(
+                optimiser, downlink.inFloat32(leavesResidual()), uplink, residual, aggregation, packsResidual);
     }
 
     /** A copy whose server rounds its residual to float32 after each round. It must have fragments, and no momentum. */
     public DoubleSqueeze withPackedResidual() {
-        return new DoubleSqueeze(optimiser, x, c, residual, aggregation, true);
+        return new DoubleSqueeze(optimiser, downlink, uplink, residual, aggregation, true);
     }
 
     @Override
@@ -88,24 +93,14 @@ public record DoubleSqueeze(
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(x, c);
-    }
-
-    @Override
-    public List<Stream> modelStreams() {
-        return List.of(x);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
         if (leavesResidual()) {
-            return Messages.worker(ends, x, c);
+            return Messages.worker(ends, downlink, uplink);
         }
-        Reader x = ends.down(this.x);
-        Writer c = ends.up(this.c);
-        double[] own = this.residual == Residual.IN_MODEL ? new double[this.x.width()] : null;
-        Local residual = ends.local(new double[this.x.width()]);
+        Reader x = ends.down(downlink);
+        Writer c = ends.up(uplink);
+        double[] own = this.residual == Residual.IN_MODEL ? new double[downlink.width()] : null;
+        Local residual = ends.local(new double[downlink.width()]);
         return (t, oracle) -> {
             double[] v = residual.next();
             if (own != null) {
@@ -118,15 +113,15 @@ public record DoubleSqueeze(
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Writer x = ends.down(this.x);
+        Writer x = ends.down(downlink);
         if (packsResidual) {
             return ServerHalf.showing(x, packedStep(ends, x));
         }
-        double[] residual = ends.zeros(this.x.width());
+        double[] residual = ends.zeros(downlink.width());
         // A step of −1 adds the direction to the residual.
         Descent add =
                 new Descent(ends, residual, new Optimiser.Sgd(t -> -1, optimiser.momentum(), optimiser.nesterov()));
-        Aggregation.Combiner combined = aggregation.at(ends, c);
+        Aggregation.Combiner combined = aggregation.at(ends, uplink);
         return ServerHalf.showing(x, (t, responders) -> {
             add.step(t, combined.of(t, responders));
             x.write(t, residual).addTo(residual, -1);
@@ -135,12 +130,12 @@ public record DoubleSqueeze(
 
     /** Widens only the coordinates that a round touches. */
     private ServerHalf.Closing packedStep(ServerEnds ends, Writer answers) {
-        StateVector stored = ends.packedZeros(x.width());
-        Aggregation.Combiner combined = aggregation.at(ends, c);
-        Messages messages = new Messages(ends, c);
-        double[] wide = ends.scratch("residual", x.width());
+        StateVector stored = ends.packedZeros(downlink.width());
+        Aggregation.Combiner combined = aggregation.at(ends, uplink);
+        Messages messages = new Messages(ends, uplink);
+        double[] wide = ends.scratch("residual", downlink.width());
         return (t, responders) -> {
-            Span answered = ((FragmentCompressor) x.compressor()).span().apply(t);
+            Span answered = ((FragmentCompressor) downlink.compressor()).span().apply(t);
             Span span = messages.of(responders).stream().map(Payload::span).reduce(answered, Span::hull);
             ParallelPasses.inBlocks(span, (from, to) -> stored.read(from, to - from, wide, from));
             combined.of(t, responders).addTo(wide, 1);

@@ -12,10 +12,10 @@ import laconic.replica.Stream;
  * <p>Round t: the server takes x ← x − γg and sends x; worker i sends C(∇f_i(x) − g_i), g_i += C(…); g = mean_i g_i. Where an uplink is
  * missing, the server's last g_i is used.
  *
- * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; γ → {@code optimiser}; C → {@code up}; α → alpha.
+ * <p>Symbols (paper → here): x → {@code downlink}; g_i → {@code uplink}, a replica; γ → {@code optimiser}; C → {@code up}; α → alpha.
  */
-public record Ef21(Optimiser optimiser, Stream x, Stream g)
-        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+public record Ef21(Optimiser optimiser, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -33,22 +33,17 @@ public record Ef21(Optimiser optimiser, Stream x, Stream g)
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(x, g);
-    }
-
-    @Override
     public List<Stream> modelStreams() {
-        return Descent.modelStreams(x);
+        return Descent.modelStreams(downlink);
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, x, g);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        return Descent.along(ends, x, g, optimiser);
+        return Descent.along(ends, downlink, uplink, optimiser);
     }
 }

@@ -19,8 +19,8 @@ import laconic.replica.Stream;
  * <p>Symbols (paper → here): X → {@code x}; W → {@code xHat}; G_i → {@code g}, a replica; M_i → {@link MomentumMemory}; β → {@code
  * momentumRate}; t → {@code radius}; LMO → {@link Orthogonaliser}.
  */
-public record Ef21Muon(List<Layer> layers, StepSize radius, double momentumRate, Stream xHat, Stream g)
-        implements ServerMethod.Asynchronous {
+public record Ef21Muon(List<Layer> layers, StepSize radius, double momentumRate, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Asynchronous {
 
     /**
      * @param n workers
@@ -44,29 +44,24 @@ public record Ef21Muon(List<Layer> layers, StepSize radius, double momentumRate,
                 radius,
                 momentumRate,
                 Stream.broadcast("w", x0, Fold.add(1), down),
-                Stream.memory("g", n, new double[x0.length], Fold.addAfterStart(1), up));
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(xHat, g);
+                Memory.estimates(n, x0.length, up));
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader xHat = ends.down(this.xHat);
+        Reader xHat = ends.down(downlink);
         MomentumMemory g =
-                new MomentumMemory(ends.up(this.g), ends.local(new double[this.xHat.width()]), momentumRate, 1);
+                new MomentumMemory(ends.up(uplink), ends.local(new double[downlink.width()]), momentumRate, 1);
         return (t, oracle) -> g.send(t, xHat.now(), oracle);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, xHat);
+        Model model = new Model(ends, downlink);
         Orthogonaliser lmo = new Orthogonaliser(layers);
-        double[] mean = ends.vector(new double[xHat.width()]);
-        Memories memories = new Memories(ends, g, mean);
-        double[] direction = new double[xHat.width()];
+        double[] mean = ends.vector(new double[downlink.width()]);
+        Memories memories = new Memories(ends, uplink, mean);
+        double[] direction = new double[downlink.width()];
         return ServerHalf.of(
                 model::x,
                 (t, participants) -> {

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
@@ -13,10 +12,10 @@ import laconic.replica.Stream;
  * both sides take w += p. With the identity up and memory rate 0 the uplink is the gradient itself: EF21-P. Where an uplink is missing, its
  * memory is used instead.
  *
- * <p>Symbols (paper → here): x → {@code x}; w → {@code xHat}; h_i → {@code h}; β → {@code upMemoryRate}; γ → {@code optimiser}.
+ * <p>Symbols (paper → here): x → {@code x}; w → {@code downlink}; h_i → {@code uplink}; β → {@code upMemoryRate}; γ → {@code optimiser}.
  */
-public record Ef21P(Optimiser optimiser, Stream xHat, Stream h)
-        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+public record Ef21P(Optimiser optimiser, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -42,21 +41,16 @@ public record Ef21P(Optimiser optimiser, Stream xHat, Stream h)
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(xHat, h);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, xHat, h);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, xHat);
+        Model model = new Model(ends, downlink);
         Descent descent = new Descent(ends, model.x(), optimiser);
-        double[] gHat = new double[xHat.width()];
-        Memories memories = new Memories(ends, h, gHat);
+        double[] gHat = new double[downlink.width()];
+        Memories memories = new Memories(ends, uplink, gHat);
         return ServerHalf.of(model::x, (t, responders) -> {
             memories.estimate(responders);
             if (t >= 0) {

@@ -2,7 +2,6 @@ package laconic.method;
 
 import java.util.List;
 import laconic.compress.Compressor;
-import laconic.replica.Fold;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 
@@ -17,8 +16,8 @@ import laconic.replica.Stream;
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; v_i → {@link MomentumMemory}; η → {@code momentumRate};
  * γ → {@code optimiser}; C → {@code up}; B_init → {@code startBatches}.
  */
-public record Ef21Sgdm(Optimiser optimiser, double momentumRate, int startBatches, Stream x, Stream g)
-        implements ServerMethod.Asynchronous {
+public record Ef21Sgdm(Optimiser optimiser, double momentumRate, int startBatches, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Asynchronous {
 
     /**
      * @param n workers
@@ -31,34 +30,24 @@ public record Ef21Sgdm(Optimiser optimiser, double momentumRate, int startBatche
      */
     public Ef21Sgdm(
             int n, double[] x0, Optimiser optimiser, double momentumRate, int startBatches, Compressor up, int copies) {
-        this(
-                optimiser,
-                momentumRate,
-                startBatches,
-                Model.dense(x0, copies),
-                Stream.memory("g", n, new double[x0.length], Fold.addAfterStart(1), up));
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(x, g);
+        this(optimiser, momentumRate, startBatches, Model.dense(x0, copies), Memory.estimates(n, x0.length, up));
     }
 
     @Override
     public List<Stream> modelStreams() {
-        return Descent.modelStreams(x);
+        return Descent.modelStreams(downlink);
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader x = ends.down(this.x);
-        MomentumMemory g =
-                new MomentumMemory(ends.up(this.g), ends.local(new double[this.x.width()]), momentumRate, startBatches);
+        Reader x = ends.down(downlink);
+        MomentumMemory g = new MomentumMemory(
+                ends.up(uplink), ends.local(new double[downlink.width()]), momentumRate, startBatches);
         return (t, oracle) -> g.send(t, x.now(), oracle);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        return Descent.along(ends, x, g, optimiser);
+        return Descent.along(ends, downlink, uplink, optimiser);
     }
 }

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Formula;
 import laconic.replica.Local;
@@ -17,8 +16,8 @@ import laconic.replica.Writer;
  *
  * <p>Symbols (paper → here): x → {@code x}; e_i → {@code residual}; η → {@code optimiser}; C → {@code up}; δ → 1/alpha.
  */
-public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Stream c)
-        implements ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream downlink, Stream uplink)
+        implements TwoStreams.SendingModel, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -33,20 +32,10 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Str
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(x, c);
-    }
-
-    @Override
-    public List<Stream> modelStreams() {
-        return List.of(x);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader x = ends.down(this.x);
-        Writer c = ends.up(this.c);
-        Local residual = ends.local(new double[this.x.width()]);
+        Reader x = ends.down(downlink);
+        Writer c = ends.up(uplink);
+        Local residual = ends.local(new double[downlink.width()]);
         return (t, oracle) -> {
             double eta = optimiser.gamma().at(t);
             double[] e = residual.now();
@@ -63,10 +52,10 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream x, Str
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, x);
+        Model model = new Model(ends, downlink);
         Optimiser whole = new Optimiser.Sgd(StepSize.constant(1), optimiser.momentum(), optimiser.nesterov());
         Descent descent = new Descent(ends, model.x(), whole);
-        Messages messages = new Messages(ends, c);
+        Messages messages = new Messages(ends, uplink);
         return ServerHalf.sending(model, (t, responders) -> descent.step(t, messages.plainMean(responders)));
     }
 }

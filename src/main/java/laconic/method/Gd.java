@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.replica.Stream;
 
@@ -12,10 +11,10 @@ import laconic.replica.Stream;
  * made up for by inverse probability. With a biased compressor and more than one worker it may diverge (2002.12410,
  * example 1); {@link EfSgd} and {@link Ef21} do not.
  *
- * <p>Symbols (paper → here): x → {@code x}; γ, η → {@code optimiser}; C_i → {@code up}.
+ * <p>Symbols (paper → here): x → {@code downlink}; γ, η → {@code optimiser}; C_i → {@code up}.
  */
-public record Gd(Optimiser optimiser, Stream x, Stream g, Aggregation aggregation)
-        implements ServerMethod.Coordinatewise {
+public record Gd(Optimiser optimiser, Stream downlink, Stream uplink, Aggregation aggregation)
+        implements TwoStreams.SendingModel, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -30,29 +29,19 @@ public record Gd(Optimiser optimiser, Stream x, Stream g, Aggregation aggregatio
 
     /** A copy with another rule in place of the mean. */
     public Gd with(Aggregation rule) {
-        return new Gd(optimiser, x, g, rule);
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(x, g);
-    }
-
-    @Override
-    public List<Stream> modelStreams() {
-        return List.of(x);
+        return new Gd(optimiser, downlink, uplink, rule);
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Messages.worker(ends, x, g);
+        return Messages.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, x);
+        Model model = new Model(ends, downlink);
         Descent descent = new Descent(ends, model.x(), optimiser);
-        Aggregation.Combiner combined = aggregation.at(ends, g);
+        Aggregation.Combiner combined = aggregation.at(ends, uplink);
         return ServerHalf.sending(model, (t, responders) -> descent.step(t, combined.of(t, responders)));
     }
 }

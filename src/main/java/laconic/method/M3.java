@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
 import laconic.replica.Fold;
@@ -20,8 +19,13 @@ import laconic.replica.Stream;
  * {@code beta}; p_P → {@code syncProbability}; p_D → {@code upSyncProbability}; γ → {@code optimiser}.
  */
 public record M3(
-        Optimiser optimiser, double beta, double syncProbability, double upSyncProbability, Stream xHat, Stream g)
-        implements ServerMethod, Method.OfGradients {
+        Optimiser optimiser,
+        double beta,
+        double syncProbability,
+        double upSyncProbability,
+        Stream downlink,
+        Stream uplink)
+        implements TwoStreams, Method.OfGradients {
 
     /**
      * @param n workers
@@ -48,20 +52,15 @@ public record M3(
                 syncProbability,
                 upSyncProbability,
                 Stream.perWorker("w", n, x0, Fold.add(1), down),
-                Stream.memory("g", n, new double[x0.length], Fold.addAfterStart(1), up));
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(xHat, g);
+                Memory.estimates(n, x0.length, up));
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader xHat = ends.down(this.xHat);
-        Local z = ends.local(this.xHat.start());
-        Differences g = new Differences(ends.up(this.g), z);
-        double[] next = new double[this.xHat.width()];
+        Reader xHat = ends.down(downlink);
+        Local z = ends.local(downlink.start());
+        Differences g = new Differences(ends.up(uplink), z);
+        double[] next = new double[downlink.width()];
         return (t, oracle) -> {
             for (int j = 0; j < next.length; j++) {
                 next[j] = z.known() ? beta * xHat.now()[j] + (1 - beta) * z.now()[j] : xHat.now()[j];
@@ -72,10 +71,10 @@ public record M3(
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        double[] x = ends.vector(xHat.start());
+        double[] x = ends.vector(downlink.start());
         double[] mean = ends.vector(new double[x.length]);
-        Memories memories = new Memories(ends, g, mean);
-        WorkerModels models = new WorkerModels(ends, xHat, x, optimiser);
+        Memories memories = new Memories(ends, uplink, mean);
+        WorkerModels models = new WorkerModels(ends, downlink, x, optimiser);
         return ServerHalf.of(
                 () -> x,
                 (t, participants) -> {

@@ -3,7 +3,6 @@ package laconic.method;
 import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
-import laconic.replica.Fold;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 
@@ -17,8 +16,8 @@ import laconic.replica.Stream;
  *
  * <p>Symbols (paper → here): x → {@code x}; g_i → {@code g}, a replica; p → {@code syncProbability}; γ → {@code optimiser}.
  */
-public record Marina(Optimiser optimiser, double syncProbability, Stream x, Stream g)
-        implements ServerMethod, Method.OfGradients {
+public record Marina(Optimiser optimiser, double syncProbability, Stream downlink, Stream uplink)
+        implements TwoStreams, Method.OfGradients {
 
     /**
      * @param n workers
@@ -29,32 +28,23 @@ public record Marina(Optimiser optimiser, double syncProbability, Stream x, Stre
      * @param copies the number of copies of x̂: 1 if every round asks all workers, else n
      */
     public Marina(int n, double[] x0, Optimiser optimiser, double syncProbability, Compressor up, int copies) {
-        this(
-                optimiser,
-                syncProbability,
-                Model.dense(x0, copies),
-                Stream.memory("g", n, new double[x0.length], Fold.addAfterStart(1), up));
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(x, g);
+        this(optimiser, syncProbability, Model.dense(x0, copies), Memory.estimates(n, x0.length, up));
     }
 
     @Override
     public List<Stream> modelStreams() {
-        return Descent.modelStreams(x);
+        return Descent.modelStreams(downlink);
     }
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader x = ends.down(this.x);
-        Differences g = new Differences(ends.up(this.g), ends.local(this.x.start()));
+        Reader x = ends.down(downlink);
+        Differences g = new Differences(ends.up(uplink), ends.local(downlink.start()));
         return (t, oracle) -> g.send(t, x.now(), ends.coin(Purpose.COIN), oracle);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        return Descent.along(ends, x, g, optimiser, t -> ends.toss(Purpose.COIN, t, syncProbability));
+        return Descent.along(ends, downlink, uplink, optimiser, t -> ends.toss(Purpose.COIN, t, syncProbability));
     }
 }

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Compressor;
 import laconic.compress.Identity;
 import laconic.math.Purpose;
@@ -14,9 +13,10 @@ import laconic.replica.Stream;
  * <p>Round t: worker i sends ∇f_i(w_i); x⁺ = x − γ mean_i ∇f_i(w_i); with probability p every worker gets x⁺, w_i = x⁺; otherwise worker i
  * gets Q_i(x⁺ − x), w_i += Q_i(x⁺ − x). Where an uplink is missing, the server's last gradient of that worker is used.
  *
- * <p>Symbols (paper → here): x → {@code x}; w_i → {@code xHat}, one per worker; p → {@code syncProbability}; γ → {@code optimiser}.
+ * <p>Symbols (paper → here): x → {@code x}; w_i → {@code downlink}, one per worker; p → {@code syncProbability}; γ → {@code optimiser}.
  */
-public record MarinaP(Optimiser optimiser, double syncProbability, Stream xHat, Stream g) implements ServerMethod {
+public record MarinaP(Optimiser optimiser, double syncProbability, Stream downlink, Stream uplink)
+        implements TwoStreams {
 
     /**
      * @param n workers
@@ -34,21 +34,16 @@ public record MarinaP(Optimiser optimiser, double syncProbability, Stream xHat, 
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(xHat, g);
-    }
-
-    @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        return Memory.worker(ends, xHat, g);
+        return Memory.worker(ends, downlink, uplink);
     }
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        double[] x = ends.vector(xHat.start());
+        double[] x = ends.vector(downlink.start());
         double[] gradient = new double[x.length];
-        Memories memories = new Memories(ends, g, gradient);
-        WorkerModels models = new WorkerModels(ends, xHat, x, optimiser);
+        Memories memories = new Memories(ends, uplink, gradient);
+        WorkerModels models = new WorkerModels(ends, downlink, x, optimiser);
         return ServerHalf.of(() -> x, (t, responders) -> {
             memories.mean(responders);
             models.move(gradient, t, ends.toss(Purpose.COIN, t, syncProbability));

@@ -41,6 +41,11 @@ public final class Memory {
         return Stream.memory(name, n, new double[dimension], fold, up).lookingBack();
     }
 
+    /** The stream of gradient estimates g_i. They start at the gradients of a dense round −1, and add each increment whole. */
+    static Stream estimates(int n, int dimension, Compressor up) {
+        return Stream.memory("g", n, new double[dimension], Fold.addAfterStart(1), up);
+    }
+
     /**
      * A worker's half that only calls {@link #send} at the server's model.
      *

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
@@ -18,8 +17,8 @@ import laconic.replica.Writer;
  *
  * <p>Symbols (paper → here): x → {@code x}; g → {@code gHat}; p → {@code syncProbability}; γ → {@code optimiser}.
  */
-public record PpMarina(Optimiser optimiser, double syncProbability, Stream x, Stream c)
-        implements ServerMethod.Repeating, Method.OfGradients {
+public record PpMarina(Optimiser optimiser, double syncProbability, Stream downlink, Stream uplink)
+        implements TwoStreams, ServerMethod.Repeating, Method.OfGradients {
 
     /**
      * @param n workers
@@ -30,11 +29,6 @@ public record PpMarina(Optimiser optimiser, double syncProbability, Stream x, St
      */
     public PpMarina(int n, double[] x0, Optimiser optimiser, double syncProbability, Compressor up) {
         this(optimiser, syncProbability, Model.dense(x0, 1).lookingBack(), Stream.messages("c", n, x0.length, up));
-    }
-
-    @Override
-    public List<Stream> streams() {
-        return List.of(x, c);
     }
 
     @Override
@@ -49,10 +43,10 @@ public record PpMarina(Optimiser optimiser, double syncProbability, Stream x, St
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader x = ends.down(this.x);
-        Writer c = ends.up(this.c);
-        double[] gradient = new double[this.x.width()];
-        double[] before = new double[this.x.width()];
+        Reader x = ends.down(downlink);
+        Writer c = ends.up(uplink);
+        double[] gradient = new double[downlink.width()];
+        double[] before = new double[downlink.width()];
         return (t, oracle) -> {
             oracle.gradient(x.now(), gradient);
             if (t < 0 || ends.coin(Purpose.COIN)) {
@@ -67,11 +61,11 @@ public record PpMarina(Optimiser optimiser, double syncProbability, Stream x, St
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        Model model = new Model(ends, x);
+        Model model = new Model(ends, downlink);
         Descent descent = new Descent(ends, model.x(), optimiser);
-        double[] gHat = ends.vector(new double[x.width()]);
-        Messages messages = new Messages(ends, c);
-        int[] everyone = IntStream.range(0, c.copies()).toArray();
+        double[] gHat = ends.vector(new double[downlink.width()]);
+        Messages messages = new Messages(ends, uplink);
+        int[] everyone = IntStream.range(0, uplink.copies()).toArray();
         return new ServerHalf() {
             private boolean full;
 

@@ -1,6 +1,5 @@
 package laconic.method;
 
-import java.util.List;
 import laconic.compress.Identity;
 import laconic.math.Purpose;
 import laconic.math.Vectors;
@@ -21,8 +20,8 @@ import laconic.replica.Writer;
  * <p>Symbols (paper → here): x → {@code x}; h_i → {@code minusH}, its negative; p → {@code syncProbability}; γ → {@code gamma}; a_i →
  * {@code a}, a replica.
  */
-public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
-        implements ServerMethod, Method.OfGradients {
+public record Scaffnew(double gamma, double syncProbability, Stream downlink, Stream uplink)
+        implements TwoStreams, Method.OfGradients {
 
     /**
      * @param n workers
@@ -40,11 +39,6 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
     }
 
     @Override
-    public List<Stream> streams() {
-        return List.of(x, a);
-    }
-
-    @Override
     public double localSteps() {
         return 1 / syncProbability;
     }
@@ -56,12 +50,12 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
-        Reader x = ends.down(this.x);
-        Writer a = ends.up(this.a);
-        double[] x0 = this.x.start();
-        LocalDescent descent = new LocalDescent(this.x.width());
-        double[] minusH = new double[this.x.width()];
-        double[] far = new double[this.x.width()];
+        Reader x = ends.down(downlink);
+        Writer a = ends.up(uplink);
+        double[] x0 = downlink.start();
+        LocalDescent descent = new LocalDescent(downlink.width());
+        double[] minusH = new double[downlink.width()];
+        double[] far = new double[downlink.width()];
         return (t, oracle) -> {
             for (int j = 0; j < minusH.length; j++) {
                 minusH[j] = syncProbability / gamma * (x0[j] - x.now()[j] - a.now()[j]);
@@ -74,10 +68,10 @@ public record Scaffnew(double gamma, double syncProbability, Stream x, Stream a)
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        double[] x0 = x.start();
-        Model model = new Model(ends, x);
-        double[] mean = new double[x.width()];
-        Memories memories = new Memories(ends, a, mean);
+        double[] x0 = downlink.start();
+        Model model = new Model(ends, downlink);
+        double[] mean = new double[downlink.width()];
+        Memories memories = new Memories(ends, uplink, mean);
         return ServerHalf.of(model::x, model::open, (t, responders) -> {
             memories.mean(responders);
             Vectors.subtract(x0, mean, model.x());

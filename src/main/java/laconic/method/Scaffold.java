@@ -90,11 +90,7 @@ public record Scaffold(Optimiser optimiser, int steps, double step, Stream x, St
                         int i = responders.workers()[r];
                         double weight = steps * step * responders.inverseProbabilities()[r];
                         ends.up(ci, i).newest().addTo(mean, weight);
-                        Vectors.axpy(
-                                weight,
-                                ends.down(Scaffold.this.c, Scaffold.this.c.copyOf(i))
-                                        .now(),
-                                mean);
+                        Vectors.axpy(weight, ends.down(this.c, this.c.copyOf(i)).now(), mean);
                     }
                     Vectors.divide(mean, responders.members().length);
                     descent.step(t, mean);
