@@ -3,29 +3,15 @@ package laconic.data;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import laconic.data.CellReader.Place;
 import laconic.data.Layout.Field;
 import laconic.data.ReadOptions.Decimal;
 import laconic.data.ReadOptions.Missing;
 
 /** Validates the feature and label columns of a CSV table, and reports the first invalid or ambiguous cell. */
-final class ColumnCheck {
+record ColumnCheck(TableSurvey table, Layout layout, ReadOptions reading) {
     /** This many lines below the first one may still be titles or units. */
     private static final int TOP = 3;
-
-    private final TableSurvey table;
-    private final Layout layout;
-    private final ReadOptions reading;
-    private final List<Field> used;
-
-    ColumnCheck(TableSurvey table, Layout layout, ReadOptions reading) {
-        this.table = table;
-        this.layout = layout;
-        this.reading = reading;
-        used = Stream.concat(layout.features().stream(), Stream.of(layout.label()))
-                .toList();
-    }
 
     private Column column(Field field) {
         return table.columns.get(field.at());
@@ -39,7 +25,7 @@ final class ColumnCheck {
     /** @throws DataException for the first mistake */
     void run() {
         checkTop();
-        for (Field field : used) {
+        for (Field field : layout.fields()) {
             Column column = column(field);
             boolean mixed = column.numbers > 0 && field != layout.label() && !field.declaredWords();
             if (column.words > 0 && (field.words() == null || mixed)) {
@@ -66,7 +52,7 @@ final class ColumnCheck {
             }
         }
         if (reading.missing() != Missing.LEAVE_OUT) {
-            used.stream()
+            layout.fields().stream()
                     .filter(field -> gap(field) != null)
                     .min(Comparator.comparingLong((Field field) -> gap(field).line())
                             .thenComparing(Field::at))
@@ -78,8 +64,9 @@ final class ColumnCheck {
 
     /** Refuses a line of titles or units, which has no number where all others have some. */
     private void checkTop() {
-        List<Field> numbers =
-                used.stream().filter(each -> column(each).numbers > 0).toList();
+        List<Field> numbers = layout.fields().stream()
+                .filter(each -> column(each).numbers > 0)
+                .toList();
         numbers.stream()
                 .filter(each -> column(each).word != null && column(each).word.line() <= table.firstLine + TOP)
                 .filter(each -> !layout.names().isEmpty() && numbers.size() > 1)
@@ -159,7 +146,7 @@ final class ColumnCheck {
     }
 
     private Field first(Function<Column, Place> place) {
-        return used.stream()
+        return layout.fields().stream()
                 .filter(field -> field.words() == null && place.apply(column(field)) != null)
                 .min(Comparator.comparingLong(
                         field -> place.apply(column(field)).line()))

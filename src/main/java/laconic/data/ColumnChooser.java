@@ -57,13 +57,8 @@ final class ColumnChooser {
                 .filter(i -> i != label)
                 .map(i -> field(i, words.contains(i)))
                 .toList();
-        return new Layout(
-                width,
-                names,
-                field(label, words.contains(label)),
-                specified >= 0 ? "as said" : usual >= 0 ? "by its name" : "the last column",
-                features,
-                named(leftOut));
+        String why = specified >= 0 ? "as said" : usual >= 0 ? "by its name" : "the last column";
+        return new Layout(width, names, field(label, words.contains(label)), why, features, named(leftOut));
     }
 
     private Field field(int column, boolean specified) {

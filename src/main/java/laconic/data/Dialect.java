@@ -44,12 +44,8 @@ record Dialect(char separator, Charset encoding) {
                     lines.stream().mapToInt(line -> count(line, separator)).toArray();
             for (int i = counts.length - 1; i >= 0; i--) {
                 int count = counts[i];
-                if (count > 0
-                        && 2
-                                        * Arrays.stream(counts)
-                                                .filter(each -> each == count)
-                                                .count()
-                                > counts.length) {
+                long alike = Arrays.stream(counts).filter(each -> each == count).count();
+                if (count > 0 && 2 * alike > counts.length) {
                     return separator;
                 }
                 some = count > 0 && some == 0 ? separator : some;

@@ -45,11 +45,10 @@ record Header(List<String> names, boolean skipped) {
         }
         if (first.size() == width || filled == width || emptyEnd && filled == width - 1) {
             if (specified == null ? guess(table) : specified) {
-                return new Header(
-                        IntStream.range(0, width)
-                                .mapToObj(i -> i < first.size() ? first.get(i) : "")
-                                .toList(),
-                        true);
+                List<String> names = IntStream.range(0, width)
+                        .mapToObj(i -> i < first.size() ? first.get(i) : "")
+                        .toList();
+                return new Header(names, true);
             }
             return new Header(commented(table, width), false);
         }

@@ -2,6 +2,7 @@ package laconic.data;
 
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * Which columns of a table are features, and which is the label.
@@ -43,18 +44,20 @@ record Layout(
      */
     Layout in(TableSurvey table, List<String> others) {
         if (!names.isEmpty() && !others.isEmpty() && !names.equals(others)) {
-            return new Layout(
-                    table.columns.size(),
-                    others,
-                    label.in(table, others),
-                    why,
-                    features.stream().map(each -> each.in(table, others)).toList(),
-                    leftOut);
+            Field movedLabel = label.in(table, others);
+            List<Field> moved =
+                    features.stream().map(each -> each.in(table, others)).toList();
+            return new Layout(table.columns.size(), others, movedLabel, why, moved, leftOut);
         }
         if (table.columns.size() != width) {
             throw new DataException(table.file + " has " + table.columns.size() + " columns; " + width
                     + " are needed, as in the training data");
         }
         return this;
+    }
+
+    /** The features, then the label. */
+    List<Field> fields() {
+        return Stream.concat(features.stream(), Stream.of(label)).toList();
     }
 }

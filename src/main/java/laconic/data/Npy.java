@@ -15,7 +15,6 @@ import java.util.Optional;
 import java.util.function.ToDoubleFunction;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.LongStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 
@@ -55,6 +54,8 @@ final class Npy {
     private final boolean transposed;
     private final long[] shape;
     private final int offset;
+    private final int rows;
+    private final int columns;
 
     private Npy(ZipFile zip, ZipEntry entry, String header, int offset) {
         this.zip = zip;
@@ -69,8 +70,8 @@ final class Npy {
                 .filter(size -> !size.isEmpty())
                 .mapToLong(Long::parseLong)
                 .toArray();
-        Math.toIntExact(rowsAnnounced());
-        Math.toIntExact(Arrays.stream(shape).skip(1).reduce(1, Math::multiplyExact));
+        rows = Math.toIntExact(shape.length == 0 ? 1 : shape[0]);
+        columns = Math.toIntExact(Arrays.stream(shape).skip(1).reduce(1, Math::multiplyExact));
     }
 
     private static Pattern key(String name, String value) {
@@ -112,16 +113,12 @@ final class Npy {
         return entry.getName().replaceFirst("\\.npy$", "");
     }
 
-    private long rowsAnnounced() {
-        return shape.length == 0 ? 1 : shape[0];
-    }
-
     int rows() {
-        return (int) rowsAnnounced();
+        return rows;
     }
 
     int columns() {
-        return (int) LongStream.of(shape).skip(1).reduce(1, (a, b) -> a * b);
+        return columns;
     }
 
     boolean hasNumbers() {

@@ -6,7 +6,6 @@ import java.io.Reader;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import laconic.objective.Samples;
@@ -90,21 +89,21 @@ public record SampleFile(
 
     private static SampleFile read(Path file, ReadOptions reading, SampleFile first) {
         String label = reading.label();
-        byte[] head = head(file);
-        if (head.length > 1 && head[0] == 0 && head[1] == 0) {
+        String head = head(file);
+        if (head.startsWith("\0\0")) {
             refuseTable(file, reading);
             refuse(file, label, "IDX files have their labels in a file beside them");
             return new SampleFile(Idx.read(file), "IDX", 0);
         }
-        String foreign = UnsupportedFormats.name(new String(head, StandardCharsets.ISO_8859_1));
+        String foreign = UnsupportedFormats.name(head);
         if (foreign != null) {
             throw new DataException(file + " is " + foreign);
         }
-        if (starts(head, "PK\u0003\u0004")) {
+        if (head.startsWith("PK\u0003\u0004")) {
             refuseTable(file, reading);
             return Npz.read(file, reading.features(), label, first);
         }
-        if (starts(head, "\u0093NUMPY")) {
+        if (head.startsWith("\u0093NUMPY")) {
             throw new DataException(file + " is a single array; numpy.savez(file, X=…, y=…) keeps features and labels");
         }
         Charset encoding = reading.encoding() == null ? StandardCharsets.UTF_8 : reading.encoding();
@@ -130,12 +129,9 @@ public record SampleFile(
         }
         refuseTable(file, reading);
         refuse(file, label, "the labels of LIBSVM's format begin the lines");
-        LibSvmParser parser = LibSvmParser.parse(
-                file,
-                first == null
-                        ? count(file, reading.features())
-                        : first.samples.rows().dimension(),
-                first == null ? LibSvmParser.ANY : first.firstIndex);
+        LibSvmParser parser = first == null
+                ? LibSvmParser.parse(file, count(file, reading.features()), LibSvmParser.ANY)
+                : LibSvmParser.parse(file, first.samples.rows().dimension(), first.firstIndex);
         Samples samples = parser.finish();
         return new SampleFile(samples, "LIBSVM, indices from " + parser.firstIndex(), parser.firstIndex());
     }
@@ -164,9 +160,9 @@ public record SampleFile(
     }
 
     /** The first bytes, unpacked. */
-    private static byte[] head(Path file) {
+    private static String head(Path file) {
         try (InputStream in = DataFile.open(file, NEEDED)) {
-            return in.readNBytes(MAGIC);
+            return new String(in.readNBytes(MAGIC), StandardCharsets.ISO_8859_1);
         } catch (IOException e) {
             throw DataFile.explain(file, NEEDED, "at its beginning", e);
         }
@@ -184,10 +180,5 @@ public record SampleFile(
         } catch (IOException e) {
             throw DataFile.explain(file, NEEDED, "at its beginning", e);
         }
-    }
-
-    private static boolean starts(byte[] head, String magic) {
-        byte[] bytes = magic.getBytes(StandardCharsets.ISO_8859_1);
-        return head.length >= bytes.length && Arrays.equals(head, 0, bytes.length, bytes, 0, bytes.length);
     }
 }

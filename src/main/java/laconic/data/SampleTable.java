@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import laconic.data.CellReader.Place;
 import laconic.data.Layout.Field;
 import laconic.data.ReadOptions.Missing;
@@ -54,8 +53,7 @@ final class SampleTable extends CellReader {
         this.decimal = decimal;
         this.begin = begin;
         anyWord = missing == Missing.WORD;
-        fields = Stream.concat(layout.features().stream(), Stream.of(layout.label()))
-                .toList();
+        fields = layout.fields();
         places = new int[table.columns.size()];
         Arrays.fill(places, -1);
         words = new Vocabulary[fields.size()];
@@ -257,13 +255,8 @@ final class SampleTable extends CellReader {
             found.add(new Field(
                     field.at(), field.name(), words[i] == null ? null : words[i].sorted(), field.declaredWords()));
         }
-        return new Layout(
-                layout.width(),
-                layout.names(),
-                found.get(words.length - 1),
-                layout.why(),
-                found.subList(0, words.length - 1),
-                layout.leftOut());
+        Field label = found.remove(words.length - 1);
+        return new Layout(layout.width(), layout.names(), label, layout.why(), found, layout.leftOut());
     }
 
     /** How many samples were left out because they lack a value. */

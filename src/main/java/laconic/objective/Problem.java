@@ -130,13 +130,8 @@ public final class Problem {
      * @param notes warnings about the data, one sentence each: what makes training slow, or its result meaningless
      */
     public Problem ofData(List<String> labels, List<String> features, List<String> notes) {
-        return new Problem(
-                type,
-                locals,
-                weights,
-                starts,
-                accuracy,
-                new Data(List.copyOf(labels), List.copyOf(features), List.copyOf(notes)));
+        Data described = new Data(List.copyOf(labels), List.copyOf(features), List.copyOf(notes));
+        return new Problem(type, locals, weights, starts, accuracy, described);
     }
 
     /** The same problem for another thread: it shares the data and no buffer. */

@@ -215,10 +215,9 @@ public final class MixingMatrix implements Mixing {
         OjAlgoUtils.limitThreadsTo(1);
         Eigenvalue<Double> decomposition = Eigenvalue.R064.make(w.length, true);
         decomposition.decompose(R064Store.FACTORY.copy(org.ojalgo.structure.Access2D.wrap(w)));
-        double[] values = decomposition.getEigenvalues().stream()
+        return decomposition.getEigenvalues().stream()
                 .mapToDouble(c -> c.getReal())
+                .sorted()
                 .toArray();
-        Arrays.sort(values);
-        return values;
     }
 }

@@ -113,12 +113,9 @@ public final class ParticipationCsv implements Closeable {
         for (int k = 1; k < lines.size(); k++) {
             String[] cells = lines.get(k).split(",", -1);
             try {
-                rounds.put(
-                        Long.parseLong(cells[0]),
-                        new Round(
-                                numbers(cells[1]),
-                                Arrays.stream(numbers(cells[2])).boxed().toList(),
-                                Arrays.stream(numbers(cells[3])).boxed().toList()));
+                int[] responders =
+                        numbers(cells[1]).stream().mapToInt(Integer::intValue).toArray();
+                rounds.put(Long.parseLong(cells[0]), new Round(responders, numbers(cells[2]), numbers(cells[3])));
             } catch (NumberFormatException | ArrayIndexOutOfBoundsException e) {
                 throw new InvalidRunException(file + ", line " + (k + 1) + " is not a row of " + HEADER);
             }
@@ -126,9 +123,9 @@ public final class ParticipationCsv implements Closeable {
         return rounds;
     }
 
-    private static int[] numbers(String cell) {
+    private static List<Integer> numbers(String cell) {
         return cell.isEmpty()
-                ? new int[0]
-                : Arrays.stream(cell.split(" ")).mapToInt(Integer::parseInt).toArray();
+                ? List.of()
+                : Arrays.stream(cell.split(" ")).map(Integer::valueOf).toList();
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -59,19 +60,14 @@ public record Run(
 
     /** The values of a standard, problem-specific or derived column. */
     public double[] column(String key) {
-        Column column = Column.of(key);
-        IntStream all = IntStream.range(0, rows());
-        if (key.equals(TOTAL_BITS)) {
-            return all.mapToDouble(this::totalBits).toArray();
-        }
-        if (key.equals(BITS_PER_WORKER)) {
-            return all.mapToDouble(row -> totalBits(row) / number("workers")).toArray();
-        }
-        if (key.equals(EPOCHS)) {
-            return all.mapToDouble(row -> rounds.get(row).round() * number("epochs_per_round"))
-                    .toArray();
-        }
-        return column == null ? rounds.stream().mapToDouble(row -> row.get(key)).toArray() : column(column);
+        ToDoubleFunction<Row> value =
+                switch (key) {
+                    case TOTAL_BITS -> Row::totalBits;
+                    case BITS_PER_WORKER -> row -> row.totalBits() / number("workers");
+                    case EPOCHS -> row -> row.round() * number("epochs_per_round");
+                    default -> row -> row.get(key);
+                };
+        return rounds.stream().mapToDouble(value).toArray();
     }
 
     /** The names of the problem-specific columns. */

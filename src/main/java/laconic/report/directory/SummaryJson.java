@@ -1,5 +1,6 @@
 package laconic.report.directory;
 
+import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
@@ -79,10 +80,8 @@ public final class SummaryJson {
         try {
             fields = JSON.readValue(Files.readAllBytes(file), new TypeReference<LinkedHashMap<String, Object>>() {});
         } catch (JsonProcessingException broken) {
-            String line = broken.getLocation() == null
-                    ? ""
-                    : ", line " + broken.getLocation().getLineNr() + ", column "
-                            + broken.getLocation().getColumnNr();
+            JsonLocation at = broken.getLocation();
+            String line = at == null ? "" : ", line " + at.getLineNr() + ", column " + at.getColumnNr();
             throw new InvalidRunException(file + line + ": not a JSON object: "
                     + broken.getOriginalMessage().lines().findFirst().orElse(""));
         }

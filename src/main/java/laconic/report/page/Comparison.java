@@ -94,11 +94,11 @@ public final class Comparison {
         List<String> labels = labels(runs);
         StringBuilder experiments = new StringBuilder();
         for (int i = 0; i < runs.size(); i++) {
-            experiments.append(Tables.experiment(labels.get(i), runs.get(i).experiment(), false));
+            experiments.append(Tables.experiment(labels.get(i), runs.get(i).experiment()));
         }
         String body = head
                 + "<section id=\"explorer\" aria-label=\"Convergence\"></section>\n"
-                + Tables.noScript()
+                + Tables.NO_SCRIPT
                 + (remark(runs).isEmpty() ? "" : "<p class=\"note\">" + escape(remark(runs)) + "</p>\n")
                 + Tables.targets(runs, labels)
                 + runTable(runs, labels)

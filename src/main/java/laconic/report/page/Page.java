@@ -149,34 +149,24 @@ public final class Page {
             json.writeObjectFieldStart("columns");
             for (Column column : Column.ALL) {
                 boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
-                writeColumn(
-                        json,
-                        column.key(),
-                        column.label(),
-                        plain ? new Plot.Axis(column.label(), false) : axis(column.key()));
+                Plot.Axis axis = plain ? new Plot.Axis(column.label(), false) : axis(column.key());
+                writeColumn(json, column.key(), column.label(), axis);
             }
-            for (String name : further(runs).toList()) {
-                writeColumn(json, name, axis(name).label(), axis(name));
-            }
-            for (String name : List.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS)) {
+            Stream<String> derived = Stream.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS);
+            for (String name : Stream.concat(further(runs), derived).toList()) {
                 writeColumn(json, name, axis(name).label(), axis(name));
             }
             json.writeEndObject();
             json.writeStringField("first", first);
-            json.writeFieldName("markers");
-            json.writePOJO(CurveStyle.MARKERS);
-            json.writeFieldName("dashes");
-            json.writePOJO(CurveStyle.DASHES);
-            json.writeFieldName("plots");
-            json.writeStartArray();
+            json.writePOJOField("markers", CurveStyle.MARKERS);
+            json.writePOJOField("dashes", CurveStyle.DASHES);
+            json.writeArrayFieldStart("plots");
             for (Plot plot : plots) {
                 writePlot(json, plot);
             }
             json.writeEndArray();
-            json.writeFieldName("x");
-            json.writePOJO(xAxes(runs));
-            json.writeFieldName("y");
-            json.writePOJO(yAxes(runs));
+            json.writePOJOField("x", xAxes(runs));
+            json.writePOJOField("y", yAxes(runs));
             json.writeArrayFieldStart("runs");
             for (int i = 0; i < runs.size(); i++) {
                 writeRun(json, runs.get(i), labels.get(i), selected.get(i));
@@ -186,8 +176,7 @@ public final class Page {
             for (SeedGroup group : SeedGroup.of(runs)) {
                 json.writeStartObject();
                 json.writeStringField("label", group.label());
-                json.writeFieldName("members");
-                json.writePOJO(group.members());
+                json.writePOJOField("members", group.members());
                 json.writeNumberField("style", group.style().number());
                 json.writeEndObject();
             }

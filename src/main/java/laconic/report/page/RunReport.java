@@ -34,7 +34,7 @@ public final class RunReport {
                 + loops.sections()
                 + "<section id=\"explorer\" aria-label=\"Convergence\""
                 + (loops.isEmpty() || isEvaluated(run) ? "" : " hidden") + "></section>\n"
-                + Tables.noScript()
+                + Tables.NO_SCRIPT
                 + (run.hasScript()
                         ? ""
                         : Tables.targets(runs, List.of(run.name()))
@@ -46,7 +46,7 @@ public final class RunReport {
                 + "</section>\n"
                 + peers(run)
                 + summary(run)
-                + Tables.experiment("Experiment", run.experiment(), false)
+                + Tables.experiment("Experiment", run.experiment())
                 + "</main>\n";
         Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
     }
@@ -190,9 +190,7 @@ public final class RunReport {
             return "";
         }
         StringBuilder html = new StringBuilder("<aside class=\"warnings\"><h2>Please note</h2>\n<ul>\n");
-        run.warnings()
-                .forEach(
-                        sentence -> html.append("<li>").append(escape(sentence)).append("</li>\n"));
+        run.warnings().forEach(sentence -> html.append("<li>" + escape(sentence) + "</li>\n"));
         return html.append("</ul></aside>\n").toString();
     }
 

@@ -26,16 +26,14 @@ public final class Tables {
         return "<div><dt>%s</dt><dd>%s</dd></div>\n".formatted(escape(label), escape(value));
     }
 
-    static String noScript() {
-        return "<noscript><p class=\"note\">The charts need JavaScript; the tables below hold the numbers.</p>"
-                + "</noscript>\n";
-    }
+    static final String NO_SCRIPT =
+            "<noscript><p class=\"note\">The charts need JavaScript; the tables below hold the numbers.</p>"
+                    + "</noscript>\n";
 
-    static String experiment(String title, String text, boolean open) {
+    static String experiment(String title, String text) {
         return text.isBlank()
                 ? ""
-                : "<details%s><summary>%s</summary>\n<pre>%s</pre></details>\n"
-                        .formatted(open ? " open" : "", escape(title), escape(text));
+                : "<details><summary>%s</summary>\n<pre>%s</pre></details>\n".formatted(escape(title), escape(text));
     }
 
     /**
@@ -77,9 +75,8 @@ public final class Tables {
             html.append("<th colspan=\"%d\" class=\"group\">gap ≤ %s</th>".formatted(timed ? 3 : 2, target));
         }
         html.append("</tr>\n<tr>");
-        for (int i = 0; i < TARGETS.size(); i++) {
-            html.append("<th class=\"group\">rounds</th><th>total bits</th>" + (timed ? "<th>time</th>" : ""));
-        }
+        String heads = "<th class=\"group\">rounds</th><th>total bits</th>" + (timed ? "<th>time</th>" : "");
+        html.append(heads.repeat(TARGETS.size()));
         html.append("</tr></thead>\n<tbody>\n");
         List<List<String>> cells = new ArrayList<>();
         runs.forEach(run -> cells.add(new ArrayList<>()));

@@ -53,11 +53,8 @@ final class Latex {
                 plot.x().log() ? "log" : "normal",
                 plot.y().log() ? "log" : "normal",
                 across.zero()
-                        ? String.format(
-                                Locale.ROOT,
-                                " xmin=%s, extra x ticks={%s}, extra x tick labels={0},",
-                                NumberText.number(zero, 7),
-                                NumberText.number(zero, 7))
+                        ? " xmin=%1$s, extra x ticks={%1$s}, extra x tick labels={0},"
+                                .formatted(NumberText.number(zero, 7))
                         : ""));
         for (int c = 0; c < plot.curves().size(); c++) {
             Plot.Curve curve = plot.curves().get(c);
@@ -107,11 +104,7 @@ final class Latex {
                     && !(plot.x().log() && x[i] <= 0)
                     && !(plot.y().log() && y[i] <= 0);
             if (drawn) {
-                text.append('(')
-                        .append(NumberText.number(x[i], 7))
-                        .append(',')
-                        .append(NumberText.number(y[i], 7))
-                        .append(')');
+                text.append("(" + NumberText.number(x[i], 7) + "," + NumberText.number(y[i], 7) + ")");
             }
         }
     }

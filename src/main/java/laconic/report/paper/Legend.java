@@ -20,8 +20,6 @@ import laconic.report.page.SeedGroup;
  */
 public record Legend(List<Entry> entries) {
 
-    public static final Legend NONE = new Legend(List.of());
-
     private static final Pattern ENTRY = Pattern.compile("([^=]+)(?:=(.*?))?(#[0-9a-fA-F]{6})?");
 
     /**

@@ -40,6 +40,7 @@ public final class PaperTable {
         double factor = Math.pow(10, 3 * power);
         int costs = timed ? 3 : 2;
         boolean ends = missed || Double.isNaN(target);
+        Column last = gaps ? Column.GAP : Column.LOSS;
         String result = gaps ? "$f(x) - f^\\star$" : "$f(x)$";
         StringBuilder text = new StringBuilder("% \\usepackage{booktabs}\n")
                 .append(Latex.comment(SeedSpread.MEAN.caption(runs, (gaps && ends ? Column.GAP : Column.LOSS).key())))
@@ -47,7 +48,7 @@ public final class PaperTable {
         if (!Double.isNaN(target)) {
             text.append(" & \\multicolumn{" + costs + "}{@{\\quad}c" + (ends ? "" : "@{}") + "}{to " + result
                     + " $\\le "
-                    + power(target, 3) + "$}" + (ends ? " & at the end" : "") + " \\\\\n\\cmidrule(lr){2-" + (costs + 1)
+                    + power(target) + "$}" + (ends ? " & at the end" : "") + " \\\\\n\\cmidrule(lr){2-" + (costs + 1)
                     + "}" + (ends ? "\\cmidrule(l){" + (costs + 2) + "-" + (costs + 2) + "}" : "") + "\n");
         }
         text.append(" & rounds & " + List.of("bit", "kbit", "Mbit", "Gbit").get(power))
@@ -60,24 +61,16 @@ public final class PaperTable {
             text.append(Latex.escape(group.label()));
             if (reached == own.size()) {
                 text.append(cell(own, Column.ROUND, run -> run.column(Column.ROUND)[row(run, target)]))
-                        .append(cell(own, Column.UP_BITS, run -> run.totalBits(row(run, target)) / factor))
-                        .append(
-                                timed
-                                        ? cell(own, Column.TIME_S, run -> run.column(Column.TIME_S)[row(run, target)])
-                                        : "");
+                        .append(cell(own, Column.UP_BITS, run -> run.totalBits(row(run, target)) / factor));
+                if (timed) {
+                    text.append(cell(own, Column.TIME_S, run -> run.column(Column.TIME_S)[row(run, target)]));
+                }
             } else if (reached == 0) {
                 text.append(" & --".repeat(costs));
             } else {
                 text.append(" & \\multicolumn{" + costs + "}{@{\\quad}c}{" + reached + " of " + own.size() + " seeds}");
             }
-            text.append(
-                            ends
-                                    ? cell(
-                                            own,
-                                            gaps ? Column.GAP : Column.LOSS,
-                                            run -> run.last(gaps ? Column.GAP : Column.LOSS))
-                                    : "")
-                    .append(" \\\\\n");
+            text.append(ends ? cell(own, last, run -> run.last(last)) : "").append(" \\\\\n");
         }
         return text.append("\\bottomrule\n\\end{tabular}\n").toString();
     }
@@ -126,11 +119,11 @@ public final class PaperTable {
     }
 
     /** A number above 0, as a power of ten where it is far from 1. */
-    private static String power(double value, int digits) {
+    private static String power(double value) {
         int exponent = (int) Math.floor(Math.log10(value) + 1e-12);
-        String factor = NumberText.number(value / Math.pow(10, exponent), digits);
+        String factor = NumberText.number(value / Math.pow(10, exponent), DIGITS);
         return exponent >= -2 && exponent < 5
-                ? NumberText.number(value, digits)
+                ? NumberText.number(value, DIGITS)
                 : (factor.equals("1") ? "" : factor + " \\cdot ") + "10^{" + exponent + "}";
     }
 }

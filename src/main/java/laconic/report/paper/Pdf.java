@@ -82,12 +82,8 @@ record Pdf(Drawing drawing, PDFont font, PDPageContentStream out) {
         double after = begin + Typeface.width(text.text(), text.size());
         show(text, text.text(), begin, 0, text.size());
         if (!text.raised().isEmpty()) {
-            show(
-                    text,
-                    text.raised(),
-                    after,
-                    Drawing.Text.RAISED_BY * text.size(),
-                    Drawing.Text.RAISED_SIZE * text.size());
+            double above = Drawing.Text.RAISED_BY * text.size();
+            show(text, text.raised(), after, above, Drawing.Text.RAISED_SIZE * text.size());
         }
     }
 

@@ -12,8 +12,12 @@ import laconic.report.paper.Drawing.Path;
 import laconic.report.paper.Drawing.Shape;
 import laconic.report.paper.Drawing.Text;
 
-/** Lays out a plot as a vector drawing for print: legend, axes and curves, all scaled to the font size. */
-final class PlotLayout {
+/**
+ * Lays out a plot as a vector drawing for print: legend, axes and curves, all scaled to the font size.
+ *
+ * @param em the font size, the unit of all lengths
+ */
+record PlotLayout(Plot plot, double width, double height, double em, List<Shape> shapes) {
 
     private static final String INK = "#000000";
     private static final String GRID = "#dddddd";
@@ -26,24 +30,9 @@ final class PlotLayout {
     private static final double MARKER_SIZE = 0.27;
     private static final double FRAME = 1.45;
 
-    private final Plot plot;
-    private final double width;
-    private final double height;
-    /** The font size, the unit of all lengths. */
-    private final double em;
-
-    private final List<Shape> shapes = new ArrayList<>();
-
-    private PlotLayout(Plot plot, double width, double height, double em) {
-        this.plot = plot;
-        this.width = width;
-        this.height = height;
-        this.em = em;
-    }
-
     /** Lays out a plot. Width, height and font size are in points of 1/72 inch. */
     static Drawing of(Plot plot, double width, double height, double size) {
-        return new PlotLayout(plot, width, height, size).drawing();
+        return new PlotLayout(plot, width, height, size, new ArrayList<>()).drawing();
     }
 
     private Drawing drawing() {
@@ -114,14 +103,8 @@ final class PlotLayout {
             y = (1.1 + 1.25 * (c / columns)) * em;
             shapes.add(line(new double[] {x, x + 2.4 * em}, new double[] {y - 0.3 * em, y - 0.3 * em}, plot.style(c)));
             marker(x + 1.2 * em, y - 0.3 * em, plot.style(c));
-            shapes.add(new Text(
-                    x + 2.8 * em,
-                    y,
-                    Anchor.START,
-                    0.9 * em,
-                    plot.curves().get(c).label(),
-                    "",
-                    false));
+            String label = plot.curves().get(c).label();
+            shapes.add(new Text(x + 2.8 * em, y, Anchor.START, 0.9 * em, label, "", false));
         }
         return y;
     }
@@ -255,17 +238,9 @@ final class PlotLayout {
     }
 
     private static Path polygon(double x, double y, CurveStyle style, double size, String colour) {
-        return new Path(
-                Arrays.stream(style.marker())
-                        .mapToDouble(at -> x + size * at[0])
-                        .toArray(),
-                Arrays.stream(style.marker())
-                        .mapToDouble(at -> y + size * at[1])
-                        .toArray(),
-                true,
-                colour,
-                1,
-                0,
-                new double[] {});
+        double[][] corners = style.marker();
+        double[] xs = Arrays.stream(corners).mapToDouble(at -> x + size * at[0]).toArray();
+        double[] ys = Arrays.stream(corners).mapToDouble(at -> y + size * at[1]).toArray();
+        return new Path(xs, ys, true, colour, 1, 0, new double[] {});
     }
 }

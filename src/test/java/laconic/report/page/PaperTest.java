@@ -52,17 +52,17 @@ class PaperTest {
         }
         // Diana's logarithms are -2.1, -2 and -1.9: with Student's t of 4.303 the interval is -2 +- 4.303 * 0.1 /
         // sqrt(3).
-        assertThat(PaperTable.of(runs, Legend.NONE).lines().filter(line -> line.contains("&")))
+        assertThat(PaperTable.of(runs, new Legend(List.of())).lines().filter(line -> line.contains("&")))
                 .containsExactly(
                         " & \\multicolumn{2}{@{\\quad}c}{to $f(x) - f^\\star$ $\\le 10^{-4}$} & at the end \\\\",
                         " & rounds & bit & $f(x) - f^\\star$ \\\\",
                         "gd & $4$ & $480$ & $1.00 \\cdot 10^{-6}$ \\\\",
                         "ef21 & \\multicolumn{2}{@{\\quad}c}{2 of 3 seeds} & $5.85\\ [0.0029, 12000] \\cdot 10^{-6}$ \\\\",
                         "diana & -- & -- & $0.0100\\ [0.0056, 0.018]$ \\\\");
-        assertThat(PaperTable.of(runs, Legend.NONE))
+        assertThat(PaperTable.of(runs, new Legend(List.of())))
                 .contains(
                         "% \\caption{Means over 3 seeds (geometric for $f(x) - f^\\star$) with confidence intervals of 95 \\%.}");
-        assertThat(PaperTable.of(List.of(run("gd", 1, 1, "rounds = 6")), Legend.NONE))
+        assertThat(PaperTable.of(List.of(run("gd", 1, 1, "rounds = 6")), new Legend(List.of())))
                 .contains("gd & $6$ & $720$ & $1.00 \\cdot 10^{-6}$");
     }
 
@@ -143,7 +143,7 @@ class PaperTest {
     void curvesBeginAtRoundZeroAndEndWithTheRun() throws IOException {
         Run longer = run("gd", 1, 1, "");
         Run shorter = new Run("agd", "agd", 1, longer.rounds().subList(0, 2), Map.of(), "");
-        FigureFile figure = new FigureFile("gap", "total-bits", SeedSpread.MEAN, Legend.NONE, 200, 150, 8);
+        FigureFile figure = new FigureFile("gap", "total-bits", SeedSpread.MEAN, new Legend(List.of()), 200, 150, 8);
         Path csv = directory.resolve("a.csv");
         figure.write(List.of(longer, shorter), csv);
         assertThat(Files.readAllLines(csv)).contains("\"gd\",0,1", "\"gd\",720,1e-6", "\"agd\",0,1", "\"agd\",120,0.1");
