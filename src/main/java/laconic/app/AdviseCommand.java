@@ -167,16 +167,13 @@ final class AdviseCommand extends Subcommand {
                     candidates.get(i),
                     probes.get(i),
                     costs.get(i),
-                    new Forecast(probes.get(i), costs.get(i), link, loss),
+                    Forecast.of(probes.get(i), costs.get(i), link, loss),
                     Forecast.atMost(probes.get(i), costs.get(i), link, loss)));
         }
-        Forecast dense = ranked.get(
-                        probing(candidates.get(0))
-                                        .text()
-                                        .equals(probing(Candidate.dense(file)).text())
-                                ? 0
-                                : 1)
-                .forecast;
+        boolean ownIsDense = probing(candidates.get(0))
+                .text()
+                .equals(probing(Candidate.dense(file)).text());
+        Forecast dense = ranked.get(ownIsDense ? 0 : 1).forecast;
         ranked.sort(Comparator.comparingDouble(each -> each.forecast.seconds()));
         PrintWriter out = out();
         if (json) {

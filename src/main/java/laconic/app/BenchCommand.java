@@ -25,7 +25,6 @@ final class BenchCommand extends Subcommand {
     private static final List<String> NAMES =
             List.of("kernels", "wire", "rounds", "process", "large", "peers", "split");
     private static final int DIMENSION = 1_000_000;
-    private static final int REPEATS = 3;
 
     @Parameters(
             arity = "0..*",
@@ -78,7 +77,7 @@ final class BenchCommand extends Subcommand {
                 case "peers" -> PeersBench.run(Main.class, dimensions, json, System.out);
                 case "split" -> SplitBench.run(json, System.out);
                 case "process" -> ProcessBench.run(d, json, System.out);
-                default -> new RoundsBench(data, seconds, REPEATS).run(json, out);
+                default -> new RoundsBench(data, seconds).run(json, out);
             }
         }
         return ExitCodes.DONE;

@@ -87,14 +87,9 @@ final class FigureOptions {
             throw new BadInputException("--figure " + axes + " is not of the form Y:X, such as gap:total-bits");
         }
         double wide = length("--width", width);
-        FigureFile figure = new FigureFile(
-                both[0],
-                both[1],
-                band,
-                legend(),
-                wide,
-                height == null ? FLATTER * wide : length("--height", height),
-                length("--font-size", letters));
+        Legend labels = legend();
+        double high = height == null ? FLATTER * wide : length("--height", height);
+        FigureFile figure = new FigureFile(both[0], both[1], band, labels, wide, high, length("--font-size", letters));
         try {
             figure.write(runs, file);
             return figure.caption(runs);

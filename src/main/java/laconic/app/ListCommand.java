@@ -81,14 +81,13 @@ final class ListCommand extends Subcommand {
     }
 
     private static Catalogue.Section section(String name) {
-        return Arrays.stream(Catalogue.Section.values())
-                .filter(section -> name(section).equals(name))
-                .findFirst()
-                .orElseThrow(() -> new BadInputException("list " + name + " is not allowed; it must be one of "
-                        + Arrays.stream(Catalogue.Section.values())
-                                .map(ListCommand::name)
-                                .collect(Collectors.joining(", "))
-                        + ", " + CLAIMS));
+        List<String> all =
+                Arrays.stream(Catalogue.Section.values()).map(ListCommand::name).toList();
+        if (!all.contains(name)) {
+            throw new BadInputException(
+                    "list " + name + " is not allowed; it must be one of " + String.join(", ", all) + ", " + CLAIMS);
+        }
+        return Catalogue.Section.values()[all.indexOf(name)];
     }
 
     private static String name(Catalogue.Section section) {
@@ -123,10 +122,7 @@ final class ListCommand extends Subcommand {
         String indent = " ".repeat(width + 4);
         StringBuilder text = new StringBuilder(name(section).toUpperCase(Locale.ROOT)).append('\n');
         for (Entry<?> entry : entries) {
-            text.append("  ")
-                    .append(entry.name())
-                    .append(" ".repeat(width + 2 - entry.name().length()));
-            text.append(entry.summary()).append('\n');
+            text.append(("  %-" + width + "s  %s\n").formatted(entry.name(), entry.summary()));
             if (!entry.source().isEmpty()) {
                 text.append(indent).append(entry.source()).append('\n');
             }

@@ -116,15 +116,7 @@ final class SweepCommand extends Subcommand {
     static final class UsualCriteria implements Iterable<String> {
         @Override
         public Iterator<String> iterator() {
-            return Stream.of(
-                            RankingMetric.BITS,
-                            RankingMetric.ROUNDS,
-                            RankingMetric.SECONDS,
-                            RankingMetric.GAP,
-                            RankingMetric.LOSS,
-                            RankingMetric.ACCURACY,
-                            RankingMetric.CONSENSUS)
-                    .map(RankingMetric::name)
+            return List.of("bits", "rounds", "seconds", "gap", "loss", "accuracy", "consensus")
                     .iterator();
         }
     }
@@ -272,9 +264,8 @@ final class SweepCommand extends Subcommand {
     }
 
     private void printNotice(String line) {
-        PrintWriter err = err();
-        err.println(line);
-        err.flush();
+        err().println(line);
+        err().flush();
     }
 
     private String line(RunOutcome outcome) {
@@ -327,14 +318,8 @@ final class SweepCommand extends Subcommand {
         String caption = figure.write(runs, folder.file("figure.pdf"));
         Files.writeString(folder.file("table.tex"), PaperTable.of(runs, figure.legend()));
         Path page = folder.file("sweep.html");
-        SweepPage.write(
-                folder.path().getFileName().toString(),
-                result.sentences(),
-                result.heads(),
-                result.lines(),
-                result.plots(),
-                runs,
-                page);
+        String title = folder.path().getFileName().toString();
+        SweepPage.write(title, result.sentences(), result.heads(), result.lines(), result.plots(), runs, page);
         if (!json) {
             out.println("page: " + page + ", with figure.pdf and table.tex beside it");
             if (!caption.isEmpty()) {

@@ -15,15 +15,16 @@ public record Combination(Map<String, String> values, List<RunOutcome> runs) {
     /** Groups runs into combinations, in order of first appearance. */
     public static List<Combination> of(List<RunOutcome> runs) {
         Map<Map<String, String>, List<RunOutcome>> grouped = runs.stream()
-                .collect(Collectors.groupingBy(run -> without(run.values()), LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        run -> without(run.values(), SEED), LinkedHashMap::new, Collectors.toList()));
         return grouped.entrySet().stream()
                 .map(each -> new Combination(each.getKey(), each.getValue()))
                 .toList();
     }
 
-    private static Map<String, String> without(Map<String, String> values) {
+    static Map<String, String> without(Map<String, String> values, String key) {
         Map<String, String> rest = new LinkedHashMap<>(values);
-        rest.remove(SEED);
+        rest.remove(key);
         return rest;
     }
 

@@ -23,10 +23,9 @@ public final class Cores {
         ExecutorService cores = Executors.newFixedThreadPool(
                 Math.min(work.size(), Runtime.getRuntime().availableProcessors()));
         try {
-            List<Future<R>> futures = new ArrayList<>();
-            for (T each : work) {
-                futures.add(cores.submit(() -> function.apply(each)));
-            }
+            List<Future<R>> futures = work.stream()
+                    .map(each -> cores.<R>submit(() -> function.apply(each)))
+                    .toList();
             List<R> results = new ArrayList<>();
             for (Future<R> future : futures) {
                 results.add(future.get());

@@ -25,8 +25,22 @@ import laconic.report.JsonLine;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
 
-/** Simulates one experiment with many seeds and checks every invariant in each run. */
-public final class SeedSweep {
+/**
+ * Simulates one experiment with many seeds and checks every invariant in each run.
+ *
+ * @param reader reads the experiment with more overrides
+ * @param arguments name that experiment on a command line
+ * @param swarm whether each seed draws its experiment's size, network and faults
+ */
+public record SeedSweep(
+        Function<List<String>, Experiment> reader,
+        String arguments,
+        SeedRange seeds,
+        boolean allMethods,
+        boolean swarm,
+        boolean quiet,
+        boolean json,
+        PrintWriter out) {
 
     private static final int SHOWN_PER_RUN = 5;
 
@@ -45,42 +59,6 @@ public final class SeedSweep {
      */
     private record Variant(String name, List<String> base, List<String> fixed) {}
 
-    /** Whether a failure is still to be shrunk. Only the first one is. */
-    private boolean shrinks = true;
-
-    private final Function<List<String>, Experiment> reader;
-    private final String arguments;
-    private final SeedRange seeds;
-    private final boolean allMethods;
-    private final boolean swarm;
-    private final boolean quiet;
-    private final boolean json;
-    private final PrintWriter out;
-
-    /**
-     * @param reader reads the experiment with more overrides
-     * @param arguments name that experiment on a command line
-     * @param swarm whether each seed draws its experiment's size, network and faults
-     */
-    public SeedSweep(
-            Function<List<String>, Experiment> reader,
-            String arguments,
-            SeedRange seeds,
-            boolean allMethods,
-            boolean swarm,
-            boolean quiet,
-            boolean json,
-            PrintWriter out) {
-        this.reader = reader;
-        this.arguments = arguments;
-        this.seeds = seeds;
-        this.allMethods = allMethods;
-        this.swarm = swarm;
-        this.quiet = quiet || json;
-        this.json = json;
-        this.out = out;
-    }
-
     /** Runs all seeds, as many at once as there are processors. Returns whether all invariants held. */
     public boolean run() throws IOException {
         long started = System.nanoTime();
@@ -94,12 +72,12 @@ public final class SeedSweep {
                     .toList();
             long variantViolations = 0;
             for (Found each : found) {
+                printResult(each, variant, violations + variantViolations == 0);
                 variantViolations += each.violations.size();
-                printResult(each, variant);
             }
             violations += variantViolations;
             runs += found.size();
-            if (!quiet && allMethods) {
+            if (!quiet && !json && allMethods) {
                 out.println(found.get(0).method + ": " + variantViolations + " violations");
             }
             out.flush();
@@ -112,14 +90,11 @@ public final class SeedSweep {
             object.put("runs_per_minute", rate);
             out.println(JsonLine.of(object));
         } else {
-            out.println(String.format(
-                    Locale.ROOT,
-                    "%d run%s, %d violation%s, %.0f runs a minute",
-                    runs,
-                    runs == 1 ? "" : "s",
-                    violations,
-                    violations == 1 ? "" : "s",
-                    rate));
+            String counts = runs
+                    + (runs == 1 ? " run, " : " runs, ")
+                    + violations
+                    + (violations == 1 ? " violation" : " violations");
+            out.println(counts + String.format(Locale.ROOT, ", %.0f runs a minute", rate));
         }
         return violations == 0;
     }
@@ -223,7 +198,7 @@ public final class SeedSweep {
         return found;
     }
 
-    private void printResult(Found found, Variant variant) throws IOException {
+    private void printResult(Found found, Variant variant, boolean isFirstFailure) throws IOException {
         if (json) {
             if (!found.violations.isEmpty()) {
                 Map<String, Object> object = new LinkedHashMap<>();
@@ -244,8 +219,7 @@ public final class SeedSweep {
         }
         if (shown > 0) {
             out.println("again: " + command(found.seed, variant));
-            if (shrinks && !quiet) {
-                shrinks = false;
+            if (isFirstFailure && !quiet) {
                 shrink(found);
             }
         }

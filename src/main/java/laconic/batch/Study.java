@@ -245,13 +245,12 @@ public final class Study {
 
     /** The validation result of one combination; null if it was not run. */
     public Combination validation(Combination best, List<RunOutcome> outcomes) {
-        return Combination.of(outcomes.stream()
-                        .filter(each -> isOther(each.values().get(Combination.SEED)))
-                        .toList())
-                .stream()
-                .filter(each -> each.values().equals(best.values()))
-                .findFirst()
-                .orElse(null);
+        List<RunOutcome> runs = outcomes.stream()
+                .filter(each -> isOther(each.values().get(Combination.SEED)))
+                .filter(each ->
+                        Combination.without(each.values(), Combination.SEED).equals(best.values()))
+                .toList();
+        return runs.isEmpty() ? null : Combination.of(runs).get(0);
     }
 
     private boolean allowed(Map<String, String> values) {

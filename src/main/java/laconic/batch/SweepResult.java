@@ -196,15 +196,12 @@ public final class SweepResult {
                 object.put("runs", combination.runs().size());
                 object.put("diverged", combination.diverged());
                 object.put("met", combination.reachedGap());
-                object.put("rounds", known(combination.of(RankingMetric.ROUNDS)));
-                object.put("loss", known(combination.of(RankingMetric.LOSS)));
-                object.put("gap", known(combination.of(RankingMetric.GAP)));
-                object.put("accuracy", known(combination.of(RankingMetric.ACCURACY)));
-                object.put("consensus_distance", known(combination.of(RankingMetric.CONSENSUS)));
-                object.put("total_bits", known(combination.of(RankingMetric.BITS)));
-                object.put("time_s", known(combination.of(RankingMetric.SECONDS)));
-                if (!RankingMetric.USUAL.contains(by)) {
-                    object.put(by.column(), known(combination.of(by)));
+                for (RankingMetric metric : Stream.concat(RankingMetric.USUAL.stream(), Stream.of(by))
+                        .toList()) {
+                    double value = combination.of(metric);
+                    object.put(
+                            metric.equals(RankingMetric.ROUNDS) ? metric.name() : metric.column(),
+                            Double.isFinite(value) ? value : null);
                 }
                 object.put(
                         "digests",
@@ -220,10 +217,6 @@ public final class SweepResult {
             }
         }
         return objects;
-    }
-
-    private static Double known(double value) {
-        return Double.isFinite(value) ? value : null;
     }
 
     /** The best runs of each configuration by its name, the best configuration first. */
@@ -257,14 +250,9 @@ public final class SweepResult {
                         ? (by.equals(RankingMetric.BITS) ? "total bits" : by.name()) + " to a gap of "
                                 + Decimal.exact(gap)
                         : by.toString();
-                plots.add(new Plot(
-                        result + " against " + key,
-                        new Plot.Axis(key, true),
-                        new Plot.Axis(
-                                result,
-                                by.name().contains("bits") ? "bit" : by.equals(RankingMetric.SECONDS) ? "s" : "",
-                                !by.highest()),
-                        curves));
+                String unit = by.name().contains("bits") ? "bit" : by.equals(RankingMetric.SECONDS) ? "s" : "";
+                Plot.Axis y = new Plot.Axis(result, unit, !by.highest());
+                plots.add(new Plot(result + " against " + key, new Plot.Axis(key, true), y, curves));
             }
         }
         return plots;

@@ -54,17 +54,11 @@ public record Tuning(List<Combination> tried, List<String> keys, RankingMetric b
 
     /** The combinations that differ from the best only in {@code key}, sorted by its value. */
     public List<Combination> along(String key) {
-        Combination best = best();
+        Map<String, String> elsewhere = Combination.without(best().values(), key);
         return tried.stream()
-                .filter(each -> elsewhere(each, key).equals(elsewhere(best, key)))
+                .filter(each -> Combination.without(each.values(), key).equals(elsewhere))
                 .sorted(Comparator.comparingDouble(each -> number(each, key)))
                 .toList();
-    }
-
-    private static Map<String, String> elsewhere(Combination each, String key) {
-        Map<String, String> rest = new LinkedHashMap<>(each.values());
-        rest.remove(key);
-        return rest;
     }
 
     /** A key's numeric value; NaN if it is no number. */

@@ -32,9 +32,8 @@ public record Candidate(String name, List<String> overrides) {
             if (experiment.hasScript()) {
                 String top = "{ type = top-k, ratio = 0.01 }";
                 candidates.add(of("ef-sgd, up top-k 1 %", "ef-sgd", "up " + top, step));
-                candidates.add(of(
-                        "double-squeeze, up and down top-k 1 %",
-                        "double-squeeze", "up " + top + ", down " + top, step));
+                String both = "up " + top + ", down " + top;
+                candidates.add(of("double-squeeze, up and down top-k 1 %", "double-squeeze", both, step));
             } else {
                 candidates.add(of("ef21, up top-k 5 %", "ef21", "up { type = top-k, ratio = 0.05 }", step));
                 candidates.add(of("diana, up qsgd", "diana", "up " + qsgd, step));

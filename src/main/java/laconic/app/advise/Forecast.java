@@ -9,22 +9,17 @@ import laconic.node.Row;
  * Predicts the rounds, bits and time that a configuration needs to reach a target loss on a network link. A round takes two latencies, its
  * work, one downlink and one uplink. A tick takes one latency, its work, and one message for each neighbour of the busiest peer. Lost
  * packets add their mean delay. Bits are extrapolated from the probe.
+ *
+ * @param rounds rounds to the target; empty if it is out of reach
  */
-public final class Forecast {
+public record Forecast(OptionalDouble rounds, Row row, double scale, double fixedSeconds, double linkBits, Link link) {
 
     /** The header of each message, as the simulator counts it. */
     private static final double HEADER_BITS = 8 * 28;
 
-    private final OptionalDouble rounds;
-    private final Row row;
-    private final double scale;
-    private final double fixedSeconds;
-    private final double linkBits;
-    private final Link link;
-
     /** @param loss the target */
-    public Forecast(Probe probe, Costs costs, Link link, double loss) {
-        this(probe, costs, link, loss, probe.rounds(loss));
+    public static Forecast of(Probe probe, Costs costs, Link link, double loss) {
+        return of(probe, costs, link, loss, probe.rounds(loss));
     }
 
     /** The pessimistic forecast, in which the probe's convergence rate keeps falling. */
@@ -32,18 +27,16 @@ public final class Forecast {
         OptionalDouble least = probe.rounds(loss);
         OptionalDouble most =
                 least.isEmpty() ? least : OptionalDouble.of(probe.roundsAtMost(loss, least.getAsDouble()));
-        return new Forecast(probe, costs, link, loss, most);
+        return of(probe, costs, link, loss, most);
     }
 
-    private Forecast(Probe probe, Costs costs, Link link, double loss, OptionalDouble rounds) {
-        this.link = link;
-        this.rounds = rounds;
-        row = probe.rows().stream()
+    private static Forecast of(Probe probe, Costs costs, Link link, double loss, OptionalDouble rounds) {
+        Row row = probe.rows().stream()
                 .filter(each -> each.loss() <= loss)
                 .findFirst()
                 .orElse(probe.last());
         double r = rounds.orElse(Double.NaN);
-        scale = row.round() == 0 ? 1 : r / row.round();
+        double scale = row.round() == 0 ? 1 : r / row.round();
         NetworkConfig network = probe.trial().experiment().network();
         boolean straggles =
                 Math.round(network.stragglerFraction() * probe.trial().n()) > 0;
@@ -54,31 +47,16 @@ public final class Forecast {
             double bits = probe.last().gossipBits() / senders + Probe.degree(probe.trial()) * HEADER_BITS;
             double evaluationSeconds =
                     link.latencySeconds() * 2 / probe.trial().experiment().evaluateEvery();
-            fixedSeconds = r
-                    * (link.latencySeconds()
-                            + link.lostSeconds(Probe.degree(probe.trial()), 1)
-                            + work
-                            + evaluationSeconds);
-            linkBits = r * bits;
-        } else {
-            double up = probe.last().upBits() / (double) Math.max(1, probe.answered()) + HEADER_BITS;
-            double down = probe.last().downBits() / (double) Math.max(1, probe.sampled()) + HEADER_BITS;
-            double exchanges = r + probe.openings();
-            fixedSeconds = exchanges
-                    * (2 * link.latencySeconds()
-                            + link.lostSeconds(Math.max(1, probe.sampled() / (last + probe.openings())), 2)
-                            + work);
-            linkBits = exchanges * (up + link.downInUp() * down);
+            double perTick =
+                    link.latencySeconds() + link.lostSeconds(Probe.degree(probe.trial()), 1) + work + evaluationSeconds;
+            return new Forecast(rounds, row, scale, r * perTick, r * bits, link);
         }
-    }
-
-    private Forecast(Forecast dense, Link link, double fixedSeconds, double linkBits) {
-        this.link = link;
-        rounds = dense.rounds;
-        row = dense.row;
-        scale = dense.scale;
-        this.fixedSeconds = fixedSeconds;
-        this.linkBits = linkBits;
+        double up = probe.last().upBits() / (double) Math.max(1, probe.answered()) + HEADER_BITS;
+        double down = probe.last().downBits() / (double) Math.max(1, probe.sampled()) + HEADER_BITS;
+        double exchanges = r + probe.openings();
+        double lost = link.lostSeconds(Math.max(1, probe.sampled() / (last + probe.openings())), 2);
+        double fixed = exchanges * (2 * link.latencySeconds() + lost + work);
+        return new Forecast(rounds, row, scale, fixed, exchanges * (up + link.downInUp() * down), link);
     }
 
     /**
@@ -90,16 +68,8 @@ public final class Forecast {
     public Forecast inRing(int n, int d, double gradientSeconds, Link own) {
         double r = rounds.orElse(Double.NaN);
         double bits = 2.0 * (n - 1) / n * Float.SIZE * d;
-        return new Forecast(
-                this,
-                own,
-                r * (gradientSeconds + 2 * (n - 1) * (own.latencySeconds() + own.lostSeconds(1, 1))),
-                r * bits * Math.max(1, own.downInUp()));
-    }
-
-    /** Rounds to the target; empty if it is out of reach. */
-    public OptionalDouble rounds() {
-        return rounds;
+        double fixed = r * (gradientSeconds + 2 * (n - 1) * (own.latencySeconds() + own.lostSeconds(1, 1)));
+        return new Forecast(rounds, row, scale, fixed, r * bits * Math.max(1, own.downInUp()), own);
     }
 
     public double upBits() {

@@ -47,12 +47,8 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     }
 
     public String text() {
-        return "the automatic settings here: " + choice.explained(ServerRule.SPLIT, false, step, exchange) + "\n"
-                + keys();
-    }
-
-    private String keys() {
-        return "workers = " + workers + "\n" + choice.keys(ServerRule.SPLIT);
+        return "the automatic settings here: " + choice.explained(ServerRule.SPLIT, false, step, exchange)
+                + "\nworkers = " + workers + "\n" + choice.keys(ServerRule.SPLIT);
     }
 
     public Map<String, Object> fields() {

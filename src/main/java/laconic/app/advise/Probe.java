@@ -151,12 +151,10 @@ public record Probe(
                     reports.accept(report);
                 })
                 .run());
-        long sampled = 0;
-        long answered = 0;
-        for (Report.RoundClosed round : closed) {
-            sampled += round.participants();
-            answered += round.responders().length;
-        }
+        long sampled =
+                closed.stream().mapToLong(Report.RoundClosed::participants).sum();
+        long answered =
+                closed.stream().mapToLong(round -> round.responders().length).sum();
         long rounds = history.last().round();
         long openings = trial.experiment().gossips() ? 0 : closed.size() - rounds;
         long steps = Math.max(1, trial.experiment().gossips() ? rounds * trial.n() : answered);

@@ -17,7 +17,7 @@ import laconic.trial.Trial;
  * The benchmark {@code bench large}: times a round of two workers with large vectors, in one JVM and on three processes. The baseline is a
  * copy of one float64 vector. Gradients cost one pass (problem type mean-estimation).
  */
-public final class LargeBench {
+public record LargeBench(int d, double copyMillis, boolean json, PrintStream out) {
 
     static final int WORKERS = 2;
     /** A step so small that the vectors sent never become subnormal numbers, which processors are slow with. */
@@ -64,8 +64,6 @@ public final class LargeBench {
             Case.server("double-squeeze", "up " + SIGN + ", down " + SIGN).named("double-squeeze, signs"),
             Case.ring("choco-sgd, signs", SIGN));
 
-    private LargeBench() {}
-
     /**
      * Measures at every dimension and prints two lines for each method.
      *
@@ -88,19 +86,19 @@ public final class LargeBench {
         }
         try (BenchCluster cluster = new BenchCluster(program, WORKERS)) {
             for (int d : dimensions) {
-                double copy = copy(d);
+                LargeBench bench = new LargeBench(d, copy(d), json, out);
                 // Not measured: the first run has the heaps grow and the code compiled.
                 Trial warm = trial(CASES.get(0), vectors(d), rounds(d));
                 EmbeddedRun.run(warm.n(), warm, report -> {});
                 cluster.run(warm, report -> {});
                 for (Case each : CASES) {
-                    embedded(each, d, copy, json, out);
+                    bench.embedded(each);
                     int rounds = rounds(d);
                     cluster.order(BenchMember.RECORD);
                     Stopwatch watch =
                             new Stopwatch(rounds, cluster::processorTime, () -> cluster.order(BenchMember.MARK));
                     cluster.run(trial(each, vectors(d), rounds), watch);
-                    print(each, "cluster", d, watch, Double.NaN, cluster.stages(), copy, json, out);
+                    bench.print(each, "cluster", watch, Double.NaN, cluster.stages());
                 }
             }
         }
@@ -125,8 +123,7 @@ public final class LargeBench {
                 List.of("evaluate.every=" + rounds / 2, "stop.rounds=" + rounds)));
     }
 
-    private static void embedded(Case each, int d, double copy, boolean json, PrintStream out)
-            throws InterruptedException, IOException {
+    private void embedded(Case each) throws InterruptedException, IOException {
         int rounds = rounds(d);
         CpuProfile stages = new CpuProfile();
         Stopwatch watch = new Stopwatch(rounds, CpuProfile::processorTime, stages::mark);
@@ -140,20 +137,11 @@ public final class LargeBench {
                         - Runtime.getRuntime().freeMemory();
             }
         });
-        print(each, "one-jvm", d, watch, bytes[0] / d, stages.close(), copy, json, out);
+        print(each, "one-jvm", watch, bytes[0] / d, stages.close());
     }
 
     /** @param shares the processor time of each stage, in any unit */
-    private static void print(
-            Case each,
-            String host,
-            int d,
-            Stopwatch watch,
-            double bytes,
-            Map<CpuProfile.Stage, Double> shares,
-            double copy,
-            boolean json,
-            PrintStream out) {
+    private void print(Case each, String host, Stopwatch watch, double bytes, Map<CpuProfile.Stage, Double> shares) {
         double processor = watch.processor();
         double nanos = processor * 1e6 / d / each.nodes();
         double all = shares.values().stream().reduce(0.0, Double::sum);
@@ -167,7 +155,8 @@ public final class LargeBench {
                         + "\"ns_per_coordinate_and_node\":%.3f,\"bytes_per_coordinate\":%s,\"memcpy_ms\":%.3f,\"stages\":{%s}}%n"
                 : "%-21s %-8s %10d %11.2f %13.2f %9.1f %6s %10.2f  %s%n";
         String memory = Double.isNaN(bytes) ? json ? "null" : "" : String.format(Locale.ROOT, "%.0f", bytes);
-        out.printf(Locale.ROOT, format, each.name(), host, d, watch.wall(), processor, nanos, memory, copy, stages);
+        out.printf(
+                Locale.ROOT, format, each.name(), host, d, watch.wall(), processor, nanos, memory, copyMillis, stages);
         out.flush();
     }
 

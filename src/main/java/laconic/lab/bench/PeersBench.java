@@ -106,26 +106,10 @@ public final class PeersBench {
 
     /** @param wall milliseconds of a round here */
     static String line(boolean json, String name, String method, int d, double wall, Gloo gloo) {
-        return json
-                ? String.format(
-                        Locale.ROOT,
-                        "{\"case\":\"%s\",\"method\":\"%s\",\"d\":%d,\"ms_per_round\":%.3f,\"gloo_ms_per_round\":%.3f,\"all_reduce_ms\":%.3f}",
-                        name,
-                        method,
-                        d,
-                        wall,
-                        gloo.round,
-                        gloo.allReduce)
-                : String.format(
-                        Locale.ROOT,
-                        "%-14s %-21s %10d %12.3f %12.3f %8.2f %14.3f",
-                        name,
-                        method,
-                        d,
-                        wall,
-                        gloo.round,
-                        wall / gloo.round,
-                        gloo.allReduce);
+        String format = json
+                ? "{\"case\":\"%s\",\"method\":\"%s\",\"d\":%d,\"ms_per_round\":%.3f,\"gloo_ms_per_round\":%.3f,\"all_reduce_ms\":%7$.3f}"
+                : "%-14s %-21s %10d %12.3f %12.3f %8.2f %14.3f";
+        return String.format(Locale.ROOT, format, name, method, d, wall, gloo.round, wall / gloo.round, gloo.allReduce);
     }
 
     private static Gloo gloo(Path script, Case each, int d) throws IOException, InterruptedException {

@@ -58,12 +58,8 @@ public final class ProcessBench {
                         }
                     });
                     double copied = median(k -> System.arraycopy(x, 0, into, 0, d));
-                    out.printf(
-                            Locale.ROOT,
-                            json ? "{\"d\":%d,\"ms\":%.4f,\"memcpy_ms\":%.4f}%n" : "%-12d %12.3f %12.3f%n",
-                            d,
-                            asked,
-                            copied);
+                    String format = json ? "{\"d\":%d,\"ms\":%.4f,\"memcpy_ms\":%.4f}%n" : "%-12d %12.3f %12.3f%n";
+                    out.printf(Locale.ROOT, format, d, asked, copied);
                 }
             }
         } catch (CompletionException e) {

@@ -24,6 +24,9 @@ public final class RoundsBench {
     private static final long WARM_UP_PEER_ROUNDS = 4000;
     private static final double NANOS = 1e9;
 
+    /** Repeats of each measurement; the median counts. */
+    private static final int REPEATS = 3;
+
     private static final int EVALUATE_SERVER = 100;
     private static final int EVALUATE_PEERS = 1000;
 
@@ -54,33 +57,23 @@ public final class RoundsBench {
 
     private final String data;
     private final double seconds;
-    private final int repeats;
 
     /**
      * @param file a9a; null for the usual place, or synthetic data of its shape where there is none
      * @param seconds of each measurement
-     * @param repeats of each; the median counts
      */
-    public RoundsBench(Path file, double seconds, int repeats) {
+    public RoundsBench(Path file, double seconds) {
         Path found = file != null ? file : Files.isReadable(A9A) ? A9A : null;
         data = found == null
                 ? "problem.data={ type = synthetic, rows = 32561, features = 123 }"
                 : "problem.data=\"" + found.toAbsolutePath().toString().replace("\\", "\\\\") + "\"";
         this.seconds = seconds;
-        this.repeats = repeats;
     }
 
     public void run(boolean json, PrintWriter out) throws InterruptedException {
         if (!json) {
             out.println("data: " + data.substring(data.indexOf('=') + 1));
-            out.println(String.format(
-                    Locale.ROOT,
-                    "%-34s %14s %20s %8s %14s",
-                    "case",
-                    "rounds/s",
-                    "floor rounds/s",
-                    "share",
-                    "ns/node-round"));
+            out.printf("%-34s %14s %20s %8s %14s%n", "case", "rounds/s", "floor rounds/s", "share", "ns/node-round");
         }
         measure(SERVER, 0, json, out);
         measure(RING, 0, json, out);
@@ -100,9 +93,9 @@ public final class RoundsBench {
         Trial floorTrial = trial(each, rounds(floorRate));
         double hostRate = actors(trial(each, rounds(floorRate / 4)));
         Trial hostTrial = trial(each, rounds(hostRate));
-        double[] floor = new double[repeats];
-        double[] host = new double[repeats];
-        for (int k = 0; k < repeats; k++) {
+        double[] floor = new double[REPEATS];
+        double[] host = new double[REPEATS];
+        for (int k = 0; k < REPEATS; k++) {
             floor[k] = loop(floorTrial);
             host[k] = actors(hostTrial);
         }
@@ -119,15 +112,8 @@ public final class RoundsBench {
                     + ",\"ns_per_node_round\":" + nanos + compared + "}");
         } else {
             String compared = beside > 0 ? String.format(Locale.ROOT, ", %.2f × the small one", nanos / beside) : "";
-            out.println(String.format(
-                    Locale.ROOT,
-                    "%-34s %14.0f %20.0f %7.0f%% %14.0f%s",
-                    name,
-                    host,
-                    floor,
-                    100 * host / floor,
-                    nanos,
-                    compared));
+            String format = "%-34s %14.0f %20.0f %7.0f%% %14.0f%s%n";
+            out.printf(Locale.ROOT, format, name, host, floor, 100 * host / floor, nanos, compared);
         }
         out.flush();
     }

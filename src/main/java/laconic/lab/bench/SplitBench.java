@@ -60,15 +60,8 @@ public final class SplitBench {
             String whole = best(() -> rule.addTo(signs, Double.NaN, sketch, v, 1));
             String sum = best(() -> signs.forEach(each -> each.addTo(v, 0, 1, 0, ENTRIES)));
             String wide = products(columns, Kernels.WIDE);
-            out.printf(
-                    json ? JSON : TABLE,
-                    columns,
-                    wide,
-                    products(columns, Kernels.PLAIN),
-                    text(torch[0]),
-                    text(torch[1]),
-                    whole,
-                    sum);
+            String plain = products(columns, Kernels.PLAIN);
+            out.printf(json ? JSON : TABLE, columns, wide, plain, text(torch[0]), text(torch[1]), whole, sum);
         }
     }
 

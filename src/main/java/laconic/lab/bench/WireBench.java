@@ -35,24 +35,11 @@ import laconic.math.SeededRandomness;
  * gradient. Values are float32. The bound of a sparsifier is log₂ C(d,k) + 32 k bits, where a seed gives the positions 32 k; of a quantiser
  * the order-0 entropy of the symbols that it emitted, plus 32 bits a scale; of a low-rank matrix its factors.
  */
-public final class WireBench {
+public record WireBench(Sample sample, int d, double[] x, boolean json, PrintStream out) {
 
     private static final int FLOAT = 32;
 
-    private final Sample sample;
-    private final int d;
-    private final boolean json;
-    private final PrintStream out;
-    private final double[] x;
-    private final Draw draw = new SeededRandomness(1, 10).draw(Purpose.UP, 0, 0);
-
-    private WireBench(Sample sample, int d, boolean json, PrintStream out) {
-        this.sample = sample;
-        this.d = d;
-        this.json = json;
-        this.out = out;
-        x = sample.of(d);
-    }
+    private static final Draw DRAW = new SeededRandomness(1, 10).draw(Purpose.UP, 0, 0);
 
     /** Measures at every dimension and prints a line for each compressor. */
     public static void run(int[] dimensions, boolean json, PrintStream out) {
@@ -61,7 +48,7 @@ public final class WireBench {
         }
         for (int d : dimensions) {
             for (Sample sample : Sample.values()) {
-                WireBench bench = new WireBench(sample, d, json, out);
+                WireBench bench = new WireBench(sample, d, sample.of(d), json, out);
                 bench.sparsifiers();
                 bench.quantisers();
                 bench.compositions();
@@ -131,7 +118,7 @@ public final class WireBench {
     }
 
     private Payload encode(Compressor compressor) {
-        return compressor.encoder(d, Wire.FLOAT32).encode(x, draw);
+        return compressor.encoder(d, Wire.FLOAT32).encode(x, DRAW);
     }
 
     private double[] decoded(Payload payload) {

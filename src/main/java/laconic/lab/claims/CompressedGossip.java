@@ -130,13 +130,10 @@ final class CompressedGossip {
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < steps.size(); s++) {
             RunHistory history = histories.get(s);
-            curves.add(Plot.curve(
-                    steps.get(s),
-                    history.rows().stream()
-                            .takeWhile(row -> share(history, row) < 1e3)
-                            .toList(),
-                    Row::round,
-                    row -> share(history, row)));
+            List<Row> shown = history.rows().stream()
+                    .takeWhile(row -> share(history, row) < 1e3)
+                    .toList();
+            curves.add(Plot.curve(steps.get(s), shown, Row::round, row -> share(history, row)));
         }
         Row[] thousand =
                 histories.stream().map(history -> history.rows().get(20)).toArray(Row[]::new);
@@ -204,11 +201,9 @@ final class CompressedGossip {
         List<Plot.Curve> curves = new ArrayList<>();
         for (int s = 0; s < sorted.size(); s++) {
             RunHistory history = histories.get(random.size() + s);
-            curves.add(Plot.curve(
-                    sorted.get(s).name,
-                    history.rows().stream().takeWhile(row -> row.loss() < 1).toList(),
-                    Row::round,
-                    Row::loss));
+            List<Row> shown =
+                    history.rows().stream().takeWhile(row -> row.loss() < 1).toList();
+            curves.add(Plot.curve(sorted.get(s).name, shown, Row::round, Row::loss));
         }
         return Finding.of(
                 "loss of a9a on a ring of 9, single samples",

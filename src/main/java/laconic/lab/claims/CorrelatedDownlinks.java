@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
@@ -117,16 +119,11 @@ final class CorrelatedDownlinks {
             String name, int[] ns, double[] coordinates, int from, double expected, double distance) {
         int last = ns.length - 1;
         double slope = Math.log(coordinates[last] / coordinates[from]) / Math.log((double) ns[last] / ns[from]);
-        StringBuilder text = new StringBuilder("%.3f (");
-        for (int k = 0; k <= last; k++) {
-            text.append(String.format(Locale.ROOT, "%sn = %d: %.0f", k == 0 ? "" : ", ", ns[k], coordinates[k]));
-        }
+        String points = IntStream.range(0, ns.length)
+                .mapToObj(k -> String.format(Locale.ROOT, "n = %d: %.0f", ns[k], coordinates[k]))
+                .collect(Collectors.joining(", ", " (", ")"));
         Measured near = Measured.near(name, expected, slope, distance, "%.3f");
-        return new Measured(
-                name,
-                near.expected(),
-                String.format(Locale.ROOT, text.append(")").toString(), slope),
-                near.holds());
+        return new Measured(name, near.expected(), near.value() + points, near.holds());
     }
 
     private static Plot.Curve curve(String name, int[] ns, double[] coordinates) {

@@ -133,26 +133,22 @@ final class DeepGossip {
             return last.get(Double.isNaN(last.get("peers_loss")) ? "test_loss" : "peers_loss");
         }
 
-        private Finding finding(String atTheEnd, Measured choco, Measured exact, Measured centralised) {
+        private Finding finding(String atTheEnd, Measured... results) {
             double behind = accuracy(this.choco) - accuracy(early);
             double smaller = bitsOfATick(this.exact) / bitsOfATick(this.choco);
-            return Finding.of(
-                    atTheEnd,
-                    Finding.BOUNDS,
-                    List.of(
-                            choco,
-                            exact,
-                            centralised,
-                            Measured.atLeast("how many times smaller CHOCO's messages are", 30, smaller),
-                            Measured.atLeast("points that exact gossip is behind after as many bits", 10, behind)),
-                    new Plot(
-                            scenario.title,
-                            new Plot.Axis("bits of all nodes", true),
-                            new Plot.Axis("test accuracy, %", false),
-                            List.of(
-                                    curve("CHOCO, signs", this.choco.get(0).rows()),
-                                    curve("exact", exactFromItsBeginning()),
-                                    curve("centralised", this.centralised.get(0).rows()))));
+            List<Measured> measured = new ArrayList<>(List.of(results));
+            measured.add(Measured.atLeast("how many times smaller CHOCO's messages are", 30, smaller));
+            measured.add(Measured.atLeast("points that exact gossip is behind after as many bits", 10, behind));
+            List<Plot.Curve> curves = List.of(
+                    curve("CHOCO, signs", this.choco.get(0).rows()),
+                    curve("exact", exactFromItsBeginning()),
+                    curve("centralised", this.centralised.get(0).rows()));
+            Plot plot = new Plot(
+                    scenario.title,
+                    new Plot.Axis("bits of all nodes", true),
+                    new Plot.Axis("test accuracy, %", false),
+                    curves);
+            return Finding.of(atTheEnd, Finding.BOUNDS, measured, plot);
         }
 
         /** The short run is the beginning of the long run, with more evaluations. */

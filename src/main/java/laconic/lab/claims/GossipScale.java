@@ -106,15 +106,12 @@ final class GossipScale {
                 problem + "choco-sgd, consensus-step = 0.6, gossip { type = qsgd, levels = 16 } }"));
         List<Measured> measured = new ArrayList<>();
         Row plain = histories.get(0).last();
-        for (int c = 0; c < names.size(); c++) {
+        measured.add(Measured.beside(names.get(0), plain.loss(), "%.4f"));
+        for (int c = 1; c < names.size(); c++) {
             Row last = histories.get(c).last();
-            if (c == 0) {
-                measured.add(Measured.beside(names.get(c), last.loss(), "%.4f"));
-            } else {
-                measured.add(Measured.atMost(names.get(c) + " above it by", 0.003, last.loss() - plain.loss()));
-                measured.add(Measured.atMost(
-                        "with a share of its bits of", 0.25, (double) last.gossipBits() / plain.gossipBits()));
-            }
+            measured.add(Measured.atMost(names.get(c) + " above it by", 0.003, last.loss() - plain.loss()));
+            measured.add(Measured.atMost(
+                    "with a share of its bits of", 0.25, (double) last.gossipBits() / plain.gossipBits()));
         }
         return Finding.of(
                 "loss of a9a after 10 000 ticks",

@@ -117,12 +117,8 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
         return Experiment.parse(text, "claim", Path.of(""), List.of());
     }
 
-    private static Trial trial(String text) {
-        return Trial.of(experiment(text));
-    }
-
     private static RunHistory run(String text) {
-        try (Trial trial = trial(text)) {
+        try (Trial trial = Trial.of(experiment(text))) {
             return RunHistory.of(trial);
         }
     }
@@ -197,7 +193,7 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
         write(texts);
         endWhereWritten();
         return Cores.map(texts, text -> {
-            try (Trial trial = trial(text)) {
+            try (Trial trial = Trial.of(experiment(text))) {
                 return function.apply(trial);
             }
         });
@@ -244,11 +240,6 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
             curves.add(curve(name, histories.get(m).get(0), against, Row::gap));
         }
         return Finding.of(what, Finding.REFERENCE, measured, new Plot(title, x, new Plot.Axis("f - f*", true), curves));
-    }
-
-    /** log₁₀ of the mean gap over the last third of the evaluated rounds. */
-    static double settledGap(RunHistory history) {
-        return Math.log10(settled(history, Row::gap));
     }
 
     /** The first evaluated round whose gap is at most a target; null where there is none. */

@@ -122,11 +122,8 @@ final class LocalTraining {
                 }
                 rounds[k] = Laboratory.mean(
                         laboratory.run(texts), history -> history.last().round());
-                measured.add(Measured.about(
-                        method.getKey() + ", mu " + convexities.get(k),
-                        method.getValue().get(k),
-                        rounds[k],
-                        "%.0f"));
+                String label = method.getKey() + ", mu " + convexities.get(k);
+                measured.add(Measured.about(label, method.getValue().get(k), rounds[k], "%.0f"));
             }
             double[] inverse = convexities.stream()
                     .mapToDouble(mu -> 1 / Double.parseDouble(mu))

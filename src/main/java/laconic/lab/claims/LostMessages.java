@@ -63,6 +63,10 @@ final class LostMessages {
             this(name, text, rounds, 1e-27, 1e-9);
         }
 
+        static Case quadratic(String method, String keys, long rounds) {
+            return new Case(method, QUADRATIC + "method { type = " + method + ", " + keys + " }\n", rounds);
+        }
+
         boolean gossips() {
             return text.contains("topology");
         }
@@ -113,21 +117,13 @@ final class LostMessages {
 
     static List<Claim> claims() {
         return List.of(
-                claim(
-                        "DIANA's memories are",
-                        new Case("diana", QUADRATIC + "method { type = diana, step = 0.3, up " + RAND + " }\n", 2000)),
+                claim("DIANA's memories are", Case.quadratic("diana", "step = 0.3, up " + RAND, 2000)),
                 claim(
                         "EF21's gradient estimates are",
-                        new Case(
-                                "ef21",
-                                QUADRATIC + "method { type = ef21, init = zero, step = 0.15, up " + TOP + " }\n",
-                                3000)),
+                        Case.quadratic("ef21", "init = zero, step = 0.15, up " + TOP, 3000)),
                 claim(
                         "MCM's memories, up and down, are",
-                        new Case(
-                                "mcm",
-                                QUADRATIC + "method { type = mcm, step = 0.05, up " + RAND + ", down " + RAND + " }\n",
-                                8000)),
+                        Case.quadratic("mcm", "step = 0.05, up " + RAND + ", down " + RAND, 8000)),
                 claim(
                         "The mean of CHOCO-Gossip's peers is",
                         new Case(
@@ -250,10 +246,8 @@ final class LostMessages {
         naive.forEach((name, outcome) -> {
             Outcome protects = safe.get(name);
             measured.add(Measured.atLeast(name + ": unprotected", each.damage, outcome.end()));
-            if (protects != null) {
-                measured.add(Measured.atMost("protected", Math.max(each.floor, 1.001 * clean.end()), protects.end()));
-                measured.add(Measured.beside("% of repair", 100 * protects.repair, "%.2g"));
-            }
+            measured.add(Measured.atMost("protected", Math.max(each.floor, 1.001 * clean.end()), protects.end()));
+            measured.add(Measured.beside("% of repair", 100 * protects.repair, "%.2g"));
             curves.add(curve(name, outcome));
         });
         curves.add(curve("10 % lost, protected", safe.get("10 % lost")));

@@ -55,17 +55,12 @@ final class LostWorkers {
     private LostWorkers() {}
 
     static List<Claim> claims() {
+        String mcm = "mcm, up { type = qsgd, levels = 4 }, down { type = qsgd, levels = 4 }";
         String ef21 = "ef21, up { type = top-k, ratio = 0.2 }";
         return List.of(
                 claim(new Case("lost-workers-diana", "diana, up { type = qsgd, levels = 4 }", 3, 1, 100, 300)),
                 claim(new Case("lost-workers-ef21", ef21, 3, 1, 200, 600)),
-                claim(new Case(
-                        "lost-workers-mcm",
-                        "mcm, up { type = qsgd, levels = 4 }, down { type = qsgd, levels = 4 }",
-                        3,
-                        1,
-                        200,
-                        600)),
+                claim(new Case("lost-workers-mcm", mcm, 3, 1, 200, 600)),
                 claim(new Case("lost-workers-early", ef21, 5, 3, 5, 600)));
     }
 

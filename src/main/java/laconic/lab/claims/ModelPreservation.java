@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.DoubleUnaryOperator;
-import java.util.stream.Collectors;
 import laconic.batch.RunHistory;
 import laconic.lab.claims.Finding.Measured;
 import laconic.node.Row;
@@ -104,7 +103,7 @@ final class ModelPreservation {
         for (int m = 0; m < names.size(); m++) {
             double sum = 0;
             for (int s = 0; s < seeds; s++) {
-                sum += Laboratory.settledGap(histories.get(s * names.size() + m));
+                sum += Math.log10(Laboratory.settled(histories.get(s * names.size() + m), Row::gap));
             }
             measured.add(Measured.near(names.get(m), expected.get(m), sum / seeds, SPREAD, "%.3f"));
         }
@@ -127,7 +126,7 @@ final class ModelPreservation {
         Map<String, String> methods = methods(Math.sqrt(20));
         List<RunHistory> histories = laboratory.run(names.stream()
                 .map(name -> HETEROGENEOUS + "method { type = " + name + ", step = 0.016" + methods.get(name) + " }")
-                .collect(Collectors.toList()));
+                .toList());
         List<Measured> measured = new ArrayList<>();
         for (int m = 0; m < names.size(); m++) {
             double norm = histories.get(m).last().gradNormSq();
@@ -144,7 +143,7 @@ final class ModelPreservation {
                 + QSGD + ", type = ";
         List<String> names = List.of("artemis, correction = pp1", "artemis, correction = pp2", "rand-mcm");
         List<RunHistory> histories =
-                laboratory.run(names.stream().map(name -> half + name + " }").collect(Collectors.toList()));
+                laboratory.run(names.stream().map(name -> half + name + " }").toList());
         List<Measured> measured = List.of(
                 Measured.atLeast("pp1", 1e-5, histories.get(0).last().gradNormSq()),
                 Measured.atMost("pp2", 1e-25, histories.get(1).last().gradNormSq()),
@@ -153,10 +152,7 @@ final class ModelPreservation {
     }
 
     private static Plot gradients(List<String> names, List<RunHistory> histories) {
-        return Laboratory.semilog(
-                "Squared norm of the gradient",
-                "round",
-                "|grad f|^2",
-                Laboratory.curves(names, histories, Row::round, Row::gradNormSq));
+        List<Plot.Curve> curves = Laboratory.curves(names, histories, Row::round, Row::gradNormSq);
+        return Laboratory.semilog("Squared norm of the gradient", "round", "|grad f|^2", curves);
     }
 }

@@ -60,7 +60,7 @@ class ForecastTest {
                 Costs costs = i == 0 ? DENSE : COMPRESSED;
                 String network = network(link, costs);
                 Link parsed = Link.of(experiment(network).network());
-                foretold.add(new Forecast(probes.get(i), costs, parsed, LOSS).seconds());
+                foretold.add(Forecast.of(probes.get(i), costs, parsed, LOSS).seconds());
                 measured.add(measured(METHODS.get(i), network));
             }
             assertThat(order(foretold))
@@ -80,8 +80,9 @@ class ForecastTest {
         for (String method : GOSSIP) {
             String network = network(link, COMPRESSED);
             Probe probe = Probe.of(Trial.of(experiment(method)));
-            double foretold =
-                    new Forecast(probe, COMPRESSED, Link.of(experiment(network).network()), LOSS).seconds();
+            double foretold = Forecast.of(
+                            probe, COMPRESSED, Link.of(experiment(network).network()), LOSS)
+                    .seconds();
             assertThat(foretold / measured(method, network)).as(method).isCloseTo(1, within(0.02));
         }
     }
@@ -97,7 +98,8 @@ class ForecastTest {
         };
         String network = network("100 kbit, 1ms", DENSE);
         Probe probe = Probe.of(Trial.of(experiment(met)));
-        double foretold = new Forecast(probe, DENSE, Link.of(experiment(network).network()), LOSS).seconds();
+        double foretold = Forecast.of(probe, DENSE, Link.of(experiment(network).network()), LOSS)
+                .seconds();
 
         assertThat(foretold / measured(met[0], met[1], met[2], met[3], network)).isCloseTo(1, within(0.05));
     }
@@ -106,7 +108,7 @@ class ForecastTest {
     @Test
     void addsGradientsUpInARing() {
         Link link = new Link(1e6, 1e6, 5e-3, 0);
-        Forecast dense = new Forecast(Probe.of(Trial.of(experiment())), DENSE, link, LOSS);
+        Forecast dense = Forecast.of(Probe.of(Trial.of(experiment())), DENSE, link, LOSS);
 
         Forecast ring = dense.inRing(5, 2000, 3e-3, link);
 
