@@ -74,9 +74,7 @@ final class BlockSignsCode implements Code {
                 any = true;
             }
         }
-        if (!any) {
-            throw new DecodeException("a zero vector written out");
-        }
+        Input.refuseIf(!any, "a zero vector written out");
         starts[blocks] = source.position();
         return new Planes(source.here(), starts, m, bits);
     }
@@ -92,9 +90,7 @@ final class BlockSignsCode implements Code {
         int bytes = maskBytes(count) * (head >= HAS_ZEROS ? 2 : 1);
         source.require(bytes);
         source.position(masks + bytes);
-        if (!(Input.finite(scale(head)) > 0)) {
-            throw new DecodeException("a scale that is not above zero");
-        }
+        Input.refuseIf(!(Input.finite(scale(head)) > 0), "a scale that is not above zero");
         if (in.check && (head >= HAS_ZEROS || count < BLOCK)) {
             checkMasks(source, masks, count, head >= HAS_ZEROS);
         }
@@ -110,9 +106,7 @@ final class BlockSignsCode implements Code {
             zeros += Integer.bitCount(zero);
             stray |= zero & ~source.u8At(at + k);
         }
-        if (stray != 0 || hasZeros && (zeros == 0 || zeros == count)) {
-            throw new DecodeException("signs that are not as written");
-        }
+        Input.refuseIf(stray != 0 || hasZeros && (zeros == 0 || zeros == count), "signs that are not as written");
     }
 
     private static int maskBytes(int count) {

@@ -69,9 +69,7 @@ final class BlocksCode implements Code {
             size[b] = in.count(1, left);
             left -= size[b];
         }
-        if (left != 0 || uniform(size)) {
-            throw new DecodeException("blocks that are not as written");
-        }
+        Input.refuseIf(left != 0 || uniform(size), "blocks that are not as written");
         return size;
     }
 
@@ -87,9 +85,7 @@ final class BlocksCode implements Code {
             bits += part;
             start += size[b];
         }
-        if (!any) {
-            throw new DecodeException("a zero vector written out");
-        }
+        Input.refuseIf(!any, "a zero vector written out");
         return bits;
     }
 

@@ -25,9 +25,7 @@ final class DitheringCode extends LevelCode {
     Scale scale(Input in, int m) throws DecodeException {
         int levels = in.count(2, 2 * Dithering.LEVELS_MAX + 1) / 2;
         double base = natural ? 2 : in.parameter(Math.nextDown(Grid.RATIO_MIN), Grid.RATIO_MAX);
-        if (!natural && base == 2) {
-            throw new DecodeException("a natural dithering written as an exponential one");
-        }
+        Input.refuseIf(!natural && base == 2, "a natural dithering written as an exponential one");
         double scale = in.scale();
         return new GeometricScale(base, scale, new double[levels], in.wire);
     }

@@ -2,7 +2,6 @@ package laconic.compress;
 
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
-import laconic.math.Span;
 
 /**
  * Validates and decodes the bytes of a {@link Payload}, a compressed vector, in version 1 of the wire format.
@@ -49,29 +48,11 @@ final class Format {
         return read(bytes, dimension, levels, in -> in.read(dimension, draw, v, 0, rate));
     }
 
-    static double theoryBits(byte[] bytes, int dimension, Draw draw, Levels levels) {
-        return read(bytes, dimension, levels, in -> in.read(dimension, draw, null, 0, 0));
-    }
-
-    static Span span(byte[] bytes, int dimension, Levels levels) {
-        return read(bytes, dimension, levels, in -> in.span(dimension));
-    }
-
-    /** A random-access view of the payload's vector; null if the vector can only be read whole. */
-    static Ranged ranged(byte[] bytes, int dimension, Levels levels) {
-        return read(bytes, dimension, levels, in -> in.ranged(dimension));
-    }
-
-    /** The payload's vector as sparse entries; null if they are many, or slow to decode. */
-    static Entries entries(byte[] bytes, int dimension, Draw draw, Levels levels) {
-        return read(bytes, dimension, levels, in -> in.entries(dimension, draw));
-    }
-
-    private interface Reading<T> {
+    interface Reading<T> {
         T from(Input in) throws DecodeException;
     }
 
-    private static <T> T read(byte[] checked, int dimension, Levels levels, Reading<T> reading) {
+    static <T> T read(byte[] checked, int dimension, Levels levels, Reading<T> reading) {
         try {
             return reading.from(new Input(checked, dimension, false, levels));
         } catch (DecodeException e) {

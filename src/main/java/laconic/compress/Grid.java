@@ -14,15 +14,11 @@ final class Grid {
     private final double[] point;
     private final double ratio;
 
-    Grid(List<Double> grid) {
-        this(points(grid));
-    }
-
-    private static double[] points(List<Double> grid) {
+    static double[] points(List<Double> grid) {
         return grid.stream().mapToDouble(Double::doubleValue).toArray();
     }
 
-    private Grid(double[] point) {
+    Grid(double[] point) {
         this.point = point;
         this.ratio = point[point.length - 1] / point[0];
     }
@@ -106,16 +102,12 @@ final class Grid {
         for (int k = 0; k < point.length; k++) {
             point[k] = in.source.float64();
         }
-        if (point.length == 2 && point[0] == 1) {
-            throw new DecodeException("an exponential grid written as a general one");
-        }
+        Input.refuseIf(point.length == 2 && point[0] == 1, "an exponential grid written as a general one");
         return checked(point);
     }
 
     private static Grid checked(double[] point) throws DecodeException {
-        if (!valid(point)) {
-            throw new DecodeException("a grid that is not one");
-        }
+        Input.refuseIf(!valid(point), "a grid that is not one");
         return new Grid(point);
     }
 }

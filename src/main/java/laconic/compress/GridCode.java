@@ -45,12 +45,9 @@ final class GridCode extends LevelCode {
         @Override
         public void check(int furthest, boolean one) throws DecodeException {
             int steps = furthest - 1;
-            if (steps > 1 << 24 || grid.value(most - steps) < least) {
-                throw new DecodeException("a grid point below the wire type's range");
-            }
-            if (!one) {
-                throw new DecodeException("a largest grid point that no entry has");
-            }
+            Input.refuseIf(
+                    steps > 1 << 24 || grid.value(most - steps) < least, "a grid point below the wire type's range");
+            Input.refuseIf(!one, "a largest grid point that no entry has");
         }
 
         private double cached(int steps) {

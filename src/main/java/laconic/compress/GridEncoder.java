@@ -14,7 +14,7 @@ final class GridEncoder extends LevelEncoder {
 
     GridEncoder(int dimension, Wire wire, List<Double> period, boolean unbiased) {
         super(dimension, wire);
-        this.grid = new Grid(period);
+        this.grid = new Grid(Grid.points(period));
         this.unbiased = unbiased;
         this.first = grid.first(wire);
         this.value = grid.values(wire);

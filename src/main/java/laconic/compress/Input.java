@@ -40,17 +40,13 @@ final class Input {
 
     private Code open() throws DecodeException {
         int tag = depth == 0 ? head : source.u8();
-        if (tag >>> 5 != head >>> 5) {
-            throw new DecodeException("a part with another version or wire type");
-        }
+        refuseIf(tag >>> 5 != head >>> 5, "a part with another version or wire type");
         int kind = tag & KIND;
         if (kind >= Kind.COUNT) {
             throw new DecodeException("no payload kind " + kind);
         }
         if (kind == Kind.FRAGMENT.ordinal()) { // It precedes the payload's part, and adds no nesting depth.
-            if (depth > 0) {
-                throw new DecodeException("a fragment within a part");
-            }
+            refuseIf(depth > 0, "a fragment within a part");
             fragment = true;
         }
         if (++depth > Format.DEPTH_MAX + (fragment ? 1 : 0)) {
@@ -66,8 +62,7 @@ final class Input {
      * @return the bits that the papers count for the part
      */
     double read(int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
-        Code node = open();
-        double bits = node.read(this, m, draw, v, offset, rate);
+        double bits = open().read(this, m, draw, v, offset, rate);
         depth--;
         return bits;
     }
@@ -75,9 +70,7 @@ final class Input {
     /** Reads the next part, and refuses the zero vector: only a whole payload or a block may be zero. */
     double readNonZero(int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         double bits = read(m, draw, v, offset, rate);
-        if (bits == ZeroCode.BITS) {
-            throw new DecodeException("a zero vector within a part");
-        }
+        refuseIf(bits == ZeroCode.BITS, "a zero vector within a part");
         return bits;
     }
 
@@ -128,9 +121,7 @@ final class Input {
     /** Reads a scale of the wire type, which must be finite and above zero. */
     double scale() throws DecodeException {
         double scale = value();
-        if (!(scale > 0)) {
-            throw new DecodeException("a scale that is not above zero");
-        }
+        refuseIf(!(scale > 0), "a scale that is not above zero");
         return scale;
     }
 
@@ -153,9 +144,13 @@ final class Input {
     }
 
     static double finite(double value) throws DecodeException {
-        if (!Double.isFinite(value)) {
-            throw new DecodeException("a value that is not finite");
-        }
+        refuseIf(!Double.isFinite(value), "a value that is not finite");
         return value;
+    }
+
+    static void refuseIf(boolean isInvalid, String what) throws DecodeException {
+        if (isInvalid) {
+            throw new DecodeException(what);
+        }
     }
 }

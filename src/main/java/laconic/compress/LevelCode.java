@@ -33,26 +33,37 @@ abstract class LevelCode implements Code {
     @Override
     public final double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         Scale scale = scale(in, m);
-        Levels.Pass reader = in.levels.pass(in, m);
-        if (reader.known()) {
+        Levels.Part known = in.levels.skipCached(in);
+        if (known != null) {
             if (v != null) {
-                reader.addTo(v, offset, rate, scale);
+                known.addTo(v, offset, rate, scale);
             }
             return scale.theoryBits(m);
         }
+        int begin = in.source.position();
+        LevelReader reader = new LevelReader(in.source, m, in.check);
         int symbols = reader.symbols();
+        int most = reader.most();
+        byte[] cached = most > 0 && in.levels.hasRoom(symbols) ? new byte[symbols] : null;
         int[] index = reader.index();
         int[] level = new int[Math.min(symbols, BLOCK)];
         double[] value = new double[level.length];
         for (int from = 0; from < symbols; from += BLOCK) {
             int n = Math.min(BLOCK, symbols - from);
             reader.next(n, level);
+            if (cached != null) {
+                Levels.narrow(level, n, cached, from);
+            }
             if (v != null) {
                 scale.values(level, n, value);
                 add(value, n, index, from, rate, v, offset);
             }
         }
-        reader.close(scale);
+        reader.close();
+        scale.check(reader.largest(), reader.hasOne());
+        if (cached != null) {
+            in.levels.put(begin, new Levels.Part(index, cached, most, in.source.position()));
+        }
         return scale.theoryBits(m);
     }
 
@@ -78,10 +89,11 @@ abstract class LevelCode implements Code {
         if (!LevelReader.isSparse(in.source, m)) {
             return null;
         }
-        Levels.Pass reader = in.levels.pass(in, m);
-        if (reader.known()) {
-            return new Entries(reader.index(), reader.each(scale), 1, scale.theoryBits(m));
+        Levels.Part known = in.levels.skipCached(in);
+        if (known != null) {
+            return new Entries(known.index(), known.each(scale), 1, scale.theoryBits(m));
         }
+        LevelReader reader = new LevelReader(in.source, m, false);
         double[] value = new double[reader.symbols()];
         int[] level = new int[Math.min(value.length, BLOCK)];
         double[] some = new double[level.length];

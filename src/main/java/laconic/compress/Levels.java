@@ -3,9 +3,8 @@ package laconic.compress;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import laconic.coding.DecodeException;
 import laconic.coding.LevelCode;
-import laconic.coding.LevelReader;
+import laconic.compress.LevelCode.Scale;
 import laconic.math.ParallelPasses;
 
 /**
@@ -26,7 +25,41 @@ final class Levels {
      * @param most the largest magnitude
      * @param end where the part ends in the payload
      */
-    private record Part(int[] index, byte[] level, int most, int end) {}
+    record Part(int[] index, byte[] level, int most, int end) {
+        /** Adds the values of the cached levels: {@code v[offset + j] += rate · value_j}. */
+        void addTo(double[] v, int offset, double rate, Scale scale) {
+            double[] value = values(scale);
+            Arrays.setAll(value, k -> rate * value[k]);
+            ParallelPasses.each(level.length, (from, to) -> {
+                if (index == null) {
+                    for (int j = from; j < to; j++) {
+                        v[offset + j] += value[most + level[j]];
+                    }
+                } else {
+                    for (int j = from; j < to; j++) {
+                        v[offset + index[j]] += value[most + level[j]];
+                    }
+                }
+            });
+        }
+
+        /** The value of each cached level. */
+        double[] each(Scale scale) {
+            double[] value = values(scale);
+            double[] each = new double[level.length];
+            Arrays.setAll(each, j -> value[most + level[j]]);
+            return each;
+        }
+
+        /** The values of the levels −most … most. */
+        private double[] values(Scale scale) {
+            int[] all = new int[2 * most + 1];
+            Arrays.setAll(all, k -> k - most);
+            double[] value = new double[all.length];
+            scale.values(all, all.length, value);
+            return value;
+        }
+    }
 
     /** The cached parts, by the byte position at which their code begins. */
     private final Map<Integer, Part> parts = new HashMap<>();
@@ -36,7 +69,7 @@ final class Levels {
     /** The cached parts of signs, by the byte position at which their code begins. */
     private final Map<Integer, Signs> signs = new HashMap<>();
 
-    private void put(int begin, Part part) {
+    void put(int begin, Part part) {
 
         parts.put(begin, part);
         cachedLevels += part.level.length;
@@ -80,125 +113,22 @@ final class Levels {
         return true;
     }
 
-    private static void narrow(int[] level, int n, byte[] into, int at) {
+    static void narrow(int[] level, int n, byte[] into, int at) {
         for (int j = 0; j < n; j++) {
             into[at + j] = (byte) level[j];
         }
     }
 
-    private boolean hasRoom(int levels) {
+    boolean hasRoom(int levels) {
         return levels >= LEAST && levels <= ALL_MOST - cachedLevels;
     }
 
-    /** Starts reading the levels of the next part, from the cache or from the bytes. */
-    Pass pass(Input in, int m) throws DecodeException {
-        int begin = in.source.position();
-        Part known = parts.get(begin);
-        if (known == null) {
-            return new Pass(in, begin, new LevelReader(in.source, m, in.check));
+    /** The cached levels at the cursor, which then moves behind them; null if they are not cached. */
+    Part skipCached(Input in) {
+        Part known = parts.get(in.source.position());
+        if (known != null) {
+            in.source.position(known.end);
         }
-        in.source.position(known.end);
-        return new Pass(known);
-    }
-
-    /** An iterator over the levels of one part. */
-    final class Pass {
-
-        private final Input in;
-        private final int begin;
-        /** Null if the levels are cached. */
-        private final LevelReader reader;
-
-        private final int[] index;
-        private final byte[] level;
-        private final int most;
-        private final int symbols;
-        private int at;
-
-        private Pass(Part known) {
-            in = null;
-            begin = 0;
-            reader = null;
-            index = known.index;
-            level = known.level;
-            most = known.most;
-            symbols = level.length;
-        }
-
-        private Pass(Input in, int begin, LevelReader reader) {
-            this.in = in;
-            this.begin = begin;
-            this.reader = reader;
-            index = reader.index();
-            symbols = reader.symbols();
-            most = reader.most();
-            level = most > 0 && hasRoom(symbols) ? new byte[symbols] : null;
-        }
-
-        /** Whether the levels are cached, and so need no decoding. */
-        boolean known() {
-            return reader == null;
-        }
-
-        int symbols() {
-            return symbols;
-        }
-
-        /** The positions of the coded levels, ascending; null if all are coded. */
-        int[] index() {
-            return index;
-        }
-
-        /** Reads the next {@code n} levels. */
-        void next(int n, int[] into) throws DecodeException {
-            reader.next(n, into);
-            if (level != null) {
-                narrow(into, n, level, at);
-            }
-            at += n;
-        }
-
-        /** Call after the last level. Refuses levels that contradict the header or have no value. */
-        void close(laconic.compress.LevelCode.Scale scale) throws DecodeException {
-            reader.close();
-            scale.check(reader.largest(), reader.hasOne());
-            if (level != null) {
-                put(begin, new Part(index, level, most, in.source.position()));
-            }
-        }
-
-        /** Adds the values of the cached levels: {@code v[offset + j] += rate · value_j}. */
-        void addTo(double[] v, int offset, double rate, laconic.compress.LevelCode.Scale scale) {
-            double[] value = values(scale);
-            Arrays.setAll(value, k -> rate * value[k]);
-            ParallelPasses.each(symbols, (from, to) -> {
-                if (index == null) {
-                    for (int j = from; j < to; j++) {
-                        v[offset + j] += value[most + level[j]];
-                    }
-                } else {
-                    for (int j = from; j < to; j++) {
-                        v[offset + index[j]] += value[most + level[j]];
-                    }
-                }
-            });
-        }
-
-        /** The value of each cached level. */
-        double[] each(laconic.compress.LevelCode.Scale scale) {
-            double[] value = values(scale);
-            double[] each = new double[symbols];
-            Arrays.setAll(each, j -> value[most + level[j]]);
-            return each;
-        }
-
-        /** The values of the levels −most … most. */
-        private double[] values(laconic.compress.LevelCode.Scale scale) {
-            int[] all = new int[2 * most + 1];
-            Arrays.setAll(all, k -> k - most);
-            double[] value = new double[all.length];
-            scale.values(all, all.length, value);
-            return value;
-        }
+        return known;
     }
 }

@@ -18,9 +18,7 @@ final class LowRankCode implements Code {
         in.source.require((long) r * (rows + cols) * in.wire.bits() / 8);
         double[][] p = columns(in, r, rows, UNIT);
         double[][] q = columns(in, r, cols, Double.MAX_VALUE / (2 * r));
-        if (Arrays.stream(q).allMatch(column -> Norm.LINF.of(column) == 0)) {
-            throw new DecodeException("a zero vector written out");
-        }
+        Input.refuseIf(Arrays.stream(q).allMatch(column -> Norm.LINF.of(column) == 0), "a zero vector written out");
         for (int a = 0; v != null && a < r; a++) {
             for (int i = 0; i < rows; i++) {
                 double factor = rate * p[a][i];

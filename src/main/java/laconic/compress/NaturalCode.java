@@ -59,9 +59,7 @@ final class NaturalCode extends LevelCode {
             if (most + 1 - furthest < exponentMin(wire)) {
                 throw new DecodeException("an exponent of " + (most + 1 - furthest));
             }
-            if (!one) {
-                throw new DecodeException("a largest exponent that no entry has");
-            }
+            Input.refuseIf(!one, "a largest exponent that no entry has");
         }
     }
 }

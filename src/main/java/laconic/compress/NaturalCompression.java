@@ -23,13 +23,11 @@ public record NaturalCompression() implements Compressor.Unbiased {
 
     private static final class NaturalEncoder extends LevelEncoder {
 
-        private final Quantisation quantisation;
-        private final long[] integer;
+        private final Quantisation quantisation = new Quantisation(dimension);
+        private final long[] integer = new long[Math.min(dimension, BLOCK)];
 
         NaturalEncoder(int dimension, Wire wire) {
             super(dimension, wire);
-            quantisation = new Quantisation(dimension);
-            integer = new long[Math.min(dimension, BLOCK)];
         }
 
         @Override

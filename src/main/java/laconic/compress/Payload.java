@@ -102,13 +102,13 @@ public final class Payload {
 
     /** A span outside which this vector is zero: that of a fragment, none for the zero vector, and else all coordinates. */
     public Span span() {
-        return bytes.length == 0 ? Span.EMPTY : Format.span(bytes, dimension, levels);
+        return bytes.length == 0 ? Span.EMPTY : Format.read(bytes, dimension, levels, in -> in.span(dimension));
     }
 
     /** Whether a part of the vector can be added by itself. */
     public boolean hasParts() {
         if (ranged == null) {
-            ranged = entries() == null ? Format.ranged(bytes, dimension, levels) : entries;
+            ranged = entries() == null ? Format.read(bytes, dimension, levels, in -> in.ranged(dimension)) : entries;
         }
         return ranged != null;
     }
@@ -149,7 +149,7 @@ public final class Payload {
     private Entries entries() {
         if (!entriesDecoded) {
             entriesDecoded = true;
-            entries = Format.entries(bytes, dimension, draw, levels);
+            entries = Format.read(bytes, dimension, levels, in -> in.entries(dimension, draw));
             theoryBits = entries == null ? theoryBits : entries.theoryBits();
         }
         return entries;
@@ -178,7 +178,7 @@ public final class Payload {
     /** Bits that the papers count for this vector, by the formulas of the literature (see {@link Format}). */
     public double theoryBits() {
         if (Double.isNaN(theoryBits)) {
-            theoryBits = Format.theoryBits(bytes, dimension, draw, levels);
+            theoryBits = Format.read(bytes, dimension, levels, in -> in.read(dimension, draw, null, 0, 0));
         }
         return theoryBits;
     }

@@ -50,13 +50,11 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
 
     private final class QsgdEncoder extends LevelEncoder {
 
-        private final Quantisation quantisation;
-        private final long[] integer;
+        private final Quantisation quantisation = new Quantisation(dimension);
+        private final long[] integer = new long[Math.min(dimension, BLOCK)];
 
         QsgdEncoder(int dimension, Wire wire) {
             super(dimension, wire);
-            quantisation = new Quantisation(dimension);
-            integer = new long[Math.min(dimension, BLOCK)];
         }
 
         @Override
@@ -79,14 +77,14 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
                 QsgdCode.write(levels, Qsgd.this.norm, scale, out);
                 return few.write(code, out);
             }
-            int[] level = level();
+            int[] level = level(); // Allocates the buffer before other threads use it.
             if (ParallelPasses.shares(m)) {
                 ParallelPasses.each(m, (from, to) -> {
                     Quantisation own = new Quantisation(BLOCK);
-                    quantise(x, offset, from, to, scale, draw, own, new long[BLOCK], level);
+                    quantise(x, offset, from, to, scale, draw, own, new long[BLOCK]);
                 });
             } else {
-                quantise(x, offset, 0, m, scale, draw, quantisation, integer, level);
+                quantise(x, offset, 0, m, scale, draw, quantisation, integer);
             }
             QsgdCode.write(levels, Qsgd.this.norm, scale, out);
             return out.levels.write(code, level, m, out);
@@ -98,19 +96,11 @@ public record Qsgd(int levels, Norm norm) implements Compressor.Unbiased {
         }
 
         private void quantise(
-                double[] x,
-                int offset,
-                int start,
-                int end,
-                double scale,
-                Draw draw,
-                Quantisation quantisation,
-                long[] integer,
-                int[] level) {
-            for (int from = start; from < end; from += BLOCK) {
-                int n = Math.min(BLOCK, end - from);
-                draw.integers(from, n, integer);
-                quantisation.even(x, offset + from, n, levels, scale, integer, level, from);
+                double[] x, int offset, int from, int to, double scale, Draw draw, Quantisation own, long[] integer) {
+            for (int at = from; at < to; at += BLOCK) {
+                int n = Math.min(BLOCK, to - at);
+                draw.integers(at, n, integer);
+                own.even(x, offset + at, n, levels, scale, integer, level(), at);
             }
         }
     }

@@ -2,18 +2,12 @@ package laconic.compress;
 
 /** The floating-point type of values on the wire; state is always float64. */
 public enum Wire {
-    FLOAT32(32),
-    FLOAT64(64);
-
-    private final int bits;
-
-    Wire(int bits) {
-        this.bits = bits;
-    }
+    FLOAT32,
+    FLOAT64;
 
     /** Bits of one value. */
     public int bits() {
-        return bits;
+        return this == FLOAT32 ? Float.SIZE : Double.SIZE;
     }
 
     /** The value that arrives when {@code value} is sent; infinite where it overflows the wire type. */

@@ -19,10 +19,6 @@ public final class Ranges {
     /** Range k has the coordinates from bounds[k] to bounds[k + 1]. */
     private final int[] bounds;
 
-    public Ranges(List<double[]> arrays) {
-        this(arrays.stream().map(StateVector::of).toArray(StateVector[]::new));
-    }
-
     private Ranges(StateVector[] ranges) {
         this.ranges = ranges;
         bounds = new int[ranges.length + 1];
@@ -36,7 +32,7 @@ public final class Ranges {
     }
 
     public static Ranges of(double[] whole) {
-        return new Ranges(List.of(whole));
+        return of(List.of(StateVector.of(whole)));
     }
 
     /** These vectors, one after the other. */

@@ -329,10 +329,7 @@ public final class Selection {
         int low = 0;
         int high = n - 1;
         int target = n - k;
-        for (int rounds = 0; high - low > 16; rounds++) {
-            if (rounds > 64) {
-                break;
-            }
+        for (int rounds = 0; high - low > 16 && rounds <= 64; rounds++) {
             long first = a[low];
             long middle = a[low + high >>> 1];
             long last = a[high];
