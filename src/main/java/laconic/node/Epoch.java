@@ -44,9 +44,7 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
         long[] processes = new long[n];
         in.numbers(processes);
         BitSet returning = new BitSet();
-        for (int i : in.workers(n)) {
-            returning.set(i);
-        }
+        Arrays.stream(in.workers(n)).forEach(returning::set);
         if (!(scale > 0 && scale <= 1)) {
             throw new DecodeException("a consensus step times " + scale);
         }

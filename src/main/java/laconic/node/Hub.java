@@ -201,22 +201,16 @@ public final class Hub {
      * @return whether to call {@link #continues} again; for a concurrent evaluation, whether a criterion {@link #seemsMet}
      */
     public boolean onAnswer(int node, Message answer, BitSet available, Outbox out) {
-        if (answer instanceof Message.EvaluationFailure failure
-                && evaluation != null
-                && evaluation.matches(failure.round())) {
+        if (answer instanceof Message.EvaluationFailure failure && isOpen(failure.round())) {
             long round = evaluation.counts().round();
             out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, failure.why()));
             if (!evaluation.refused(node, available, out)) {
                 String why = endReason == null ? failure.why() : endReason;
                 finish(endReason == null ? Report.Outcome.FAILED : Report.Outcome.STOPPED, why, out);
             }
-        } else if (answer instanceof Message.EvaluationResult result
-                && evaluation != null
-                && evaluation.matches(result.round())) {
+        } else if (answer instanceof Message.EvaluationResult result && isOpen(result.round())) {
             return evaluation.result() == null && onResult(node, result, out);
-        } else if (answer instanceof Message.FileChunk chunk
-                && evaluation != null
-                && evaluation.matches(chunk.round())) {
+        } else if (answer instanceof Message.FileChunk chunk && isOpen(chunk.round())) {
             Chunks file = evaluation.onChunk(node, chunk, schedule.remote().spools(), out);
             if (file != null) {
                 boolean common = isFinal
@@ -227,6 +221,10 @@ public final class Hub {
             }
         }
         return false;
+    }
+
+    private boolean isOpen(long number) {
+        return evaluation != null && evaluation.matches(number);
     }
 
     private boolean onResult(int node, Message.EvaluationResult result, Outbox out) {
@@ -270,7 +268,7 @@ public final class Hub {
     }
 
     public void onHeartbeat(int node, Message.Heartbeat heartbeat, Outbox out) {
-        if (evaluation != null && evaluation.matches(heartbeat.round())) {
+        if (isOpen(heartbeat.round())) {
             evaluation.onHeartbeat(node, heartbeat.nextHeartbeatNanos(), out);
         }
     }
@@ -296,7 +294,7 @@ public final class Hub {
 
     /** Retries an evaluation that has timed out. */
     public void onTimer(Timer timer, BitSet available, Outbox out) {
-        if (evaluation != null && evaluation.matches(timer.number())) {
+        if (isOpen(timer.number())) {
             share(out);
             evaluation.onTimer(available, out);
         }

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -213,10 +214,12 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
 
     /** Without the lines of absent workers, whose last step is not the run's. If no other worker has a line, all lines stay. */
     public LoopProgress without(List<Report.Absent> absent) {
-        List<Line> present = lines.stream()
-                .filter(line -> absent.stream().noneMatch(each -> each.node() == line.worker()))
-                .toList();
-        return present.isEmpty() ? this : new LoopProgress(present);
+        LoopProgress present = where(line -> absent.stream().noneMatch(each -> each.node() == line.worker()));
+        return present.lines.isEmpty() ? this : present;
+    }
+
+    private LoopProgress where(Predicate<Line> kept) {
+        return new LoopProgress(lines.stream().filter(kept).toList());
     }
 
     private static Line merged(List<Line> own) {
@@ -308,15 +311,13 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
     public double secondsLeft() {
         int behind = isDealt() ? -1 : 1;
         // A worker that has just come, or has no position, has no pace. The next one in line then gives the time.
-        return new LoopProgress(
-                        lines.stream().filter(line -> line.get(Field.DONE) >= 0).toList())
-                .byWorker().values().stream()
-                        .sorted(Comparator.comparingDouble(
-                                own -> behind * own.get(own.size() - 1).get(Field.DONE)))
-                        .map(LoopProgress::secondsLeft)
-                        .filter(Double::isFinite)
-                        .findFirst()
-                        .orElse(Double.NaN);
+        return where(line -> line.get(Field.DONE) >= 0).byWorker().values().stream()
+                .sorted(Comparator.comparingDouble(
+                        own -> behind * own.get(own.size() - 1).get(Field.DONE)))
+                .map(LoopProgress::secondsLeft)
+                .filter(Double::isFinite)
+                .findFirst()
+                .orElse(Double.NaN);
     }
 
     private static double secondsLeft(List<Line> own) {
@@ -344,11 +345,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
 
     /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */
     private double medianOfOthers(Line worker, Field field) {
-        double[] others = new LoopProgress(
-                        lines.stream().filter(line -> line != worker).toList())
-                .known(field)
-                .sorted()
-                .toArray();
+        double[] others = where(line -> line != worker).known(field).sorted().toArray();
         return others.length == 0 ? Double.NaN : others[others.length / 2];
     }
 

@@ -158,9 +158,7 @@ final class PendingEvaluation {
     /** Records that a node cannot evaluate, and asks another. Returns false if none is left. */
     boolean refused(int node, BitSet available, Outbox out) {
         refused.set(node);
-        BitSet remaining = (BitSet) available.clone();
-        remaining.andNot(refused);
-        if (remaining.isEmpty()) {
+        if (available.stream().allMatch(refused::get)) {
             return false;
         }
         ask(available, out);

@@ -82,11 +82,8 @@ final class Fetches {
                 .sum();
         double share = 1 - lacking / bounds[fetches.size()];
         if (share > 0 && share < 1) {
-            listener.onFetch(new FetchProgress(
-                    share,
-                    bytes,
-                    (now - began) / 1e9,
-                    fetches.stream().anyMatch(each -> each.setbacks() >= HOPELESS_SETBACKS)));
+            boolean isHopeless = fetches.stream().anyMatch(each -> each.setbacks() >= HOPELESS_SETBACKS);
+            listener.onFetch(new FetchProgress(share, bytes, (now - began) / 1e9, isHopeless));
         }
     }
 

@@ -4,8 +4,9 @@ import java.util.List;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
 import laconic.node.AdaptiveTimeout;
-import laconic.node.RetryBounds;
+import laconic.node.Plan;
 import laconic.node.SliceMessage;
+import laconic.node.server.ServerNode;
 
 /**
  * Sends the residual and the momentum of a slice that has moved to its new server, one range at a time. That server has begun with zeros,
@@ -22,10 +23,10 @@ final class ResidualHandover {
     private boolean open;
 
     /** @param worker this node's end of the slice */
-    ResidualHandover(SliceWorker worker, List<StateVector> vectors, RetryBounds retry) {
+    ResidualHandover(SliceWorker worker, ServerNode previous, Plan plan) {
         this.worker = worker;
-        this.vectors = vectors;
-        timeout = new AdaptiveTimeout(retry.startingAtMin());
+        vectors = previous.vectors();
+        timeout = new AdaptiveTimeout(plan.retry().startingAtMin());
     }
 
     void proceed() {

@@ -249,13 +249,8 @@ final class SliceAssigner {
     }
 
     private void announce(long round, List<SliceMessage.Host> hosts, BitSet frozen, Outbox out) {
-        assignment = new SliceMessage.Assignment(
-                assignment.number() + 1,
-                round,
-                reachable(),
-                Arrays.stream(processes).boxed().toList(),
-                hosts,
-                frozen);
+        List<Long> newest = Arrays.stream(processes).boxed().toList();
+        assignment = new SliceMessage.Assignment(assignment.number() + 1, round, reachable(), newest, hosts, frozen);
         answers.clear();
         polling = true;
         listener.checkpoint(out);

@@ -11,7 +11,7 @@ import laconic.node.server.RoundPolicy;
  * Decides when the server of one model slice closes a round, and keeps that slice in step with the others. Each slice has its own
  * {@link Barrier}, but a worker's gradient needs all slices in the same round. So a slice must not stay in a round that another has closed.
  */
-record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy {
+record SliceBarrier(Barrier barrier, SliceSetup setup, SliceServer server) implements RoundPolicy {
 
     @Override
     public int[] next(long round, int[] answered, ServerMethod.ServerHalf half) {
@@ -30,7 +30,7 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
 
     @Override
     public boolean returnsInBackground() {
-        return server.setup().returnsInBackground();
+        return setup.returnsInBackground();
     }
 
     @Override
@@ -68,7 +68,6 @@ record SliceBarrier(Barrier barrier, SliceServer server) implements RoundPolicy 
 
     @Override
     public boolean fetchesInPlace() {
-        return server.setup().fetchesInPlace()
-                && server.setup().waitsForAll(); // Rounds with a deadline could outrun a fetch.
+        return setup.fetchesInPlace() && setup.waitsForAll(); // Rounds with a deadline could outrun a fetch.
     }
 }

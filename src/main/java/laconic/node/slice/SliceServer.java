@@ -52,7 +52,7 @@ final class SliceServer extends ForwardingOutbox {
         this.slice = slice;
         this.term = term;
         Plan plan = setup.plans().apply(slice);
-        RoundPolicy policy = new SliceBarrier(new Barrier(setup.participation(), plan.n()), this);
+        RoundPolicy policy = new SliceBarrier(new Barrier(setup.participation(), plan.n()), setup, this);
         Schedule schedule = new Schedule(
                 null,
                 setup.evaluateEvery(),
@@ -67,10 +67,6 @@ final class SliceServer extends ForwardingOutbox {
 
     ServerNode node() {
         return node;
-    }
-
-    SliceSetup setup() {
-        return setup;
     }
 
     /** Whether the slice is about to move. */
@@ -164,13 +160,10 @@ final class SliceServer extends ForwardingOutbox {
     /** Sends the hub this slice's part of the model, or only its digest. */
     private void sendPart(long round) {
         if (pendingPart == null || pendingPart.round() != round) {
-            pendingPart = setup.sendsModel()
-                    ? new Message.Part(round, Ranges.of(node.model().clone()), node.counts(this), OptionalLong.empty())
-                    : new Message.Part(
-                            round,
-                            node.ranges(),
-                            node.counts(this),
-                            OptionalLong.of(node.ranges().digest(setup.slices().bounds()[slice])));
+            Ranges x = setup.sendsModel() ? Ranges.of(node.model().clone()) : node.ranges();
+            int offset = setup.slices().bounds()[slice];
+            OptionalLong digest = setup.sendsModel() ? OptionalLong.empty() : OptionalLong.of(x.digest(offset));
+            pendingPart = new Message.Part(round, x, node.counts(this), digest);
             timeout.onRequest(nanos());
             repeat();
         }

@@ -146,7 +146,7 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     void toServer(Message message) {
-        owner.toServer(slice, message);
+        owner.send(server(), slice, message);
     }
 
     @Override
@@ -176,10 +176,8 @@ final class SliceWorker extends ForwardingOutbox {
                 report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.DECLINED;
         if (declines) {
             String why = "worker " + owner.self() + " has nothing to send: " + ((Report.Incident) report).detail();
-            owner.toServer(
-                    slice,
-                    new Message.NodeFailure(
-                            Report.Outcome.DIVERGED, why)); // A failure's own reason follows, and replaces it.
+            // A failure's own reason follows, and replaces this one.
+            toServer(new Message.NodeFailure(Report.Outcome.DIVERGED, why));
         }
         if (!declines || slice == 0) {
             super.report(report);

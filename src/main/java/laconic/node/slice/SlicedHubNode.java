@@ -68,7 +68,6 @@ public final class SlicedHubNode implements Node {
     /** Why the run ends; null while it continues. */
     private Message.NodeFailure ending;
 
-    private boolean restored;
     private boolean armed;
     private long paused;
     private Row counts;
@@ -85,7 +84,8 @@ public final class SlicedHubNode implements Node {
         sums = new double[slices.count() + 1][SUMS.size()];
     }
 
-    private SavedState state() {
+    @Override
+    public SavedState save() {
         StateWriter out = new StateWriter().number(released);
         hub.save(out);
         assigner.save(out.vector(x));
@@ -94,11 +94,6 @@ public final class SlicedHubNode implements Node {
             out.flag(true);
         }
         return out.saved();
-    }
-
-    @Override
-    public SavedState save() {
-        return state();
     }
 
     @Override
@@ -124,7 +119,6 @@ public final class SlicedHubNode implements Node {
             assigner.onCheckpoint();
         }
         in.end();
-        restored = true;
     }
 
     @Override
@@ -141,7 +135,7 @@ public final class SlicedHubNode implements Node {
     public void onCheckpoint(long round, Outbox out) {
         if (!assigner.hasHadCheckpoint() && !hub.finished()) {
             assigner.onCheckpoint();
-            hub.checkpointer().ifStrict(Math.max(0, released), this::state, out);
+            hub.checkpointer().ifStrict(Math.max(0, released), this::save, out);
         }
         out.report(new Report.Checkpointed(round));
     }
@@ -164,7 +158,7 @@ public final class SlicedHubNode implements Node {
     /** Repeats the previous hub's last release. A slice that waits for a later one resends its part. */
     @Override
     public void onStart(Outbox out) {
-        if (restored && released != NONE) {
+        if (released != NONE) {
             releaseAll(out);
         }
         assigner.onStart(out);
@@ -293,8 +287,8 @@ public final class SlicedHubNode implements Node {
 
     private void checkpointAndRelease(Outbox out) {
         holding = false;
-        hub.checkpointer().ifDue(released, this::state, out);
-        hub.checkpointer().ifStrict(released, this::state, out);
+        hub.checkpointer().ifDue(released, this::save, out);
+        hub.checkpointer().ifStrict(released, this::save, out);
         releaseAll(out);
     }
 
@@ -331,14 +325,10 @@ public final class SlicedHubNode implements Node {
                 || assigner.assignment().hosts().stream().anyMatch(host -> host.term() > 0)) {
             counts.add(Column.WIRE_BYTES, NONE);
         }
-        boolean all = paused == 0 || parts[0].counts().count(Column.PARTICIPANTS) == 0;
-        return counts.set(
-                        Column.PARTICIPANTS, all ? plan.n() : parts[0].counts().count(Column.PARTICIPANTS))
-                .set(
-                        Column.RESPONDERS,
-                        all
-                                ? assigner.reachable().cardinality()
-                                : parts[0].counts().count(Column.RESPONDERS));
+        Row first = parts[0].counts();
+        boolean all = paused == 0 || first.count(Column.PARTICIPANTS) == 0;
+        return counts.set(Column.PARTICIPANTS, all ? plan.n() : first.count(Column.PARTICIPANTS))
+                .set(Column.RESPONDERS, all ? assigner.reachable().cardinality() : first.count(Column.RESPONDERS));
     }
 
     @Override
@@ -375,7 +365,7 @@ public final class SlicedHubNode implements Node {
 
         @Override
         public void checkpoint(Outbox out) {
-            hub.checkpointer().ifStrict(Math.max(0, released), SlicedHubNode.this::state, out);
+            hub.checkpointer().ifStrict(Math.max(0, released), SlicedHubNode.this::save, out);
         }
 
         @Override

@@ -340,12 +340,7 @@ public final class SlicedNode implements Node {
             if (previous != null
                     && before.frozen().get(s)
                     && host(s).term() == before.hosts().get(s).term() + 1) {
-                handovers.put(
-                        s,
-                        new ResidualHandover(
-                                workers.get(s),
-                                previous.node().vectors(),
-                                setup.plan().retry()));
+                handovers.put(s, new ResidualHandover(workers.get(s), previous.node(), setup.plan()));
             }
             workers.get(s).changeServer();
             fetches.onNewServer(s);
@@ -520,10 +515,6 @@ public final class SlicedNode implements Node {
 
     SliceMessage.Assignment assignment() {
         return assignment;
-    }
-
-    void toServer(int slice, Message message) {
-        send(host(slice).worker(), slice, message);
     }
 
     /** Sends a slice's message to the slice worker or slice server at node {@code to}. */
