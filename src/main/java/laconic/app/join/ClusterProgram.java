@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.app.training.ExperimentOptions;
@@ -59,6 +60,8 @@ public final class ClusterProgram implements Program.Assembler {
 
     /** How long a started script waits for the other members; as long as a run does. */
     private static final long WAITING_MINUTES = 10;
+
+    private static final long NOTICE_SECONDS = 10;
 
     /** A training loop that was started to complete an experiment's settings. It keeps running and becomes this worker. */
     private record Waiting(String submittedText, int worker, Trial trial) {}
@@ -174,30 +177,21 @@ public final class ClusterProgram implements Program.Assembler {
         Path here = Path.of("").toAbsolutePath();
         try {
             ScriptQuestion question = StoredText.question(text);
-            return trial(
-                    Experiment.parse(question.experiment(), SUBMITTED, here, List.of()),
-                    question.ifServed() == null
-                            ? null
-                            : Experiment.parse(question.ifServed(), SUBMITTED, here, List.of()),
-                    nodes);
+            Experiment experiment = Experiment.parse(question.experiment(), SUBMITTED, here, List.of());
+            String served = question.ifServed();
+            Experiment ifServed = served == null ? null : Experiment.parse(served, SUBMITTED, here, List.of());
+            if (hosts && scripts == null && experiment.hasScript()) {
+                throw new BadInputException(
+                        "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it may");
+            }
+            return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
         } catch (BadInputException e) {
             String reason = e.place() == null ? e.getMessage() : e.place().before(e.rest());
-            throw new BadInputException(
-                    Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                                    .anyMatch(NoSuchFileException.class::isInstance)
-                            ? reason + "; each member reads it itself, at the same path or by its name in " + here
-                            : reason,
-                    e);
+            boolean lacksFile = Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
+                    .anyMatch(NoSuchFileException.class::isInstance);
+            String hint = "; each member reads it itself, at the same path or by its name in " + here;
+            throw new BadInputException(lacksFile ? reason + hint : reason, e);
         }
-    }
-
-    private Trial trial(Experiment experiment, Experiment ifServed, List<Integer> nodes) {
-        if (hosts && scripts == null && experiment.hasScript()) {
-            throw new BadInputException(
-                    "it runs no scripts; process { scripts = DIR } in its file, or LACONIC_SCRIPTS, names those that it"
-                            + " may");
-        }
-        return Trial.ofEither(experiment, ifServed, hosts && scripts != null ? scripts.forWorkers(nodes) : null);
     }
 
     @Override
@@ -278,6 +272,12 @@ public final class ClusterProgram implements Program.Assembler {
     Stream<TrainingLoop> loops() {
         return Optional.ofNullable(hosted.get()).flatMap(Trial::processes).stream()
                 .flatMap(ModelProcesses::loops);
+    }
+
+    /** Prints how far the loops here have caught up with the model, until the command ends. */
+    void reportFetches(Consumer<String> notices) {
+        loops().map(TrainingLoop::takeReturnNotice).filter(Objects::nonNull).forEach(notices);
+        CompletableFuture.delayedExecutor(NOTICE_SECONDS, TimeUnit.SECONDS).execute(() -> reportFetches(notices));
     }
 
     /** As {@link TrainingLoop#checkpoint}, for all loops here. The result is the first loop's sentence. */

@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ClusterRun;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
-import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.PlannedReturn;
@@ -44,15 +44,15 @@ final class FirstMachine {
     private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
 
     private static final long POLL_MILLIS = 200;
+    private static final Executor SCRIPT_THREAD = task -> new Thread(task, "laconic-script").start();
 
-    private final Subcommand command;
+    private final JoinCommand command;
     private final JoinTraining asked;
     private final MemberRange members;
     private final JoinMembers settings;
     private final ClusterProgram workers;
     private final TrainingCheck check;
     private final FirstSite site;
-    private final boolean strict;
     private final Consumer<String> notices;
     private RunRecord record;
 
@@ -66,19 +66,12 @@ final class FirstMachine {
     private volatile boolean isStopped;
 
     /** @param site null without a token */
-    FirstMachine(
-            Subcommand command,
-            JoinTraining asked,
-            JoinMembers settings,
-            ClusterProgram workers,
-            FirstSite site,
-            boolean strict) {
+    FirstMachine(JoinCommand command, JoinMembers settings, ClusterProgram workers, FirstSite site) {
         this.command = command;
-        this.asked = asked;
         this.settings = settings;
         this.workers = workers;
         this.site = site;
-        this.strict = strict;
+        asked = command.asked();
         members = asked.members();
         check = workers.survey();
         if (site != null) {
@@ -101,8 +94,8 @@ final class FirstMachine {
         before = record.state();
         record.begin(workers.first());
         // The script starts while the cluster forms.
-        CompletableFuture<Experiment> complete = CompletableFuture.supplyAsync(
-                () -> completed(checked, state), task -> new Thread(task, "laconic-script").start());
+        CompletableFuture<Experiment> complete =
+                CompletableFuture.supplyAsync(() -> completed(checked, state), SCRIPT_THREAD);
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
                 .ofJoin(members.max(), workers, new PlannedReturn(before.returnsAfter()));
@@ -122,7 +115,7 @@ final class FirstMachine {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
             notices.accept("this machine has joined as the first member" + hub.pageRemark());
-            FetchNotices.start(workers, notices);
+            workers.reportFetches(notices);
             hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
             if ((choosesSlices || members.grows()) && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
@@ -140,8 +133,7 @@ final class FirstMachine {
             CompletableFuture<Experiment> ready = placed == checked
                     ? complete
                     : complete.thenApplyAsync(
-                            first -> first.isAutomatic() ? completedWithShares(placed, state) : first,
-                            task -> new Thread(task, "laconic-script").start());
+                            first -> first.isAutomatic() ? completedWithShares(placed, state) : first, SCRIPT_THREAD);
             if (placed.needsScript()
                     && placed.localSteps() > 0
                     && placed.workers() == members.max()
@@ -155,20 +147,16 @@ final class FirstMachine {
             code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.
-                code = ExitCodes.failed(
-                        e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e,
-                        command.err());
+                Exception why = e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e;
+                code = ExitCodes.failed(why, command.err());
                 awaitLatecomers(hub, listens);
             }
         } finally {
             if (!isStopped) { // Scripts still run only if the run has given up, as below the quorum.
                 workers.checkpoint().join().ifPresent(notices);
             }
-            hub.dismissAll(new Control.Dismiss(
-                    code,
-                    code == ExitCodes.DONE
-                            ? "the run has ended"
-                            : "the run has ended with exit code " + code + "; the first machine says why"));
+            String how = code == ExitCodes.DONE ? "" : " with exit code " + code + "; the first machine says why";
+            hub.dismissAll(new Control.Dismiss(code, "the run has ended" + how));
             if (own != null) {
                 own.leave();
                 own.await();
@@ -277,10 +265,8 @@ final class FirstMachine {
 
     private int train(Experiment complete, Path script, JoinState state, ClusterSubmission.Client client)
             throws Exception {
-        Training training = new Training(complete, state.folder(), ShowOptions.of(strict), command)
-                .withNewestModel(this::checkpointAndExport)
-                .withScript(script)
-                .withWarnings(check::warnings);
+        Training training = new Training(complete, state.folder(), ShowOptions.of(command.strict), command)
+                .asMember(this::checkpointAndExport, script, check::warnings);
         String cluster = settings.seed();
         if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();
@@ -311,12 +297,8 @@ final class FirstMachine {
     /** Handles a signal. The script must write its newest model to the run directory before it is stopped. */
     private void interrupted(ClusterMember hub) {
         checkpointAndExport();
-        hub.dismissAll(new Control.Dismiss(
-                ExitCodes.UNFINISHED,
-                StoredText.FIRST_STOPPED
-                        + (settings.isPersistent()
-                                ? ", and the run with it" + stopCost + "; " + RunFolder.JOIN_HINT
-                                : "")));
+        String hint = settings.isPersistent() ? ", and the run with it" + stopCost + "; " + RunFolder.JOIN_HINT : "";
+        hub.dismissAll(new Control.Dismiss(ExitCodes.UNFINISHED, StoredText.FIRST_STOPPED + hint));
         hub.await();
     }
 

@@ -62,7 +62,7 @@ public final class JoinCommand extends Subcommand {
     private Path out;
 
     @Option(names = "--strict", description = ShowOptions.STRICT)
-    private boolean strict;
+    boolean strict;
 
     @Option(
             names = "--new",
@@ -102,7 +102,7 @@ public final class JoinCommand extends Subcommand {
     public Integer call() throws Exception {
         place.check();
         Token token = place.token();
-        if (takesOver && (place.invite() == null || anew)) {
+        if (takesOver && (place.invite == null || anew)) {
             throw new BadInputException(
                     anew
                             ? "--continue contradicts --new; give one of them"
@@ -116,10 +116,10 @@ public final class JoinCommand extends Subcommand {
         }
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
-        return token != null ? joinWith(token) : place.invite() != null ? invite() : joinByAddress();
+        return token != null ? joinWith(token) : place.invite != null ? invite() : joinByAddress();
     }
 
-    private JoinTraining asked() {
+    JoinTraining asked() {
         return new JoinTraining(experiment, arguments, allowDifferent, members);
     }
 
@@ -136,17 +136,17 @@ public final class JoinCommand extends Subcommand {
 
     private int joinByAddress() throws Exception {
         Experiment checked = asked().read(); // Each machine validates its own input.
-        settings = new JoinMembers(place.server(), place.tls(), place.plaintext(), notices);
+        settings = new JoinMembers(place.server, place.tls, place.plaintext, notices);
         prepareWorkers(checked, settings.worker());
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return hostWorkers(checked, place.server(), new CompletableFuture<>());
+                return hostWorkers(checked, place.server, new CompletableFuture<>());
             }
             try (JoinState state = open(choice().decide(asked()))) {
-                return new FirstMachine(this, asked(), settings, workers, null, strict)
+                return new FirstMachine(this, settings, workers, null)
                         .serve(checked, members.grows() && JoinTraining.leavesSharesOpen(checked), state);
             }
         }
@@ -160,14 +160,14 @@ public final class JoinCommand extends Subcommand {
         try (JoinState state = open(meant)) {
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
-                settings = JoinMembers.in(first);
+                settings = new JoinMembers(first);
                 workers.in(first);
                 if (members.max() > 1) {
                     out().println("On each other machine, run:");
-                    out().println("  " + asked().commandOfOthers(invitation.token(place.invite())));
+                    out().println("  " + asked().commandOfOthers(invitation.token(place.invite)));
                     out().flush();
                 }
-                FirstMachine machine = new FirstMachine(this, asked(), settings, workers, first, strict);
+                FirstMachine machine = new FirstMachine(this, settings, workers, first);
                 // The automatic settings would give a slice to every worker, also behind a router.
                 return JoinTraining.leavesSharesOpen(given)
                         ? machine.serve(asked().sharing(SliceShares.ofFirst(given.workers()), true), true, state)
@@ -180,15 +180,15 @@ public final class JoinCommand extends Subcommand {
         MemberRange typed = members;
         members = typed == null ? new MemberRange(2, 2) : typed;
         asked().read(); // Bad input is refused before any wait. The number of members may still change it.
-        try (JoinedSite joined = JoinedSite.open(
-                token, place.listen(), JoinMembers.ofEnvironment().joinTimeout(), notices)) {
+        try (JoinedSite joined =
+                JoinedSite.open(token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices)) {
             TrainingDescription first = TrainingDescription.parse(joined.terms());
             members = first.members();
             if (typed != null && !typed.equals(members)) {
                 throw new BadInputException(
                         "--members " + typed + " differs from the first machine's " + members + "; leave it out");
             }
-            settings = JoinMembers.in(joined);
+            settings = new JoinMembers(joined);
             Experiment checked = asked().read();
             prepareWorkers(checked, settings.worker());
             check.require(first);

@@ -61,7 +61,7 @@ final class JoinMembers {
     /** Null without a token. */
     private final Site site;
 
-    private JoinMembers(Site site) {
+    JoinMembers(Site site) {
         this.site = site;
         options = binding = "";
         serverHost = "127.0.0.1";
@@ -73,10 +73,6 @@ final class JoinMembers {
     /** The settings of the environment, before this process has its site. */
     static MemberConfig ofEnvironment() {
         return new JoinMembers(null).worker;
-    }
-
-    static JoinMembers in(Site site) {
-        return new JoinMembers(site);
     }
 
     ClusterSubmission.Client client(LocalClient local) {

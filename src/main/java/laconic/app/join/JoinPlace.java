@@ -7,7 +7,7 @@ import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
 
-/** The options of {@code laconic join} that say how the machines find and trust each other. */
+/** The options of {@code laconic join} that say how the machines find and trust each other. An absent one is null. */
 final class JoinPlace {
 
     static final String TOKEN_VARIABLE = "LACONIC_TOKEN";
@@ -20,7 +20,7 @@ final class JoinPlace {
             description =
                     "On the first machine: how the others reach it, with an IPv6 address in brackets. It becomes the server, and"
                             + " prints their command.")
-    private String invite;
+    String invite;
 
     @Option(
             names = "--token",
@@ -35,27 +35,27 @@ final class JoinPlace {
             description =
                     "With --invite: this machine's port, if a router maps PORT to another. With a token: opens a port, so that this"
                             + " machine serves a part of the model.")
-    private Integer listen;
+    Integer listen;
 
     @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
             description =
                     "Without a token, where all machines reach each other: the machine that is also the server, and a free port there.")
-    private String server;
+    String server;
 
     @Option(
             names = "--tls",
             paramLabel = "DIR",
             description =
                     "With --server: directory of tls.key, tls.crt and ca.crt. The certificate must name this machine's address.")
-    private Path tls;
+    Path tls;
 
     @Option(
             names = "--plaintext",
             description =
                     "With --server: allows connections without TLS. Everyone who can reach these machines is trusted.")
-    private boolean plaintext;
+    boolean plaintext;
 
     /** Refuses options that contradict each other. {@code LACONIC_TOKEN} counts only if no option names a way. */
     void check() {
@@ -83,11 +83,6 @@ final class JoinPlace {
         }
     }
 
-    /** Null unless this is the first machine of a run with a token. */
-    String invite() {
-        return invite;
-    }
-
     /** The port that the first machine opens. */
     int invitePort() {
         return listen != null ? listen : HostPort.parse(invite).port();
@@ -98,24 +93,5 @@ final class JoinPlace {
         return invite != null || server != null
                 ? null
                 : Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
-    }
-
-    /** Null for none. */
-    Integer listen() {
-        return listen;
-    }
-
-    /** Null in a run with a token. */
-    String server() {
-        return server;
-    }
-
-    /** Null for none. */
-    Path tls() {
-        return tls;
-    }
-
-    boolean plaintext() {
-        return plaintext;
     }
 }

@@ -16,35 +16,34 @@ import laconic.node.StoredText;
 import laconic.store.RunLogs;
 import laconic.store.TemporaryFolder;
 
-/** The run directory of {@code laconic join}, which one process at a time locks. {@code checkpoint/server} has the server's state. */
-final class JoinState implements AutoCloseable {
+/**
+ * The run directory of {@code laconic join}, which one process at a time locks. {@code checkpoint/server} has the server's state.
+ *
+ * @param isResumed whether an earlier process has begun the run
+ */
+record JoinState(RunFolder folder, boolean isResumed, FileChannel lock) implements AutoCloseable {
 
     private static final String INVITATION = "invitation";
 
-    private final RunFolder folder;
-    private final boolean isResumed;
-    private final FileChannel lock;
-
-    private JoinState(RunFolder folder, boolean isResumed) throws IOException {
-        this.folder = folder;
-        this.isResumed = isResumed;
-        lock = FileChannel.open(
+    private static JoinState locked(RunFolder folder, boolean isResumed) throws IOException {
+        FileChannel lock = FileChannel.open(
                 folder.checkpoint().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {
             lock.close();
             throw new BadInputException(
                     folder.path() + " is in use: this command is running already; --out DIR begins another run");
         }
+        return new JoinState(folder, isResumed, lock);
     }
 
     /** Opens or creates the directory of the run that a command means. */
     static JoinState open(RunChoice choice, RunChoice.Meant meant, Clock clock) throws Exception {
         if (meant.resumed() != null) {
-            return new JoinState(meant.resumed(), true);
+            return locked(meant.resumed(), true);
         }
         Invitation unused = null; // Machines may wait with the token of a run that has not begun.
         for (RunFolder each : meant.replaced()) {
-            try (JoinState earlier = new JoinState(each, true)) {
+            try (JoinState earlier = locked(each, true)) {
                 if (!choice.anew() && RunChoice.isOf(each.record(), meant.asked())) {
                     unused = earlier.storedInvitation();
                 }
@@ -53,7 +52,7 @@ final class JoinState implements AutoCloseable {
         Experiment experiment = meant.asked().read();
         RunFolder folder = choice.newDirectory(experiment.name(), clock);
         RunFolder.makePrivate(folder.checkpoint());
-        JoinState state = new JoinState(folder, choice.continues());
+        JoinState state = locked(folder, choice.continues());
         try {
             folder.record().describe(meant.asked().command(choice.continues()), RunChoice.portable(experiment));
             if (unused != null) {
@@ -89,15 +88,6 @@ final class JoinState implements AutoCloseable {
 
     static boolean hasBegun(RunFolder folder) {
         return ClusterRun.isIn(folder) && Files.exists(folder.file("rounds.csv"));
-    }
-
-    RunFolder folder() {
-        return folder;
-    }
-
-    /** Whether an earlier process has begun the run. */
-    boolean isResumed() {
-        return isResumed;
     }
 
     /** Whether the same command would continue the run. Call it after the server has stopped. */

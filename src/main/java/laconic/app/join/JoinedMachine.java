@@ -69,7 +69,7 @@ final class JoinedMachine {
         ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         notices.accept("this machine has joined; the first machine shows the progress");
-        FetchNotices.start(workers, notices);
+        workers.reportFetches(notices);
         CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
         dismissal.thenRun(workers::checkpoint); // At once, because a dismissed member soon ends its scripts.
         CompletableFuture<Integer> end =

@@ -44,17 +44,13 @@ record Takeover(KeptRun run) {
 
     /** The run's experiment, with this command's quorum, script and arguments. */
     private Experiment adaptedTo(Experiment typed) {
-        List<String> overrides = new ArrayList<>(List.of(
-                "workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"),
-                "participation.quorum=" + Decimal.exact(typed.participation().quorum()),
-                "participation.lost="
-                        + typed.participation()
-                                .lost()
-                                .name()
-                                .toLowerCase(Locale.ROOT)
-                                .replace('_', '-')));
-        if (typed.gossips()) {
-            overrides.subList(1, overrides.size()).clear(); // Gossip has no quorum.
+        List<String> overrides = new ArrayList<>();
+        overrides.add("workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"));
+        if (!typed.gossips()) { // Gossip has no quorum.
+            var rules = typed.participation();
+            String lost = rules.lost().name().toLowerCase(Locale.ROOT).replace('_', '-');
+            overrides.add("participation.quorum=" + Decimal.exact(rules.quorum()));
+            overrides.add("participation.lost=" + lost);
         }
         if (typed.hasScript()) {
             overrides.add(ExperimentOptions.scriptArguments(

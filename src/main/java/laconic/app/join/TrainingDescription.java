@@ -3,6 +3,7 @@ package laconic.app.join;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,11 +61,7 @@ record TrainingDescription(
     }
 
     String text() {
-        try {
-            return JSON.writeValueAsString(this);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("texts and numbers can be written", e);
-        }
+        return JSON.valueToTree(this).toString();
     }
 
     /** The processes of each of this machine's workers, if its command names them. They may differ from the server's. */
@@ -136,14 +133,10 @@ record TrainingDescription(
 
     private Optional<String> inSettings(TrainingDescription server) {
         // A key that both have is the cause; a key that one lacks often follows from it.
-        Set<String> keys = union(settings, server.settings);
-        return keys.stream()
-                .filter(key -> settings.containsKey(key) && server.settings.containsKey(key))
+        return union(settings, server.settings).stream()
+                .sorted(Comparator.comparing(key -> settings.containsKey(key) != server.settings.containsKey(key)))
                 .flatMap(key -> inSetting(key, server).stream())
-                .findFirst()
-                .or(() -> keys.stream()
-                        .flatMap(key -> inSetting(key, server).stream())
-                        .findFirst());
+                .findFirst();
     }
 
     private Optional<String> inSetting(String key, TrainingDescription server) {

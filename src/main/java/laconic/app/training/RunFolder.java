@@ -39,13 +39,10 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
             if (exists && !Files.isDirectory(path)) {
                 throw new BadInputException("--out " + path + " is a file; a new or empty directory is needed");
             }
-            if (exists) {
-                try (Stream<Path> inside = Files.list(path)) {
-                    if (inside.findAny().isPresent()) {
-                        throw new BadInputException("--out " + path
-                                + " is not empty; a new or empty directory is needed, because runs are never"
-                                + " overwritten");
-                    }
+            try (Stream<Path> inside = exists ? Files.list(path) : Stream.empty()) {
+                if (inside.findAny().isPresent()) {
+                    throw new BadInputException("--out " + path
+                            + " is not empty; a new or empty directory is needed, because runs are never overwritten");
                 }
             }
             Files.createDirectories(path);
@@ -154,10 +151,8 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
     void migrateLoopStates() throws IOException {
         try (DirectoryStream<Path> saved = Files.newDirectoryStream(path, "worker-*.state*")) {
             for (Path each : saved) {
-                Files.move(
-                        each,
-                        makePrivate(file(Script.STATES)).resolve(each.getFileName()),
-                        StandardCopyOption.REPLACE_EXISTING);
+                Path states = makePrivate(file(Script.STATES));
+                Files.move(each, states.resolve(each.getFileName()), StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }

@@ -100,20 +100,16 @@ public final class Training {
         }
     }
 
-    /** For a command that is also a member: sets the source of the newest model after an interruption. The source may return null. */
-    public Training withNewestModel(Supplier<Report.ModelFile> newest) {
+    /**
+     * For a command that is also a member.
+     *
+     * @param newest gives the newest model after an interruption, or null
+     * @param file the script on this machine; null for none
+     * @param further gives further warnings for the summary when the run ends
+     */
+    public Training asMember(Supplier<Report.ModelFile> newest, Path file, Supplier<List<String>> further) {
         newestModel = newest;
-        return this;
-    }
-
-    /** For a command that is also a member: names the script on this machine; null for none. */
-    public Training withScript(Path file) {
         script = file;
-        return this;
-    }
-
-    /** Sets the source of further warnings for the summary. It is read when the run ends. */
-    public Training withWarnings(Supplier<List<String>> further) {
         warnings = further;
         return this;
     }
@@ -281,21 +277,18 @@ public final class Training {
         activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
         int code = run(trial, openRecorder, host, false);
         Report.Finished end = openRecorder.refusal() == null ? openRecorder.finished() : null;
-        if (end != null && end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()) {
+        if (end == null) {
+            return code;
+        }
+        boolean failed = end.outcome() == Report.Outcome.FAILED;
+        if (end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()
+                || !failed && trial.keepsLastCheckpoint() && checkpoint.settledRound() > 0) {
             checkpoint.close();
             folder.retainFinalState();
-        } else if (end != null
-                && end.outcome() != Report.Outcome.FAILED
-                && trial.keepsLastCheckpoint()
-                && checkpoint.settledRound() > 0) {
-            checkpoint.close();
-            folder.retainFinalState();
-        } else if (end != null
-                && end.outcome() == Report.Outcome.FAILED
-                && (resumed || trial.experiment().hasScript() && checkpoint.settledRound() > 0)) {
+        } else if (failed && (resumed || trial.experiment().hasScript() && checkpoint.settledRound() > 0)) {
             err.println("laconic: the run failed" + resumeHint()); // The checkpoint survives a failed attempt.
             err.flush();
-        } else if (end != null) {
+        } else {
             checkpoint.discard();
         }
         return code;
