@@ -46,11 +46,8 @@ final class LoopProcesses implements ModelProcesses.Backend {
             ModelProcess process = worker == firstWorker ? first : launcher.loop(worker, rank, model);
             loops.put(worker, new TrainingLoop(worker, process, machine, loops::get));
         }
-        forwarder.scheduleWithFixedDelay(
-                () -> loops.values().forEach(TrainingLoop::forward),
-                FORWARD_MILLIS,
-                FORWARD_MILLIS,
-                TimeUnit.MILLISECONDS);
+        Runnable forward = () -> loops.values().forEach(TrainingLoop::forward);
+        forwarder.scheduleWithFixedDelay(forward, FORWARD_MILLIS, FORWARD_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private static Thread daemon(Runnable task) {

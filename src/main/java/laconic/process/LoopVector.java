@@ -152,19 +152,13 @@ final class LoopVector {
         invalidate();
         clearWindow(); // The loop merges before it reports.
         reported = plan.residualInModel() ? fragments.spans(round) : List.of(Span.all(dimension));
-        return Map.of(
-                "vector",
-                window.path().toString(),
-                "merge",
-                merges,
-                "residual",
-                plan.residualInModel(),
-                "changed",
-                toMerge,
-                "report",
-                described(reported),
-                "fragments",
-                plan.residualInModel() ? fragments.period(round) : 1);
+        return Map.ofEntries(
+                Map.entry("vector", window.path().toString()),
+                Map.entry("merge", merges),
+                Map.entry("residual", plan.residualInModel()),
+                Map.entry("changed", toMerge),
+                Map.entry("report", described(reported)),
+                Map.entry("fragments", plan.residualInModel() ? fragments.period(round) : 1));
     }
 
     /** Replaces the held values by those of {@code next}, minus the held ones. */

@@ -60,13 +60,10 @@ public final class MachineChecks {
                 .findFirst()
                 .orElse(total);
         String found = (free == total ? "at most " : "") + size(free) + " free of " + size(total);
+        String remedy = " or more: end other programs, or raise the container's limit";
         return free >= MEMORY_MIN
                 ? new Check("memory", Verdict.OK, found)
-                : new Check(
-                        "memory",
-                        Verdict.FAILED,
-                        found + ", and a worker needs " + size(MEMORY_MIN)
-                                + " or more: end other programs, or raise the container's limit");
+                : new Check("memory", Verdict.FAILED, found + ", and a worker needs " + size(MEMORY_MIN) + remedy);
     }
 
     private static String size(long bytes) {

@@ -64,8 +64,7 @@ public final class ModelProcess implements AutoCloseable {
     private int threads;
 
     /** Fails to start if the process's model differs from {@code model}, unless that is null. */
-    private ModelProcess(
-            ProcessSource source, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
+    ModelProcess(ProcessSource source, ScriptSetup setup, Duration timeout, boolean loop, ModelDescription model)
             throws IOException {
         this.source = source;
         this.setup = setup;
@@ -83,11 +82,6 @@ public final class ModelProcess implements AutoCloseable {
 
     public static ModelProcess start(Script script, ScriptSetup setup, Duration timeout) throws IOException {
         return new ModelProcess(new ChildProcesses(script), setup, timeout, false, null);
-    }
-
-    static ModelProcess startLoop(Script script, ScriptSetup setup, Duration timeout, ModelDescription model)
-            throws IOException {
-        return new ModelProcess(new ChildProcesses(script), setup, timeout, true, model);
     }
 
     /** Connects to a process that listens on a named socket. The user starts and stops it. */
@@ -290,18 +284,14 @@ public final class ModelProcess implements AutoCloseable {
         return new ProcessException(source + " is not asked any more", List.of());
     }
 
-    private void discard() {
-        timeout.close();
-        source.discard();
-    }
-
     /** Stops the process and fails pending requests. Returns after the process has exited. */
     @Override
     public void close() {
         synchronized (thread) {
             if (closed == null) {
                 closed = CompletableFuture.runAsync(() -> disconnect(false), thread)
-                        .thenRun(this::discard);
+                        .thenRun(timeout::close)
+                        .thenRun(source::discard);
                 timeout.cancel();
                 thread.shutdown();
             }

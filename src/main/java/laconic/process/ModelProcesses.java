@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import laconic.loop.choice.RoundSettings;
 import laconic.process.channel.ProcessException;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.StoredVector;
+import laconic.store.TemporaryFolder;
 
 /**
  * Manages the script processes of this JVM's workers, and routes each worker's requests to a process. Training loops use
@@ -59,7 +61,10 @@ public final class ModelProcesses implements AutoCloseable {
     public ModelProcesses(
             Script script, ScriptSetup setup, int maxProcesses, Duration timeout, List<Integer> localWorkers)
             throws IOException {
-        launcher = new ProcessLauncher(script, setup, timeout, localWorkers);
+        Path states = script.output() == null
+                ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
+                : script.output().resolveSibling(Script.STATES);
+        launcher = new ProcessLauncher(script, setup, timeout, localWorkers, states);
         this.maxProcesses = maxProcesses;
         first = launcher.first();
     }

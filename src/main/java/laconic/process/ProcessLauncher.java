@@ -8,8 +8,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.UUID;
-import laconic.store.TemporaryFolder;
 
 /**
  * Starts the processes of one script, each with its own environment variables, output file and share of CPUs and GPUs.
@@ -18,17 +16,6 @@ import laconic.store.TemporaryFolder;
  * @param states the folder in which training loops save their state
  */
 record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<Integer> workers, Path states) {
-
-    ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<Integer> workers) throws IOException {
-        this(
-                script,
-                setup,
-                timeout,
-                workers,
-                script.output() == null
-                        ? TemporaryFolder.onDisk().resolve("states-" + UUID.randomUUID())
-                        : script.output().resolveSibling(Script.STATES));
-    }
 
     /** Whether the file is a script to start. Otherwise it is a socket on which a process listens. */
     boolean canStart() {
@@ -69,7 +56,8 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
             String name = output.getFileName().toString();
             output = output.resolveSibling(name.replaceFirst("(\\.[^.]*)?$", "-" + worker + "$1"));
         }
-        return ModelProcess.startLoop(script.with(variables).printingTo(output), setup, timeout, model);
+        Script own = script.with(variables).printingTo(output);
+        return new ModelProcess(new ChildProcesses(own), setup, timeout, true, model);
     }
 
     /** The most processes that may serve this many workers here. A user's limit of 0 means as many as processors and memory allow. */

@@ -143,15 +143,12 @@ final class PublishedState {
      * @param waits whether to wait for a loop that has just started and may still publish them
      */
     CompletableFuture<byte[]> buffers(long round, boolean waits) {
-        return awaited(
-                () -> {
-                    Map.Entry<Long, byte[]> nearest = buffers.floorEntry(round);
-                    nearest = nearest == null ? buffers.firstEntry() : nearest;
-                    return nearest == null
-                            ? null
-                            : BufferMean.withRound(Math.min(round, nearest.getKey()), nearest.getValue());
-                },
-                waits ? round : NO_ROUND);
+        Supplier<byte[]> lookup = () -> {
+            Map.Entry<Long, byte[]> nearest = buffers.floorEntry(round);
+            nearest = nearest == null ? buffers.firstEntry() : nearest;
+            return nearest == null ? null : BufferMean.withRound(Math.min(round, nearest.getKey()), nearest.getValue());
+        };
+        return awaited(lookup, waits ? round : NO_ROUND);
     }
 
     private CompletableFuture<byte[]> awaited(Supplier<byte[]> value, long round) {

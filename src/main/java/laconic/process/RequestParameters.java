@@ -1,6 +1,8 @@
 package laconic.process;
 
 import java.lang.invoke.VarHandle;
+import java.util.Arrays;
+import laconic.math.Ranges;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 
@@ -29,7 +31,9 @@ final class RequestParameters implements Parameters {
     /** @param spare the parameters of a finished request, whose array is reused; null for none */
     static RequestParameters copyOf(Parameters point, int dimension, RequestParameters spare) {
         if (point.precision() == Precision.FLOAT64) {
-            return new RequestParameters(point.copy(dimension), null, false);
+            double[] wide = new double[dimension];
+            point.read(0, dimension, wide, 0);
+            return new RequestParameters(Parameters.of(Ranges.of(wide)), null, false);
         }
         if (spare != null) {
             spare.overwritten = true;
@@ -46,7 +50,9 @@ final class RequestParameters implements Parameters {
     /** Whether these copied parameters have the values of a point. */
     boolean equalsPoint(Parameters x, int dimension) {
         for (int from = 0; from < dimension; from += VectorTransfer.BLOCK) {
-            if (!agrees(x, from, Math.min(VectorTransfer.BLOCK, dimension - from))) {
+            int count = Math.min(VectorTransfer.BLOCK, dimension - from);
+            if (!Arrays.equals(
+                    precision().encode(this, from, count), precision().encode(x, from, count))) {
                 return false;
             }
         }

@@ -86,11 +86,8 @@ public record Script(
      * @param dimension of a run that has begun, else 0. Release 024cb729 counted an EMA's parameters in it
      */
     public Script inRun(long evaluateEvery, int dimension) {
-        return with(Map.of(
-                "LACONIC_EVALUATE_EVERY",
-                Long.toString(evaluateEvery),
-                "LACONIC_DIMENSION",
-                Integer.toString(dimension)));
+        String every = Long.toString(evaluateEvery);
+        return with(Map.of("LACONIC_EVALUATE_EVERY", every, "LACONIC_DIMENSION", Integer.toString(dimension)));
     }
 
     int groupSize() {
@@ -145,13 +142,8 @@ public record Script(
     /** The path of the Python package {@code laconic} inside this program's jar, from which Python can import. */
     static String packages() {
         try {
-            return Path.of(Script.class
-                            .getProtectionDomain()
-                            .getCodeSource()
-                            .getLocation()
-                            .toURI())
-                    .resolve("python")
-                    .toString();
+            var source = Script.class.getProtectionDomain().getCodeSource();
+            return Path.of(source.getLocation().toURI()).resolve("python").toString();
         } catch (URISyntaxException e) {
             throw new IllegalStateException("a class path holds no URI: " + e.getMessage(), e);
         }

@@ -88,13 +88,9 @@ public final class ScriptEvaluator {
             @Override
             public AsyncEvaluator.Pending chunk(int index) {
                 file = file == null ? asker.thenCompose(each -> exportModel(processes.range(), each)) : file;
-                return new Answer(
-                        request.round(),
-                        file.thenApply(chunks -> new Message.FileChunk(
-                                request.round(),
-                                index,
-                                chunks.all().size(),
-                                chunks.all().get(index))));
+                CompletableFuture<Message> chunk = file.thenApply(Chunks::all)
+                        .thenApply(all -> new Message.FileChunk(request.round(), index, all.size(), all.get(index)));
+                return new Answer(request.round(), chunk);
             }
         };
     }
@@ -160,9 +156,9 @@ public final class ScriptEvaluator {
         SortedMap<String, Double> further = new TreeMap<>(logged());
         test.forEach((name, value) -> further.put(checked(name), value));
         further.putAll(own);
-        further.keySet().removeAll(List.of("loss", "accuracy", "rows"));
+        further.keySet().removeAll(BUILT_IN_METRICS);
+        double accuracy = test.getOrDefault("accuracy", Double.NaN);
         if (model.loop()) {
-            double accuracy = test.getOrDefault("accuracy", Double.NaN);
             Double loss = test.getOrDefault("loss", further.get(BATCH_LOSS));
             return loss == null
                     ? Evaluator.Evaluation.withoutLoss(accuracy, further)
@@ -174,11 +170,7 @@ public final class ScriptEvaluator {
         } else if (test.containsKey("accuracy")) {
             further.put("train_accuracy", test.get("accuracy"));
         }
-        return new Evaluator.Evaluation(
-                train.get("loss"),
-                Double.NaN,
-                tested ? test.getOrDefault("accuracy", Double.NaN) : Double.NaN,
-                further);
+        return new Evaluator.Evaluation(train.get("loss"), Double.NaN, tested ? accuracy : Double.NaN, further);
     }
 
     private static String checked(String name) {

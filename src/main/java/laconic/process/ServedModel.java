@@ -66,12 +66,8 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
     private void record(Answer<Result> answer, boolean finite) {
         Result result = answer.result();
         if (!finite) {
-            throw notFinite(
-                    answer,
-                    IntStream.range(0, result.gradient.length)
-                            .filter(j -> !Float.isFinite(result.gradient[j]))
-                            .findFirst()
-                            .orElseThrow());
+            IntStream bad = IntStream.range(0, result.gradient.length).filter(j -> !Float.isFinite(result.gradient[j]));
+            throw notFinite(answer, bad.findFirst().orElseThrow());
         }
         state.next(result.state);
         evaluator.recordAnswer(worker, answer.x(), result.state, answer.future().join());

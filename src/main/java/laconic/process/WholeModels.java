@@ -3,6 +3,7 @@ package laconic.process;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.LoopRequest.Buffers.Which;
 import laconic.loop.message.RemoteCalls;
@@ -112,18 +113,14 @@ final class WholeModels {
         if (attempt > COPIES_MAX) {
             return CompletableFuture.failedFuture(new IllegalStateException("the rounds outrun each copy"));
         }
-        return CompletableFuture.supplyAsync(
-                        () -> {
-                            StoredVector file = new StoredVector(dimension, machine.range(), precision);
-                            for (long from = 0;
-                                    from < dimension && !it.x.isOverwritten();
-                                    from += VectorTransfer.BLOCK) {
-                                file.append(precision.encode(
-                                        it.x, (int) from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
-                            }
-                            return file.values();
-                        },
-                        LoopProcesses.THREADS)
+        Supplier<Parameters> toFile = () -> {
+            StoredVector file = new StoredVector(dimension, machine.range(), precision);
+            for (long from = 0; from < dimension && !it.x.isOverwritten(); from += VectorTransfer.BLOCK) {
+                file.append(precision.encode(it.x, (int) from, (int) Math.min(VectorTransfer.BLOCK, dimension - from)));
+            }
+            return file.values();
+        };
+        return CompletableFuture.supplyAsync(toFile, LoopProcesses.THREADS)
                 .thenCompose(copy -> it.x.isOverwritten()
                         ? it.replaced
                                 .copy()

@@ -44,25 +44,19 @@ final class EventFile implements Closeable {
     /** The wall-clock time of the rows' time 0, in seconds; NaN before the first row. */
     private double started = Double.NaN;
 
-    private EventFile(OutputStream out, Clock clock) {
-        this.out = out;
-        this.clock = clock;
-    }
-
     /**
      * Starts {@code events.out.tfevents.SECONDS.laconic} in a run directory; TensorBoard reads all such files of a directory
      * as one run.
      *
      * @param clock dates the first row; later rows follow by their own times
      */
-    static EventFile create(Path directory, Clock clock) throws IOException {
+    EventFile(Path directory, Clock clock) throws IOException {
+        this.clock = clock;
         Path file = directory.resolve("events.out.tfevents." + clock.instant().getEpochSecond() + ".laconic");
-        OutputStream out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
-        EventFile events = new EventFile(out, clock);
-        Fields version = event(events.now());
+        out = Files.newOutputStream(file, StandardOpenOption.CREATE_NEW);
+        Fields version = event(now());
         version.bytes(3, "brain.Event:2".getBytes(StandardCharsets.UTF_8));
-        events.write(version);
-        return events;
+        write(version);
     }
 
     /** Appends one row, unbuffered. */

@@ -194,7 +194,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** Also writes TensorBoard's event file. Call before the first report. */
     public synchronized void recordEvents() throws IOException {
-        events = EventFile.create(directory, Clock.systemUTC());
+        events = new EventFile(directory, Clock.systemUTC());
     }
 
     @Override
@@ -375,7 +375,8 @@ public final class Recorder implements Consumer<Report> {
         summary.put("version", Version.text());
         summary.put("outcome", outcome.name().toLowerCase(Locale.ROOT));
         summary.put("stop_reason", why);
-        summary.put("optimum", known(trial.optimum()));
+        double optimum = trial.optimum();
+        summary.put("optimum", Double.isNaN(optimum) ? OptionalDouble.empty() : OptionalDouble.of(optimum));
         summary.put(MeanModel.FIELD, mean == null ? OptionalDouble.empty() : mean.gapOfPeers());
         summary.put("step", trial.step());
         summary.put("workers", trial.n());
@@ -511,9 +512,5 @@ public final class Recorder implements Consumer<Report> {
                         mark.kind(),
                         Decimal.exact(mark.timeS()),
                         end))));
-    }
-
-    private static OptionalDouble known(double value) {
-        return Double.isNaN(value) ? OptionalDouble.empty() : OptionalDouble.of(value);
     }
 }

@@ -29,35 +29,25 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
     /** @param missed for each training loop that was lost, the rounds without it */
     static Setbacks of(Collection<RunEvent.Trouble> events, Map<Integer, Long> missed, OptionalDouble rowsTrained) {
         List<String> suffered = new ArrayList<>();
-        add(
-                suffered,
-                "Slices were lost with their residuals",
-                only(events, RunEvent.SliceLost.class)
-                        .map(each -> "slice " + each.slice() + " in round " + each.round())
-                        .toList());
-        add(
-                suffered,
-                "The run went back, and lost its later rounds",
-                only(events, RunEvent.WentBack.class)
-                        .filter(each -> each.after() != RunEvent.WentBack.After.ORDERLY_STOP)
-                        .map(each -> each.round() < 0 ? "to its start" : "to the checkpoint of round " + each.round())
-                        .distinct()
-                        .toList());
-        add(
-                suffered,
-                "Rows were not trained, because workers were lost",
-                missed.entrySet().stream()
-                        .map(each -> "worker " + each.getKey() + " for " + each.getValue()
-                                + (each.getValue() == 1 ? " round" : " rounds"))
-                        .toList());
+        Stream<String> slices = only(events, RunEvent.SliceLost.class)
+                .map(each -> "slice " + each.slice() + " in round " + each.round());
+        add(suffered, "Slices were lost with their residuals", slices.toList());
+        Stream<String> returns = only(events, RunEvent.WentBack.class)
+                .filter(each -> each.after() != RunEvent.WentBack.After.ORDERLY_STOP)
+                .map(each -> each.round() < 0 ? "to its start" : "to the checkpoint of round " + each.round())
+                .distinct();
+        add(suffered, "The run went back, and lost its later rounds", returns.toList());
+        List<String> workers = new ArrayList<>();
+        missed.forEach((worker, n) -> workers.add("worker " + worker + " for " + n + (n == 1 ? " round" : " rounds")));
+        add(suffered, "Rows were not trained, because workers were lost", workers);
         return new Setbacks(suffered, rowsTrained);
     }
 
     /** With the sums of repeated and missed batches. They need no warning, because each event has given one. */
     Setbacks withBatches(Collection<RunEvent.Trouble> events) {
         List<String> sums = new ArrayList<>();
-        add(sums, "Batches were trained twice, because workers were lost", unlessZero(batches(events, false)));
-        add(sums, "Batches may be missing, because workers were lost", unlessZero(batches(events, true)));
+        add(sums, "Batches were trained twice, because workers were lost", batches(events, false));
+        add(sums, "Batches may be missing, because workers were lost", batches(events, true));
         return and(sums);
     }
 
@@ -70,14 +60,11 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         return events.stream().filter(kind::isInstance).map(kind::cast);
     }
 
-    /** The batches that all dealers of a run have missed, or have dealt twice. */
-    private static long batches(Collection<RunEvent.Trouble> events, boolean areMissed) {
-        return only(events, RunEvent.Batches.class)
+    /** The batches that all dealers of a run have missed, or have dealt twice; empty for none. */
+    private static List<String> batches(Collection<RunEvent.Trouble> events, boolean areMissed) {
+        long count = only(events, RunEvent.Batches.class)
                 .mapToLong(each -> each.areMissed() == areMissed ? each.more() : 0)
                 .sum();
-    }
-
-    private static List<String> unlessZero(long count) {
         return count == 0 ? List.of() : List.of(Long.toString(count));
     }
 

@@ -60,7 +60,7 @@ class EventFileTest {
     void everyKnownValueIsAScalarOfItsRound() throws IOException {
         Row start = row(0, 0, 0.75, Double.NaN);
         Row later = row(300, 1.25, 0.5, 0.125);
-        try (EventFile events = EventFile.create(directory, at(1_700_000_000L))) {
+        try (EventFile events = new EventFile(directory, at(1_700_000_000L))) {
             events.append(start);
             events.append(later);
         }
@@ -90,7 +90,7 @@ class EventFileTest {
     /** TensorBoard drops what it has from the step of a session's start on: event.proto has its field 7, with status START = 1. */
     @Test
     void aRunThatContinuesBeginsASessionAtItsFirstRound() throws IOException {
-        try (EventFile events = EventFile.create(directory, at(1_700_000_100L))) {
+        try (EventFile events = new EventFile(directory, at(1_700_000_100L))) {
             events.append(row(200, 2.5, 0.5, 0.125));
             events.append(row(300, 3.5, 0.25, 0.125));
         }

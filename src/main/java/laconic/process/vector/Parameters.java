@@ -1,6 +1,5 @@
 package laconic.process.vector;
 
-import java.util.Arrays;
 import laconic.math.Ranges;
 
 /** A read-only view of the model parameters x for a request to a script. Ranges are computed when they are read. */
@@ -26,23 +25,6 @@ public interface Parameters {
     /** Whether the values have changed, or may be changing. What was read before the answer false is sound. */
     default boolean isOverwritten() {
         return false;
-    }
-
-    /** An immutable copy. */
-    default Parameters copy(int dimension) {
-        if (precision() == Precision.FLOAT64) {
-            double[] x = new double[dimension];
-            read(0, dimension, x, 0);
-            return of(Ranges.of(x));
-        }
-        float[] x = new float[dimension];
-        read(0, dimension, x, 0);
-        return of(x);
-    }
-
-    /** Whether the coordinates {@code from} … {@code from + count} − 1 have the bits of the other's, which has the same precision. */
-    default boolean agrees(Parameters other, int from, int count) {
-        return Arrays.equals(precision().encode(this, from, count), precision().encode(other, from, count));
     }
 
     static Parameters of(float[] x) {

@@ -11,92 +11,8 @@ import laconic.math.Kernels;
  * {@link ScratchBlock} work on its first {@code count} <b>values</b>: those of {@code narrow} for float32, and of {@code wide} for float64.
  */
 public enum Precision {
-    FLOAT32(Float.BYTES) {
-        @Override
-        public void read(Parameters x, int from, ScratchBlock block, int count) {
-            x.read(from, count, block.narrow, 0);
-        }
-
-        @Override
-        public void get(Numbers source, long position, ScratchBlock block, int count) {
-            source.get(position, block.narrow, 0, count);
-        }
-
-        @Override
-        public void subtract(Numbers source, long position, ScratchBlock block, int count) {
-            source.get(position, block.other, 0, count);
-            for (int j = 0; j < count; j++) {
-                block.narrow[j] -= block.other[j];
-            }
-        }
-
-        @Override
-        public void put(Numbers target, long position, ScratchBlock block, int count) {
-            target.put(position, block.narrow, 0, count);
-        }
-
-        @Override
-        public void round(Kernels kernels, ScratchBlock block, int count) {
-            kernels.narrow(block.wide, 0, count, block.narrow, 0);
-        }
-
-        @Override
-        public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
-            return new Float32Summary(kernels.widen(block.narrow, 0, count, into, at)).finite();
-        }
-
-        @Override
-        public byte[] encode(Parameters x, int from, int count) {
-            float[] numbers = new float[count];
-            x.read(from, count, numbers, 0);
-            ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
-            encoded.asFloatBuffer().put(numbers);
-            return encoded.array();
-        }
-    },
-
-    FLOAT64(Double.BYTES) {
-        @Override
-        public void read(Parameters x, int from, ScratchBlock block, int count) {
-            x.read(from, count, block.wide, 0);
-        }
-
-        @Override
-        public void get(Numbers source, long position, ScratchBlock block, int count) {
-            source.get(position, block.wide, 0, count);
-        }
-
-        @Override
-        public void subtract(Numbers source, long position, ScratchBlock block, int count) {
-            source.get(position, block.otherWide, 0, count);
-            for (int j = 0; j < count; j++) {
-                block.wide[j] -= block.otherWide[j];
-            }
-        }
-
-        @Override
-        public void put(Numbers target, long position, ScratchBlock block, int count) {
-            target.put(position, block.wide, 0, count);
-        }
-
-        @Override
-        public void round(Kernels kernels, ScratchBlock block, int count) {}
-
-        @Override
-        public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
-            System.arraycopy(block.wide, 0, into, at, count);
-            return Arrays.stream(block.wide, 0, count).allMatch(Double::isFinite);
-        }
-
-        @Override
-        public byte[] encode(Parameters x, int from, int count) {
-            double[] numbers = new double[count];
-            x.read(from, count, numbers, 0);
-            ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
-            encoded.asDoubleBuffer().put(numbers);
-            return encoded.array();
-        }
-    };
+    FLOAT32(Float.BYTES),
+    FLOAT64(Double.BYTES);
 
     private final int bytes;
 
@@ -110,23 +26,75 @@ public enum Precision {
     }
 
     /** values := the coordinates of x from {@code from} on. */
-    public abstract void read(Parameters x, int from, ScratchBlock block, int count);
+    public void read(Parameters x, int from, ScratchBlock block, int count) {
+        if (this == FLOAT32) {
+            x.read(from, count, block.narrow, 0);
+        } else {
+            x.read(from, count, block.wide, 0);
+        }
+    }
 
     /** values := the source's numbers from {@code position} on. */
-    public abstract void get(Numbers source, long position, ScratchBlock block, int count);
+    public void get(Numbers source, long position, ScratchBlock block, int count) {
+        if (this == FLOAT32) {
+            source.get(position, block.narrow, 0, count);
+        } else {
+            source.get(position, block.wide, 0, count);
+        }
+    }
 
     /** values := values − the source's numbers from {@code position} on. */
-    public abstract void subtract(Numbers source, long position, ScratchBlock block, int count);
+    public void subtract(Numbers source, long position, ScratchBlock block, int count) {
+        if (this == FLOAT32) {
+            source.get(position, block.other, 0, count);
+            for (int j = 0; j < count; j++) {
+                block.narrow[j] -= block.other[j];
+            }
+        } else {
+            source.get(position, block.otherWide, 0, count);
+            for (int j = 0; j < count; j++) {
+                block.wide[j] -= block.otherWide[j];
+            }
+        }
+    }
 
     /** Writes the values to the target from {@code position} on. */
-    public abstract void put(Numbers target, long position, ScratchBlock block, int count);
+    public void put(Numbers target, long position, ScratchBlock block, int count) {
+        if (this == FLOAT32) {
+            target.put(position, block.narrow, 0, count);
+        } else {
+            target.put(position, block.wide, 0, count);
+        }
+    }
 
     /** values := {@code wide}, rounded. */
-    public abstract void round(Kernels kernels, ScratchBlock block, int count);
+    public void round(Kernels kernels, ScratchBlock block, int count) {
+        if (this == FLOAT32) {
+            kernels.narrow(block.wide, 0, count, block.narrow, 0);
+        }
+    }
 
     /** Writes the values to an array from {@code at} on. Returns whether all are finite. */
-    public abstract boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at);
+    public boolean widen(Kernels kernels, ScratchBlock block, int count, double[] into, int at) {
+        if (this == FLOAT32) {
+            return new Float32Summary(kernels.widen(block.narrow, 0, count, into, at)).finite();
+        }
+        System.arraycopy(block.wide, 0, into, at, count);
+        return Arrays.stream(block.wide, 0, count).allMatch(Double::isFinite);
+    }
 
     /** The coordinates {@code from} … {@code from + count} − 1 of x as little-endian numbers. */
-    public abstract byte[] encode(Parameters x, int from, int count);
+    public byte[] encode(Parameters x, int from, int count) {
+        ByteBuffer encoded = ByteBuffer.allocate(bytes() * count).order(ByteOrder.LITTLE_ENDIAN);
+        if (this == FLOAT32) {
+            float[] numbers = new float[count];
+            x.read(from, count, numbers, 0);
+            encoded.asFloatBuffer().put(numbers);
+        } else {
+            double[] numbers = new double[count];
+            x.read(from, count, numbers, 0);
+            encoded.asDoubleBuffer().put(numbers);
+        }
+        return encoded.array();
+    }
 }

@@ -25,16 +25,13 @@ public final class ScratchBlock {
 
     private ScratchBlock() {}
 
-    /** Runs a pass over the coordinates from {@code from} to {@code to} − 1 in this thread. */
-    public static void each(int from, int to, Pass pass) {
-        ScratchBlock block = OWN.get();
-        for (int at = from; at < to; at += LENGTH) {
-            pass.over(block, at, Math.min(LENGTH, to - at));
-        }
-    }
-
     /** Runs a pass over {@code length} coordinates on all cores. */
     public static void inParallel(int length, Pass pass) {
-        ParallelPasses.each(length, (from, to) -> each(from, to, pass));
+        ParallelPasses.each(length, (from, to) -> {
+            ScratchBlock block = OWN.get();
+            for (int at = from; at < to; at += LENGTH) {
+                pass.over(block, at, Math.min(LENGTH, to - at));
+            }
+        });
     }
 }

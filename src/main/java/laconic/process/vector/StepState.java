@@ -1,5 +1,6 @@
 package laconic.process.vector;
 
+import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -62,9 +63,7 @@ public final class StepState {
 
     private static double[] doubles(float[] numbers) {
         double[] exact = new double[numbers.length];
-        for (int j = 0; j < exact.length; j++) {
-            exact[j] = numbers[j];
-        }
+        Arrays.setAll(exact, j -> numbers[j]);
         return exact;
     }
 
