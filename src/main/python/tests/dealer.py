@@ -22,6 +22,7 @@ class Dealer:
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
         self._finished, self._settled = set(), {}
+        self._left = {}  # by lane, the settled number that a worker has told when it left
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
 
     def serve(self, path, rank):
@@ -35,13 +36,15 @@ class Dealer:
             for request in map(json.loads, lines):
                 lane = request["lane"]
                 if request["do"] == "draw":
-                    number = self._draw(lane, request["floor"], request["limit"], request["settled"], rank)
+                    number = self._draw(lane, request["floor"], request["limit"], max(request["settled"], self._left.get(lane, 0)), rank)
                     limit = self._limits.get((lane, request["floor"] // PASS), -1)
                     _reply(connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request))
                 elif request["do"] in ("ledger", "settle"):
                     _reply(connection, **self._ledger(request))
                 elif request["do"] == "receive":
                     received.setdefault(lane, []).append(request["number"])
+                elif request["do"] == "leave":
+                    self._left[lane] = max(request["settled"], self._left.get(lane, 0))
                 elif request["do"] == "undo":
                     self._undo(lane, [received[lane].pop() for _ in range(request["count"])], request, rank)
                 elif request["do"] == "merged":

@@ -50,7 +50,7 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
             }
             Path folder = folders.path(ClusterRun.of(each).session());
             KeptRun kept = folder == null || !Files.isDirectory(folder) ? null : new KeptRun(folder);
-            boolean isUnused = kept != null && isUnusedTakeover(each.record(), kept.record());
+            boolean isUnused = each.record().command().continues() && !hasTrained(each, kept);
             if (kept != null && !isUnused && isOutdated(each.record(), kept.record())) {
                 if (out != null || !continues && !kept.hasEnded()) {
                     throw new BadInputException(each.path() + " is out of date: " + kept.whereItWent()
@@ -85,11 +85,13 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
                         && !kept.command().members().equals(directory.command().members());
     }
 
-    /** Whether {@code --continue} has made the directory, and was ended while it waited for its machines. */
-    private static boolean isUnusedTakeover(RunRecord directory, RunRecord kept) {
-        String first = directory.first();
-        return directory.command().continues()
-                && (first.isEmpty() || !kept.first().equals(first) && !kept.hasLeft(first));
+    /** False if {@code --continue} has made the directory, and was ended while it waited for its machines. */
+    private static boolean hasTrained(RunFolder directory, KeptRun kept) throws IOException {
+        String first = directory.record().first();
+        return kept == null
+                ? Files.readAllLines(directory.file("rounds.csv")).size() > 1
+                : !first.isEmpty()
+                        && (kept.record().first().equals(first) || kept.record().hasLeft(first));
     }
 
     private String newRun(JoinTraining asked) throws IOException {

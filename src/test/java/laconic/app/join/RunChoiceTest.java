@@ -95,6 +95,8 @@ class RunChoiceTest {
         a.type("--continue", 0);
         a.end(STOPPED);
 
+        assertThat(train(SAME, FINISHED, a, b)).startsWith(NEW_RUN);
+        a.folders.removeExpired(Instant.now().plus(Duration.ofDays(31)));
         assertThat(train(SAME, STOPPED, a, b)).startsWith(NEW_RUN);
     }
 

@@ -1,0 +1,1 @@
+"""A seeded search over what a user does with two machines. One seed is one history."""

@@ -1,0 +1,31 @@
+"""Runs a few seeds of the search over what users do. `User.act` raises a violation of the guide's promises."""
+
+import pytest
+from histories import standins
+from histories.by_token import ByToken
+from histories.user import User
+
+
+@pytest.fixture(scope="module")
+def machines():
+    with standins.started() as make:
+        yield make
+
+
+@pytest.mark.parametrize("seed", range(48))
+def test_a_history_keeps_the_promises(machines, tmp_path, seed):
+    User(seed, machines(tmp_path)).act()
+
+
+def test_a_seed_always_has_the_same_commands_and_steps(machines, tmp_path):
+    users = [User(10, machines(tmp_path / name)) for name in "ab"]
+    for user in users:
+        user.act()
+    first, second = ([line.rpartition("; steps")[2] for line in user.history] for user in users)
+    assert first == second
+
+
+@pytest.mark.parametrize("seed", [10, *(pytest.param(each, marks=pytest.mark.slow) for each in (0, 14))])
+def test_the_real_commands_keep_the_promises(tmp_path, seed):
+    user = User(seed, ByToken(tmp_path))
+    user.act(user.trainings)
