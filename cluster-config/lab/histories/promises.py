@@ -110,8 +110,8 @@ class Promises:
 
     def _safe_step(self, command: Command, script: Script, outcome: Outcome) -> int:
         """An early end repeats the last turn. Without rounds, a script that has just left a pass keeps its last periodic state instead."""
-        if outcome.has_finished:  # A machine that comes during the last turn does not learn that this turn has arrived.
-            return script.steps - self._turn * (command.other == "comes late")
+        if outcome.has_finished:
+            return script.steps
         last = max((each.number for each in outcome.steps), default=0)
         is_at_pass_end = (last + 1) % (script.epoch or script.steps) <= self._turn // 3
         return 0 if is_at_pass_end and command.end != "stop" else last - self._turn * len(command.machines)

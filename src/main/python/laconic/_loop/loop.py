@@ -166,6 +166,7 @@ class Loop:
         if self.sharing.dealt_to:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
+            lanes.before_suspect = self._accidents.before_suspect
             self.pace = OwnPace(lanes, timeline, self.position)
             self.recovery.follow(self.pace)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})

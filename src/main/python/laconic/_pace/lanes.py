@@ -64,6 +64,7 @@ class Lanes:
         self._floors: dict[int, int] = {}  # by lane, the dealer's first number of the open pass
         self.suspects: set[Dealt] = set()  # the drawn numbers that were in an accident
         self.left_out: set[Dealt] = set()
+        self.before_suspect: Callable[[], None] = lambda: None
         self.on_over: Callable[[int, Callable[[], bool]], None] = lambda *_: None
         """Gets the lane of a pass that has no more numbers, and a test of whether that pass is settled."""
         self._merges, self._fragments = 0, 1
@@ -141,6 +142,8 @@ class Lanes:
             self._received[lane] += 1
             self._unsent[lane].append(number)
             self._in_step.add((lane, number))
+            if (lane, number) in self.suspects and self.is_training_thread:
+                self.before_suspect()
             self._tell("receive", lane, number=number, **self._position())
 
     def take_step(self) -> set[Dealt]:
@@ -235,6 +238,11 @@ class Lanes:
         """Forgets what was settled since the last merge. Those numbers may be only in a model that this worker lacks."""
         for lane, then in self._at_merge.items():
             vars(self[lane]).update({key: vars(then)[key] for key in LEDGER})
+
+    def renew_ledgers(self, saved: dict[int, dict[str, int]]) -> None:
+        """Gives earlier saved lanes the newest ledgers."""
+        for lane, each in saved.items():
+            each.update({key: vars(self[lane])[key] for key in LEDGER})
 
     def saved(self) -> dict[int, dict[str, int]]:
         return {lane: asdict(each) for lane, each in self._lanes.items()}

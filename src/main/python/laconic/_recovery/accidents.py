@@ -1,7 +1,7 @@
 """Decides what becomes of a worker whose state is not finite, of its lost steps, and of the batch that has caused the accident.
 
 A report finds an accident some steps late, so the dealer gives all unsent batches to another worker as **suspects**. That worker looks at
-its whole state after each of them. A suspect that spoils it, too, is left out, and neither accident counts against its worker.
+its whole state before and after each of them. A suspect that spoils it, too, is left out, and neither accident counts against its worker.
 """
 
 from __future__ import annotations
@@ -32,6 +32,7 @@ class Accidents:
         self._accidents: list[set[Dealt]] = []  # the suspects of each recent one
         self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
         self._sound_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
+        self._was_spoiled = False  # before the open step
         self._is_given_up, self._step = False, 0
 
     @property
@@ -43,12 +44,16 @@ class Accidents:
         """Whether the other workers take this one's steps from now on. Without a dealer, the server leaves out its reports instead."""
         return self._dealer is not None and self._is_given_up
 
+    def before_suspect(self) -> None:
+        """A suspect is not to blame for a state that an earlier step has spoiled."""
+        self._was_spoiled = not self._soundness.is_all_sound()
+
     def has_step_spoiled(self) -> bool:
         """Call it after each step. It waits for a GPU, and so looks only after a suspect or a recent accident. If true, report at once."""
         if lanes := self._dealer:
-            batches = lanes.take_step()
+            batches, was_spoiled, self._was_spoiled = lanes.take_step(), self._was_spoiled, False
             if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._soundness.is_all_sound():
-                self._culprits = batches
+                self._culprits = set() if was_spoiled else batches
             elif self._position.step > self._step:  # Each accident has the same sound steps dealt again.
                 self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
         self._step = self._position.step

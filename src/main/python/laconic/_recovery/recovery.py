@@ -167,6 +167,8 @@ class Recovery:
 
     def save_last(self, round: int) -> None:
         """The JVM has written a checkpoint of the final model, from which a longer script can go on."""
+        if self._state.target and self.pace:  # This process has taken no step, but the others may have.
+            self.pace.lanes.renew_ledgers(self.resumption.restored["pace"]["lanes"])
         if self.consolidate() or self._state.target and self._saves:
             self._files.save_last({**(self.resumption.restored if self._state.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
 
