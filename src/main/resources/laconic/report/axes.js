@@ -1,24 +1,6 @@
 'use strict';
-// The script of a page is axes.js, chart.js and page.js in this order. It draws every figure.chart, and the explorer,
-// as SVG from the JSON in #data; no library, no request. This part: elements, numbers as text, scales and ticks.
-
-function element(name, attributes = {}, ...children) {
-  const node = document.createElement(name);
-  return fill(node, attributes, children);
-}
-
-function svg(name, attributes = {}, ...children) {
-  const node = document.createElementNS('http://www.w3.org/2000/svg', name);
-  return fill(node, attributes, children);
-}
-
-function fill(node, attributes, children) {
-  for (const [key, value] of Object.entries(attributes)) {
-    if (value !== null && value !== false) node.setAttribute(key, value === true ? '' : value);
-  }
-  node.append(...children);
-  return node;
-}
+// The script of a page is axes.js, chart.js, seeds.js, graph.js and page.js in this order. It draws every figure.chart, and the explorer,
+// as SVG from the JSON in #data; no library, no request. This part: numbers as text, scales and ticks.
 
 const superscript = n => String(n).replace(/[-\d]/g, c => c === '-' ? '⁻' : '⁰¹²³⁴⁵⁶⁷⁸⁹'[c]);
 const minus = text => text.replace('-', '−');

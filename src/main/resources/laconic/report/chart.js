@@ -39,13 +39,8 @@ function swatch(style) {
 
 // The points of a series that can be drawn, with a hole (null) where one cannot.
 function points(series, xScale, yScale) {
-  const out = [];
-  for (let i = 0; i < series.xs.length; i++) {
-    const x = series.xs[i], y = series.ys[i];
-    const drawable = xScale.has(x) && yScale.has(y);
-    out.push(drawable ? [xScale.pixel(x), yScale.pixel(y)] : null);
-  }
-  return out;
+  const { xs, ys } = series;
+  return xs.map((x, i) => xScale.has(x) && yScale.has(ys[i]) ? [xScale.pixel(x), yScale.pixel(ys[i])] : null);
 }
 
 function curve(series, drawn, several, left, right) {
@@ -106,11 +101,9 @@ function chart(figure, spec, zoomable = false) {
       overflow: 'hidden' });
     for (const s of visible) if (s.lo) inner.append(svg('path', { class: 'band ' + colour(s.style), d: bandPath(s, xScale, yScale) }));
     for (const s of visible) inner.append(...curve(s, points(s, xScale, yScale), several, box.left, box.right));
-    root.append(inner);
     const marks = placedMarks(visible, x.key, xScale, box);
-    root.append(...marks.map(mark => drawnMark(mark, box)));
     const overlay = svg('g');
-    root.append(overlay);
+    root.append(inner, ...marks.map(mark => drawnMark(mark, box)), overlay);
     stage.replaceChildren(root);
     tip.hidden = true;
     note.textContent = [zoomable && visible.some(s => s.lo) ? bandRemark(series[0].median, y.geometric) : '',
@@ -123,12 +116,11 @@ function chart(figure, spec, zoomable = false) {
   function drawLegend(series) {
     legend.replaceChildren(...series.map(s => {
       const pressed = String(!hidden.has(s.run.label)), disabled = page.runs.length === 1;
-      const button = element('button', { type: 'button', 'aria-pressed': pressed, disabled }, swatch(s.style), s.label);
-      button.addEventListener('click', () => {
+      const onclick = () => {
         if (!hidden.delete(s.run.label)) hidden.add(s.run.label);
         drawAll();
-      });
-      return element('li', {}, button);
+      };
+      return element('li', {}, element('button', { type: 'button', 'aria-pressed': pressed, disabled, onclick }, swatch(s.style), s.label));
     }));
   }
 
@@ -223,15 +215,11 @@ function chart(figure, spec, zoomable = false) {
     const [, , , height] = copy.getAttribute('viewBox').split(' ').map(Number);
     const names = visible.length > 1 ? visible : [];
     names.forEach((s, i) => {
-      const row = swatch(s.style);
-      row.setAttribute('x', 58);
-      row.setAttribute('y', height + 20 * i + 4);
+      const row = fill(swatch(s.style), { x: 58, y: height + 20 * i + 4 }, []);
       copy.append(row, svg('text', { x: 100, y: height + 20 * i + 15 }, s.label));
     });
     const whole = height + 20 * names.length + (names.length ? 10 : 0);
-    copy.setAttribute('viewBox', `0 0 ${width} ${whole}`);
-    copy.setAttribute('width', width);
-    copy.setAttribute('height', whole);
+    fill(copy, { viewBox: `0 0 ${width} ${whole}`, width, height: whole }, []);
     resolve(copy);
     copy.prepend(svg('rect', { width: '100%', height: '100%', fill: 'white' }));
     return { text: new XMLSerializer().serializeToString(copy), width, height: whole };
@@ -294,14 +282,9 @@ function resolve(picture) {
 
 // Finite values that the axes can show.
 function pairs(series, logX, logY) {
-  const xs = [], ys = [];
-  for (let i = 0; i < series.xs.length; i++) {
-    const x = series.xs[i], y = series.ys[i];
-    if (x === null || y === null || (logX && x < 0) || (logY && y <= 0)) continue;
-    xs.push(x);
-    ys.push(y);
-  }
-  return { xs, ys };
+  const { xs, ys } = series;
+  const fits = (_, i) => !(xs[i] === null || ys[i] === null || (logX && xs[i] < 0) || (logY && ys[i] <= 0));
+  return { xs: xs.filter(fits), ys: ys.filter(fits) };
 }
 
 function nearest(series, target, xScale, yScale) {

@@ -5,12 +5,11 @@ function fixedChart(figure) {
   const xKey = figure.dataset.x, yKeys = figure.dataset.y.split(' ');
   const names = yKeys.map(key => page.columns[key].label);
   const title = `${names.join(', ')} against ${page.columns[xKey].label}`;
-  const series = () => seriesFor(xKey, yKeys);
   const y = axisOf(yKeys[0]);
   if (yKeys.length > 1) y.label = isSize(y) ? 'bits so far' : 'nodes';
   const gapLike = page.y.includes(yKeys[0]);
   chart(figure, () => {
-    const own = series();
+    const own = seriesFor(xKey, yKeys);
     return { x: axisOf(xKey), y, series: own, logX: false, logY: gapLike && spansDecades(own),
       title: title[0].toUpperCase() + title.slice(1), height: 260 };
   });
@@ -18,8 +17,7 @@ function fixedChart(figure) {
 
 function choices(title, name, options, selected, onChange) {
   const row = element('div', { class: 'choices' }, ...options.map(([value, text]) => {
-    const input = element('input', { type: 'radio', name, value, checked: value === selected });
-    input.addEventListener('change', () => onChange(value));
+    const input = element('input', { type: 'radio', name, value, checked: value === selected, onchange: () => onChange(value) });
     return element('label', {}, input, element('span', {}, text));
   }));
   return element('fieldset', {}, element('legend', {}, title), row);
@@ -34,11 +32,8 @@ function plotChart(figure) {
 }
 
 function saves(own) {
-  const buttons = [['SVG', own.save], ['PNG', own.savePng], ['CSV', own.saveCsv]].map(([kind, save]) => {
-    const button = element('button', { type: 'button' }, kind);
-    button.addEventListener('click', save);
-    return button;
-  });
+  const buttons = [['SVG', own.save], ['PNG', own.savePng], ['CSV', own.saveCsv]]
+      .map(([kind, onclick]) => element('button', { type: 'button', onclick }, kind));
   return element('fieldset', {}, element('legend', {}, 'save'), element('div', { class: 'choices saves' }, ...buttons));
 }
 
@@ -75,8 +70,7 @@ function explorer(section) {
     const focus = document.activeElement && document.activeElement.name;
     const named = keys => keys.map(key => [key, page.columns[key].label]);
     const kinds = [['0', 'linear'], ['1', 'log']];
-    const reset = element('button', { type: 'button', hidden: !own.range }, 'Show all');
-    reset.addEventListener('click', () => { own.range = null; own.draw(); build(); });
+    const reset = element('button', { type: 'button', hidden: !own.range, onclick: () => { own.range = null; own.draw(); build(); } }, 'Show all');
     const seeds = seeded ? [choices('runs of one experiment', 'seeds',
         [['mean', 'mean and 95 % band'], ['median', 'median and quartiles'], ['each', 'each seed']],
         banded || 'each', value => { banded = value !== 'each' && value; change({}); drawAll(); })] : [];
@@ -116,9 +110,8 @@ function peersSection(section) {
   }
   figure.append(picture);
   if (moves.length) {
-    const slider = element('input', { type: 'range', min: 0, max: last, value: last, 'aria-label': 'round' });
-    slider.addEventListener('input', () => show(Number(slider.value)));
-    figure.append(slider);
+    const oninput = event => show(Number(event.target.value));
+    figure.append(element('input', { type: 'range', min: 0, max: last, value: last, 'aria-label': 'round', oninput }));
   }
   figure.append(note);
   section.append(figure);

@@ -4,6 +4,24 @@
 
 const GRAPH_LAID_OUT_MAX = 160;
 
+// Both pages make all their elements here. A function as an attribute, such as `onclick`, becomes a listener.
+function fill(node, attributes, children) {
+  for (const [key, value] of Object.entries(attributes)) {
+    if (typeof value === 'function') node.addEventListener(key.slice(2), value);
+    else if (value !== null && value !== false) node.setAttribute(key, value === true ? '' : value);
+  }
+  node.append(...children);
+  return node;
+}
+
+function element(name, attributes = {}, ...children) {
+  return fill(document.createElement(name), attributes, children);
+}
+
+function svg(name, attributes = {}, ...children) {
+  return fill(document.createElementNS('http://www.w3.org/2000/svg', name), attributes, children);
+}
+
 function graphDistances(n, edges) {
   const near = Array.from({ length: n }, () => []);
   for (const [i, j] of edges) { near[i].push(j); near[j].push(i); }
@@ -99,34 +117,27 @@ function graphLayout(n, edges) {
  * `server`, its links are drawn instead of edges. `pick(i)` is called for a node that is clicked.
  */
 function graphPicture({ n, edges, states, server, positions, pick, label }) {
-  const name = (tag, attributes) => {
-    const node = document.createElementNS('http://www.w3.org/2000/svg', tag);
-    for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
-    return node;
-  };
   const size = 320, radius = Math.max(2.2, Math.min(11, 130 / Math.sqrt(n) / 1.6));
   const place = ([x, y]) => [16 + x * (size - 32), 16 + y * (size - 32)];
   const at = positions.map(place);
-  const root = name('svg', { class: 'graph', viewBox: `0 0 ${size} ${size}`, role: 'img', 'aria-label': label });
-  const line = (a, b, suspended) => root.append(name('line', {
+  const root = svg('svg', { class: 'graph', viewBox: `0 0 ${size} ${size}`, role: 'img', 'aria-label': label });
+  const line = (a, b, suspended) => root.append(svg('line', {
     class: suspended ? 'edge suspended' : 'edge',
     x1: a[0].toFixed(1), y1: a[1].toFixed(1), x2: b[0].toFixed(1), y2: b[1].toFixed(1) }));
   if (server) at.forEach((p, i) => line([size / 2, size / 2], p, states[i] === 'dead'));
   for (const [i, j] of edges) line(at[i], at[j], states[i] === 'dead' || states[j] === 'dead');
   if (server) {
-    root.append(name('rect', { class: 'node hub', x: size / 2 - 13, y: size / 2 - 13, width: 26, height: 26, rx: 6 }));
+    root.append(svg('rect', { class: 'node hub', x: size / 2 - 13, y: size / 2 - 13, width: 26, height: 26, rx: 6 }));
   }
   at.forEach((p, i) => {
-    const node = name('g', { class: `node ${states[i]}` });
-    node.append(name('circle', { cx: p[0].toFixed(1), cy: p[1].toFixed(1), r: radius.toFixed(1) }));
+    const node = svg('g', { class: `node ${states[i]}` });
+    node.append(svg('circle', { cx: p[0].toFixed(1), cy: p[1].toFixed(1), r: radius.toFixed(1) }));
     if (states[i] === 'dead') {
       const r = radius * 0.55;
-      node.append(name('path', { class: 'gone',
+      node.append(svg('path', { class: 'gone',
         d: `M${p[0] - r},${p[1] - r}L${p[0] + r},${p[1] + r}M${p[0] - r},${p[1] + r}L${p[0] + r},${p[1] - r}` }));
     } else if (n <= 40) {
-      const text = name('text', { x: p[0].toFixed(1), y: (p[1] + 4).toFixed(1), 'text-anchor': 'middle' });
-      text.textContent = i;
-      node.append(text);
+      node.append(svg('text', { x: p[0].toFixed(1), y: (p[1] + 4).toFixed(1), 'text-anchor': 'middle' }, i));
     }
     if (pick) node.addEventListener('click', () => pick(i));
     root.append(node);

@@ -9,20 +9,6 @@ const known = value => value !== null && value !== undefined;
 const percent = share => known(share) ? `${Math.round(100 * share)} %` : '–';
 const nameOf = key => key === 'round' ? 'rounds' : key === 'time_s' ? 'time' : key.replaceAll('_', ' ');
 
-function element(name, attributes = {}, ...children) {
-  const node = document.createElement(name);
-  for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
-  node.append(...children);
-  return node;
-}
-
-function svg(name, attributes = {}, ...children) {
-  const node = document.createElementNS('http://www.w3.org/2000/svg', name);
-  for (const [key, value] of Object.entries(attributes)) node.setAttribute(key, value);
-  node.append(...children);
-  return node;
-}
-
 function number(value, digits = 4) {
   if (value === null || value === undefined) return '–';
   if (value === 0) return '0';
@@ -114,12 +100,8 @@ function tiles(run) {
 }
 
 function choice(options, selected, label, change) {
-  return element('div', { class: 'choice', role: 'group', 'aria-label': label }, ...options.map(key => {
-    const button = element('button', { type: 'button', 'data-key': key, 'aria-pressed': String(key === selected) },
-        nameOf(key));
-    button.addEventListener('click', () => { change(key); draw(); });
-    return button;
-  }));
+  return element('div', { class: 'choice', role: 'group', 'aria-label': label }, ...options.map(key => element('button',
+      { type: 'button', 'data-key': key, 'aria-pressed': String(key === selected), onclick: () => { change(key); draw(); } }, nameOf(key))));
 }
 
 function ticks(lo, hi, log) {
@@ -174,12 +156,10 @@ function chart(run) {
     root.append(svg('line', { class: 'grid-line', x1: left, x2: right, y1: py(v), y2: py(v) }), text);
   }
   for (const v of ticks(0, end, false)) {
-    const text = svg('text', { x: px(v), y: bottom + 17, 'text-anchor': 'middle' });
-    text.textContent = state.x === 'bits' ? quantity(v, '') : number(v, 6);
-    if (px(v) < right - 8) root.append(text);
+    const text = state.x === 'bits' ? quantity(v, '') : number(v, 6);
+    if (px(v) < right - 8) root.append(svg('text', { x: px(v), y: bottom + 17, 'text-anchor': 'middle' }, text));
   }
-  const axis = svg('text', { x: (left + right) / 2, y: height - 2, 'text-anchor': 'middle' });
-  axis.textContent = nameOf(state.x) + (state.x === 'time_s' ? ' (s)' : '');
+  const axis = svg('text', { x: (left + right) / 2, y: height - 2, 'text-anchor': 'middle' }, nameOf(state.x) + (state.x === 'time_s' ? ' (s)' : ''));
   const path = shown.map(([x, y], i) => `${i ? 'L' : 'M'}${px(x).toFixed(1)},${py(y).toFixed(1)}`).join('');
   root.append(axis, svg('path', { class: 'curve', d: path }));
   const last = shown[shown.length - 1];
