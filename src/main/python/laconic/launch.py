@@ -34,7 +34,12 @@ def main() -> None:
     group.start()
     if type(group.current) is group.Group:
         _set_ranks(script)
-    _prepare_libraries(int(os.environ.pop("LACONIC_SEED")))
+    seed = int(os.environ.pop("LACONIC_SEED"))
+    # Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store off the network.
+    generators.seed_all(seed, "script")
+    if "torch" in sys.modules:
+        group.keep_store_private(sys.modules["torch"])
+    sys.meta_path.insert(0, _TorchHooks(lambda torch: torch.manual_seed(generators.seed_of(seed, "script")), group.keep_store_private))
     module = sys.modules["__main__"] = ModuleType("__main__")
     module.__file__ = script
     try:
@@ -74,14 +79,6 @@ def _set_ranks(script: str) -> None:
             os.environ[name] = os.environ[own]
         else:
             os.environ.pop(name, None)
-
-
-def _prepare_libraries(seed: int) -> None:
-    """Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store off the network."""
-    generators.seed_all(seed, "script")
-    if "torch" in sys.modules:
-        group.keep_store_private(sys.modules["torch"])
-    sys.meta_path.insert(0, _TorchHooks(lambda torch: torch.manual_seed(generators.seed_of(seed, "script")), group.keep_store_private))
 
 
 class _TorchHooks:

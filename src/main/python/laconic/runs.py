@@ -113,16 +113,14 @@ def read(*patterns: str | Path) -> Runs:
         for pattern in patterns
         for path in ([pattern] if os.path.exists(pattern) else glob.glob(str(pattern)))
     )
-    runs = Runs(Run(path) for each in found for path in _best(each) if (path / "summary.json").is_file())
-    if not runs:
+    if not (runs := Runs(Run(path) for each in found for path in _best(each) if (path / "summary.json").is_file())):
         raise FileNotFoundError(f"there is no run that has ended in {', '.join(map(str, patterns))}")
     return runs
 
 
 def _best(directory: Path) -> list[Path]:
     """The directories of a sweep's best runs, or the directory itself."""
-    sweep = directory / "sweep.json"
-    if not sweep.is_file():
+    if not (sweep := directory / "sweep.json").is_file():
         return [directory]
     with open(sweep, encoding="utf-8") as file:
         return [directory / run for runs in json.load(file)["best"].values() for run in runs]
@@ -187,6 +185,4 @@ def _plain(value: Any) -> Any:
 
 
 def _dashed(value: Any) -> Any:
-    if isinstance(value, Mapping):
-        return {key.replace("_", "-"): _dashed(each) for key, each in value.items()}
-    return value
+    return {key.replace("_", "-"): _dashed(each) for key, each in value.items()} if isinstance(value, Mapping) else value

@@ -47,7 +47,7 @@ def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], met
     for name, tensor in ordered:
         size = math.prod(tensor.shape) * tensor.dtype.itemsize
         header[name] = {
-            "dtype": types.get(name) or _type(tensor.dtype),
+            "dtype": types.get(name) or ("BOOL" if tensor.dtype.kind == "b" else f"{tensor.dtype.kind.upper()}{8 * tensor.dtype.itemsize}"),
             "shape": tensor.shape,
             "data_offsets": [offset, offset + size],
         }
@@ -82,7 +82,3 @@ def read(path: str | Path) -> dict[str, np.ndarray]:
             array = np.frombuffer(data[start:end], TYPES.get(about["dtype"], "u1")).copy()
         arrays[name] = array.reshape(about["shape"])
     return arrays
-
-
-def _type(dtype: np.dtype) -> str:
-    return "BOOL" if dtype.kind == "b" else f"{dtype.kind.upper()}{8 * dtype.itemsize}"

@@ -78,8 +78,7 @@ class Channel:
     def receive(self) -> dict[str, Any] | None:
         """The next message, with its payload in the field `bytes`; None once the JVM has disconnected."""
         with suppress(ConnectionError):
-            line = self._input.readline()
-            if line.endswith(b"\n"):
+            if (line := self._input.readline()).endswith(b"\n"):
                 self._handling = True
                 message: dict[str, Any] = json.loads(line)
                 if "bytes" not in message:

@@ -135,8 +135,7 @@ class Leader(Group):
             self._failed.set()
 
     def _watch(self, process: int, follower: subprocess.Popen[bytes], values: SimpleQueue[Any]) -> None:
-        code = follower.wait()
-        if code >= 0:
+        if (code := follower.wait()) >= 0:
             values.put(Failure(f"process {process} of the worker has ended with exit code {code}", False))
             time.sleep(NOTICE_SECONDS)
         if code and not self._released and not self._aborted:

@@ -91,8 +91,7 @@ class MergeCheck:
 
     def before_step(self, optimizer: Optimizer) -> None:
         """Raises a UsageError if merges are undone."""
-        check = self._check
-        if check:
+        if check := self._check:
             self._note(check, by_torch=False)
             if check.stepped.count(id(optimizer)) >= (1 if check.suspect is None else 2):
                 self._check = None

@@ -32,8 +32,7 @@ def _findings(tree: ast.Module) -> Iterator[Finding]:
     for loop in [each for each in ast.walk(tree) if isinstance(each, ast.For)]:
         sources = [loop.iter, *(assigned[each] for each in _names(loop.iter) if each in assigned)]
         called = {each.func.attr: each.func for one in sources for each in _calls(one) if isinstance(each.func, ast.Attribute)}
-        dealt = called.get("steps") or called.get("shard")
-        if not dealt:
+        if not (dealt := called.get("steps") or called.get("shard")):
             continue
         targets = [ast.unparse(each) for each in getattr(loop.target, "elts", [loop.target])]
         counts = {targets.pop(0)} if any("enumerate" in _names(each) for each in sources) else set()

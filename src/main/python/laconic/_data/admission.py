@@ -54,8 +54,7 @@ class Admission:
         if same:
             self._unchecked.remove(same)
             mine["vary"] = same["vary"]
-        found = None if mine["vary"] else difference(mine, nearest, f"worker {worker}", "the run")
-        if not found:
+        if not (found := None if mine["vary"] else difference(mine, nearest, f"worker {worker}", "the run")):
             return
         if not same and nearest["open"]:
             raise UsageError(f"{found}, so the run's place would be at another row: set that back, or begin a new run that loads the model")

@@ -145,7 +145,7 @@ def difference(one: Facts, other: Facts, who: str, other_who: str, sizes: bool =
     for key in nouns if sizes else ["count"]:
         if key in one and key in other and one[key] != other[key]:
             return f"{other_who} has {nouns[key].format(other[key])} and {who} has {one[key]}"
-    row = _differing_row(one["rows"], other["rows"])
+    row = next((key for key in one["rows"] if key in other["rows"] and not _close(one["rows"][key], other["rows"][key])), None)
     return row and f"row {row} of {who} is not that of {other_who}"
 
 
@@ -157,10 +157,6 @@ def _check_rows(worker: int, facts: Facts, other: int, others: Facts, is_dealt: 
         remedy = "on a machine with less memory, split each batch inside the step"
         remedy = "divide one batch size by the number of the worker's processes" if _groups_differ(facts, others) else remedy
         raise UsageError(f'{found}, and pace="own" deals equal batches: {remedy}')
-
-
-def _differing_row(rows: dict[str, Any], others: dict[str, Any]) -> str | None:
-    return next((row for row in rows if row in others and not _close(rows[row], others[row])), None)
 
 
 def _rows_of(shard: Shard) -> Any:
@@ -245,8 +241,7 @@ def _summary(field: Any) -> Any:
         field = field.double() if field.is_floating_point() else field
     elif not isinstance(field, (list, int, float, np.generic)) and not hasattr(field, "__array_interface__"):
         return None
-    array = np.asarray(field)
-    if array.dtype.kind in "iub":
+    if (array := np.asarray(field)).dtype.kind in "iub":
         return _digest(array.astype("<i8").tobytes())
     if array.dtype.kind != "f":
         return None

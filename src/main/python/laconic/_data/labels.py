@@ -19,8 +19,7 @@ def labels(data: Any) -> np.ndarray:
     known = getattr(data, "targets", None)  # torchvision's attribute; reading every row may take long
     if known is None or len(known) != count:  # A subset may still have the targets of the whole data set.
         known = [_label(data[row]) for row in range(count)]
-    found = np.asarray(known)
-    if found.ndim != 1:
+    if (found := np.asarray(known)).ndim != 1:
         raise UsageError("split by classes needs one class a row, and this data set has others: take another split")
     return found
 
@@ -32,7 +31,6 @@ def target_key(batch: Mapping[str, Any]) -> str | None:
 def _label(row: Any) -> Any:
     if not isinstance(row, Mapping):
         return row[1]
-    name = target_key(row)
-    if name is None:
+    if (name := target_key(row)) is None:
         raise UsageError(f"a split by classes needs rows with {' or '.join(LABELS)}, and these have {', '.join(row)}")
     return row[name]

@@ -77,7 +77,8 @@ def length(items: Any) -> int | None:
 
 def shard_of(loader: Any, sharing: Sharing) -> Shard:
     """Chooses the strategy for this kind of loader."""
-    inner = _inner_loader(loader)
+    loaders = {id(each): each for each in _loaders_in(loader, WRAPPERS_DEEP)}
+    inner = next(iter(loaders.values())) if len(loaders) == 1 else None  # the one DataLoader that does the loading
     if not _is_shared_in_group(loader, inner, sharing.processes):
         sharing = sharing.among_processes()
     if sharing.split == "own" or sharing.workers == 1:
@@ -433,12 +434,6 @@ def _is_plain(loader: DataLoader[Any]) -> bool:
         and not getattr(sampler, "replacement", False)
         and length(rows) == length(loader.dataset)
     )
-
-
-def _inner_loader(loader: Any) -> DataLoader[Any] | None:
-    """The one DataLoader that does the loading; None where there is none, or several."""
-    found = {id(each): each for each in _loaders_in(loader, WRAPPERS_DEEP)}
-    return next(iter(found.values())) if len(found) == 1 else None
 
 
 def _loaders_in(owner: Any, depth: int) -> list[DataLoader[Any]]:

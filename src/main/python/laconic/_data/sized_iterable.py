@@ -18,8 +18,7 @@ class SizedIterable(Iterable[T]):
         return self._items()
 
     def __len__(self) -> int:
-        count = self._count()
-        if count is None:
+        if (count := self._count()) is None:
             raise TypeError(f"the {type(self._original).__name__} has no len(), so this worker's share has none")
         return count
 

@@ -45,8 +45,7 @@ class WeightCopies:
         held = {id(p): p for optimizer in optimizers for group in optimizer.param_groups for p in group["params"]}
         free = [index for index, p in enumerate(self._trained.parameters) if id(p) not in held]
         for master in [p for p in held.values() if id(p) not in self._index]:
-            index = next((index for index in free if _equal(master, self._trained.parameters[index])), None)
-            if index is not None:
+            if (index := next((index for index in free if _equal(master, self._trained.parameters[index])), None)) is not None:
                 free.remove(index)
                 self.masters[index] = master
         for optimizer in optimizers:

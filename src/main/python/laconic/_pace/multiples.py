@@ -25,8 +25,7 @@ class Multiples:
         self.told.setdefault(interval, told)  # A state may be saved between the first multiple's step and its call.
         if is_in_pass:
             self._in_pass.add((interval, line))
-        multiple = max(told, self._inherited.get(interval, 0)) + interval
-        if multiple <= now:
+        if (multiple := max(told, self._inherited.get(interval, 0)) + interval) <= now:
             self._calls[interval, line], self.last = multiple, (interval, multiple)
             self.told[interval] = max(self.told.get(interval, 0), multiple)
         return multiple <= now

@@ -116,7 +116,7 @@ class Meetings:
             rounds.exchange_now()
             if not rounds.owed:
                 awaited = self._awaited(leaves)
-                if all(_has_arrived(each, connection.round, leaves) for each in awaited):
+                if all("since" in each and each["since"] <= connection.round and each["leaves"] >= leaves for each in awaited):
                     steps = [each["step"] for each in awaited if "step" in each and not each["leaves"] and not each.get("missed")]
                     self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
                     rounds.level.meet(min(steps, default=self._position.step))
@@ -158,7 +158,3 @@ class Meetings:
         key = f"meeting {round} {self._gathers[1]}"
         self._peers.publish(key, {"here": True, **fields}, brief=True)
         return self._peers.gathered(key, brief=True)
-
-
-def _has_arrived(status: Status, round: int, leaves: bool) -> bool:
-    return "since" in status and status["since"] <= round and status["leaves"] >= leaves

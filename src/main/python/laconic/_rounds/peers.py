@@ -109,8 +109,7 @@ class Peers:
 
     def _chunk(self, request: Request) -> bytes | None:
         """The requested chunk of an offered state; None if an earlier process of this worker made the offer."""
-        file = self._offered.get(request["asker"])
-        if not file:
+        if not (file := self._offered.get(request["asker"])):
             return None
         file.seek(request["chunk"] * CHUNK_BYTES)
         chunk = file.read(CHUNK_BYTES)

@@ -218,8 +218,7 @@ class Rounds:
         if self.ahead and wait and self.taken and not self._connection.channel.has_line():
             with self._timer.counting("trained"):  # A GPU works on while this process waits for the link.
                 _device.synchronize(self._exchange.trained.devices())
-        request = self._connection.next_round(wait) if self.ahead else None
-        if request:
+        if request := self._connection.next_round(wait) if self.ahead else None:
             with self._events.merging():
                 self._open(request, request["merge"])
             self._events.merged(request)

@@ -47,44 +47,33 @@ TRANSITIONS: dict[str, dict[Phase, Phase]] = {
 class WorkerState:
     def __init__(self) -> None:
         self._phase = self._last_in_run = CONNECTED
-        self._target: Position | None = None
-        self._missed = self._stopping = False
+        self.target: Position | None = None
+        """The position of the loaded state, until the script has reached it."""
+        self.missed = False
+        """Whether the others have gone on without this worker. It trains on until its script comes to a place where it can catch up."""
+        self.stopping = False
+        """Whether a trainer has asked all workers to stop early."""
 
     def on(self, event: str) -> None:
         if self._phase not in TRANSITIONS[event]:
             raise RuntimeError(f"a worker cannot {event} while {self._phase.value}")
         self._phase = TRANSITIONS[event][self._phase]
         self._last_in_run = self._phase if self._phase in _IN_RUN else self._last_in_run
-        self._target = None if event == "train" else self._target
-        self._missed &= event != "catch up"
+        self.target = None if event == "train" else self.target
+        self.missed &= event != "catch up"
 
     def on_loaded(self, target: Position) -> None:
         self.on("load")
-        self._target = target
+        self.target = target
 
     def on_restored(self) -> None:
-        self.on("resume" if self._target else "train")
+        self.on("resume" if self.target else "train")
 
     def on_missed_rounds(self) -> None:
-        self._missed = True
+        self.missed = True
 
     def on_stop_request(self) -> None:
-        self._stopping = True
-
-    @property
-    def target(self) -> Position | None:
-        """The position of the loaded state, until the script has reached it."""
-        return self._target
-
-    @property
-    def missed(self) -> bool:
-        """Whether the others have gone on without this worker. It trains on until its script comes to a place where it can catch up."""
-        return self._missed
-
-    @property
-    def stopping(self) -> bool:
-        """Whether a trainer has asked all workers to stop early."""
-        return self._stopping
+        self.stopping = True
 
     @property
     def joined(self) -> bool:

@@ -182,8 +182,7 @@ def _training_reply(loss: float | None, rows: int) -> dict[str, Any]:
 
 def serve(make: Callable[[], Model], attach: str | None) -> None:
     """Handles requests to a served model until the channel closes."""
-    channel = open_channel(attach)
-    if channel is None:
+    if (channel := open_channel(attach)) is None:
         raise SystemExit("laconic.serve: nobody asks; let Laconic start this script, or wait for it at attach=PATH")
     with closing(channel):
         handler = RequestHandler(make, channel.progress)

@@ -85,8 +85,7 @@ class Function:
             raise UsageError(f"gradient must return (loss, gradient), it returned a {type(result).__name__}")
         loss, gradient = result
         parts = {name: np.asarray(part) for name, part in (gradient if self._named else {"x": gradient}).items()}
-        shapes = {name: part.shape for name, part in parts.items()}
-        if shapes != self.layers:
+        if (shapes := {name: part.shape for name, part in parts.items()}) != self.layers:
             raise UsageError(f"gradient must return arrays of the shapes of x, {self.layers}, it returned {shapes}")
         return float(loss), parts
 

@@ -255,8 +255,7 @@ class Module:
 
 def _own_loss(outputs: Any, targets: Any) -> Any:
     """The loss that the model itself has computed, as Hugging Face's models do."""
-    loss = getattr(outputs, "loss", None)
-    if loss is None:
+    if (loss := getattr(outputs, "loss", None)) is None:
         raise UsageError(
             "loss must be a function (outputs, targets) -> mean loss, such as torch.nn.functional.cross_entropy: the"
             " model's outputs have no loss of their own"

@@ -155,8 +155,7 @@ def _encode(value: Any, like: Any, numbers: torch.Tensor) -> None:
 
 def _decoded(numbers: torch.Tensor, like: Any) -> Any:
     """The inverse of `_encode`, with the type and device of `like`."""
-    plain = _plain(like)
-    if plain.dtype in WIDE:
+    if (plain := _plain(like)).dtype in WIDE:
         high, middle, low = numbers.long().view(3, -1)
         bits = (high << 48) + (middle << 24) + low
         numbers = bits.view(torch.float64) if plain.is_floating_point() else bits

@@ -97,7 +97,7 @@ class Loaders:
 
         def shard() -> Shard:
             is_training = sharing.split == "shuffled" or not loader.number
-            return owner.passes.shard(original) if is_training else shard_of(original, sharing._replace(split=_of_evaluation(sharing.split)))
+            return owner.passes.shard(original) if is_training else shard_of(original, sharing._replace(split="own" if sharing.split == "own" else "shuffled"))
 
         loader.prepared.base_dataloader = SizedIterable(original, lambda: shard().batches(address()), lambda: shard().count())
         if loader.early_length not in (None, length(loader.prepared)):
@@ -107,8 +107,7 @@ class Loaders:
         """Marks the open passes as training passes, because an optimizer has taken a step."""
         owner = self._owner
         for loader in [each for each in self.open if not each.trains]:
-            split = owner.loop.sharing.split
-            if split != "shuffled" and loader.number:
+            if (split := owner.loop.sharing.split) != "shuffled" and loader.number:
                 owner.refuse(
                     f"split = {split} applies to the first loader that accelerator.prepare gets, and the script trains on loader"
                     f" {loader.number + 1}: train on one loader, and prepare it first"
@@ -147,7 +146,9 @@ class Loaders:
                 if self._empty_passes > EMPTY_PASSES_MAX:
                     raise SystemExit(0)
                 return
-            _split_within_worker(loader)
+            # Splits the loader only among this worker's processes, so that the worker goes through the whole loader.
+            if sampler := _split_sampler(loader):
+                sampler.num_processes, sampler.process_index = group.current.size, group.current.process
         if not self.open:
             owner.passes.seed_own(owner.loop.sharing.seed, loader.number, loader.passes)
         self.open.append(loader)
@@ -211,17 +212,7 @@ def _is_raising(frame: FrameType | None) -> bool:
     return not frame or not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith(ends)
 
 
-def _of_evaluation(split: str) -> str:
-    return "own" if split == "own" else "shuffled"
-
-
 def _split_sampler(loader: Loader) -> Any:
     """Accelerate's sampler that takes this process's batches; None with one process."""
     kind = import_module("accelerate.data_loader").BatchSamplerShard
     return next((each for each in (loader.prepared.batch_sampler, loader.prepared.sampler) if isinstance(each, kind)), None)
-
-
-def _split_within_worker(loader: Loader) -> None:
-    """Splits the loader only among this worker's processes, so that the worker goes through the whole loader."""
-    if split := _split_sampler(loader):
-        split.num_processes, split.process_index = group.current.size, group.current.process

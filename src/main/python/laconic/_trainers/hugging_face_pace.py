@@ -137,16 +137,13 @@ class OwnPaceLoop(HuggingFaceLoop):
             handle(*arguments, **named)
         vars(trainer.control).update(dict.fromkeys(EVENTS, False))
         while not self.should_stop and not self.stops_early() and self._move():
-            self._end_skipped_step()
+            handler = copy.copy(trainer.callback_handler)
+            self._has_moved, handler.callbacks = True, [self._flow, *self._periodic]
+            trainer.control = handler.on_step_end(trainer.args, trainer.state, trainer.control)
             handle(*arguments, **named)
         if is_epoch_over:
             vars(trainer.control).update(flagged)
             handle(*arguments, **named)
-
-    def _end_skipped_step(self) -> None:
-        trainer, handler = self.trainer, copy.copy(self.trainer.callback_handler)
-        self._has_moved, handler.callbacks = True, [self._flow, *self._periodic]
-        trainer.control = handler.on_step_end(trainer.args, trainer.state, trainer.control)
 
     def take_common_model(self) -> None:
         """A worker that has been away may be behind the others by a stop. It would stay so, and wait at every step."""
@@ -166,8 +163,7 @@ class OwnPaceLoop(HuggingFaceLoop):
 
     def _log(self, log: Method, logs: dict[str, Any], *more: Any, **named: Any) -> None:
         """The trainer divides its loss by the growth of `global_step`, which includes the other workers' steps."""
-        name = next((each for each in ("loss", "train_loss") if each in logs and self.training), None)
-        if name:
+        if name := next((each for each in ("loss", "train_loss") if each in logs and self.training), None):
             total, self._own_steps = self._losses.pop(name, (0.0, 0))
             logs[name] = float(total) / max(1, self._own_steps)
         if name != "loss" or self._own_steps:
@@ -187,8 +183,7 @@ def _added(so_far: tuple[Any, int] | None, loss: Any, filters: bool) -> tuple[An
 
 def _is_periodic(callback: Any) -> bool:
     """Whether a callback waits for certain values of `global_step`, as that of TRL's `sync_ref_model` does."""
-    method = type(callback).on_step_end
-    if method.__module__.startswith(("transformers.", "laconic.")):
+    if (method := type(callback).on_step_end).__module__.startswith(("transformers.", "laconic.")):
         return False
     try:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))

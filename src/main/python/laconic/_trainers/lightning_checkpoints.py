@@ -41,7 +41,7 @@ class LightningCheckpoints:
                 continue
             if not self._owner.writes_files:
                 callback.best_model_path = copy.path
-            elif kept != copy.step and "://" not in path and not (on_disk and _step_of(path) == copy.step):
+            elif kept != copy.step and "://" not in path and not (on_disk and torch.load(path, "cpu", weights_only=False).get("global_step") == copy.step):
                 callback.best_model_path = path = os.path.join(callback.dirpath, f"best-step={copy.step}.ckpt")
                 os.makedirs(callback.dirpath, exist_ok=True)
                 group.current.from_leader(lambda: shutil.copyfile(copy.path, path))  # noqa: B023 (called at once)
@@ -63,7 +63,3 @@ class LightningCheckpoints:
         """This worker has no other checkpoint than the best ones, so it tests the run's model in place of any other."""
         path = select(*arguments, **named)
         return path if str(path) in [copy.path for copy in self._copies] else None
-
-
-def _step_of(path: str) -> Any:
-    return torch.load(path, "cpu", weights_only=False).get("global_step")
