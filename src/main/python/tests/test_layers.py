@@ -66,5 +66,10 @@ def test_only_modules_that_read_this_machines_own_bytes_unpickle():
     assert unpickling == {"_device", "_recovery.checkpoint", "_recovery.live_state", "_trainers.best_checkpoint", "_trainers.lightning_checkpoints"}
 
 
+def test_only_the_state_machine_changes_a_workers_state():
+    targets = [node for path in FILES.values() for node in ast.walk(ast.parse(path.read_text())) if isinstance(getattr(node, "ctx", None), ast.Store)]
+    assert not [each for each in map(ast.unparse, targets) if re.search(r"state\.(target|missed|stopping|_phase)$", each)]
+
+
 def test_only_one_module_touches_a_device():
     assert {module for module, path in FILES.items() if DEVICE_CODE.search(path.read_text())} == {"_device"}

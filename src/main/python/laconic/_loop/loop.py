@@ -205,7 +205,7 @@ class Loop:
 
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
-        peers.devices, peers.sharded_topics = self.trained.devices(), ("moments", "digests") if self.trained.is_sharded else ()
+        peers.devices, peers.sharded_topics = self.trained.devices(), ("moments", "older", "digests") if self.trained.is_sharded else ()
         events = Events(peers.have_finished_first, self._collect, self._heals, self._reported, self._merging, self._merged, self._exchanged)
         self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)

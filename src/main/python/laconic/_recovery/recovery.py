@@ -78,7 +78,8 @@ class Recovery:
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
         self.multiples, self._pass_ends = Multiples(), PassEnds()
-        peers.topics["moments"] = self._state_for_peer
+        self._older: SavedState | None = None  # this worker's state of another round, while it looks for a better one
+        peers.topics.update(moments=self._state_for_peer, older=self._older_for_peer)
 
     def follow(self, pace: OwnPace) -> None:
         def on_over(lane: int, is_settled: Callable[[], bool]) -> None:
@@ -226,6 +227,11 @@ class Recovery:
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
         return saved
 
+    def _older_for_peer(self, _: Request) -> SavedState | None:
+        """For a worker without any state, if nobody has that of the open round. Else it would begin at step 0, and others might follow it."""
+        saved = self._older or self.resumption.restored
+        return {**saved, **checkpoint.WITHOUT_RANK} if saved and self._connection.sharing.split != "own" else None
+
     def moments_for_peer(self, request: bytes) -> bytes:
         """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
         if not self._has_current_state() or self._state.is_in(Phase.LEFT) or self._copies or self._objects.sharded:
@@ -296,11 +302,12 @@ class Recovery:
         exact = round == connection.first_round or bool(own and own["round"] == round) or connection.sampled and not returning
         if own and exact:
             self._restore(own)
+        self._older = own
         compare_start()
         recent = own["states"] if own and moments.are_recent(own["round"], round, own.get("fragments", 1)) else None
         if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
             self._copy_moments(own)
-        if not exact and not self._copy_peer(recent, lambda position: True):
+        if not exact and not self._copy_peer(recent, lambda _: True) and (own or not self._copy_peer(None, lambda _: True, "older")):
             self._state.on_missed_rounds()
             if own:
                 self._restore(own)
@@ -312,7 +319,7 @@ class Recovery:
         if worker == 0 and self._state.target and not self._read:
             connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
         self._state.on_restored()
-        self._read = self._prepared = None
+        self._read = self._prepared = self._older = None
         if own and own["round"] == round:
             rounds.taken, rounds.unsent = own.get("taken", 0), own.get("unsent", 0)
             if own.get("model") and not returning and rounds.restore(own["model"]):
@@ -347,7 +354,7 @@ class Recovery:
             self.skipped += self._position.step - step
         return is_due and self._state.target is not None
 
-    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool]) -> bool:
+    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool], topic: str = "moments") -> bool:
         """Restores another worker's state. Returns whether one had a state, or the others have finished.
 
         own: this worker's states, if their optimizer moments are recent enough to keep.
@@ -356,7 +363,7 @@ class Recovery:
         worker, finished = connection.sharing.worker, False
         own, whose = self._prepared or (own, "its own")
         for peer in self._peers.others:
-            saved = self._peers.fetch(peer, "moments", own is None)
+            saved = self._peers.fetch(peer, topic, own is None)
             finished |= bool(saved and "left" in saved)
             if not saved or "left" in saved:
                 continue
