@@ -26,7 +26,7 @@ from laconic._channel.deal_channel import DealChannel
 laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
 def tell(channel, do, lane, plain=DealChannel.tell, **fields):
     plain(channel, do, lane, **fields)
-    if do in ("merged", "undo", "leave"):
+    if do in ("merged", "undo", "close", "leave"):
         channel.ask("ledger", lane, settled=0, ended=0)
 DealChannel.tell = tell
 """

@@ -12,7 +12,7 @@ def machines():
         yield make
 
 
-@pytest.mark.parametrize("seed", [*range(48), 78, 282, 340, 1990])  # The last seeds have found faults.
+@pytest.mark.parametrize("seed", [*range(48), 78, 282, 340, 574, 1406, 1990])  # The last seeds have found faults.
 def test_a_history_keeps_the_promises(machines, tmp_path, seed):
     User(seed, machines(tmp_path)).act()
 

@@ -22,7 +22,7 @@ class Dealer:
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
         self._finished, self._settled = set(), {}
-        self._left = {}  # by lane, the settled number that a worker has told when it left
+        self._told = {}  # by lane, the highest settled number that any worker has told
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
 
     def serve(self, path, rank):
@@ -31,20 +31,23 @@ class Dealer:
         threading.Thread(target=self._serve, args=[connection, rank], daemon=True).start()
 
     def _serve(self, connection, rank):
-        received, merged = {}, {}
+        drawn, received, merged = {}, {}, {}
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
             for request in map(json.loads, lines):
                 lane = request["lane"]
+                self._told[lane] = max(request.get("settled", 0), self._told.get(lane, 0))
                 if request["do"] == "draw":
-                    number = self._draw(lane, request["floor"], request["limit"], max(request["settled"], self._left.get(lane, 0)), rank)
+                    number = self._draw(lane, request["floor"], request["limit"], self._told[lane], rank)
+                    drawn.setdefault(lane, []).extend([number] * (number >= 0))
                     limit = self._limits.get((lane, request["floor"] // PASS), -1)
                     _reply(connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request))
                 elif request["do"] in ("ledger", "settle"):
                     _reply(connection, **self._ledger(request))
                 elif request["do"] == "receive":
                     received.setdefault(lane, []).append(request["number"])
-                elif request["do"] == "leave":
-                    self._left[lane] = max(request["settled"], self._left.get(lane, 0))
+                    drawn[lane] = [each for each in drawn.get(lane, ()) if each != request["number"]]
+                elif request["do"] == "close" and "settled" not in request:  # The worker has taken another one's state.
+                    self._undo(lane, drawn.pop(lane, []), request, rank)
                 elif request["do"] == "undo":
                     self._undo(lane, [received[lane].pop() for _ in range(request["count"])], request, rank)
                 elif request["do"] == "merged":
