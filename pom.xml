@@ -452,7 +452,7 @@
             <id>default-compile</id>
             <configuration>
               <excludes>
-                <exclude>**/WideKernels.java</exclude>
+                <exclude>**/Wide*Kernels.java</exclude>
               </excludes>
             </configuration>
           </execution>
@@ -465,7 +465,7 @@
             </goals>
             <configuration>
               <includes>
-                <include>**/WideKernels.java</include>
+                <include>**/Wide*Kernels.java</include>
               </includes>
               <showWarnings>false</showWarnings>
               <compilerArgs combine.self="override">

@@ -47,25 +47,41 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         return new NodeEncoder(dimension, wire) {
             @Override
             boolean write(double[] x, int offset, int m, Draw draw, Output out) {
-                Piece[] pieces = new Piece[(m - 1) / ParallelPasses.LENGTH + 1];
-                ParallelPasses.each(m, (from, to) -> {
-                    Piece piece = new Piece(Kernels.of(dimension), to - from, out);
-                    pieces[from / ParallelPasses.LENGTH] = piece;
-                    for (int at = from; at < to; at += BLOCK) {
-                        piece.write(x, offset + at, Math.min(BLOCK, to - at));
-                    }
-                });
-                Piece[] written =
-                        Arrays.stream(pieces).filter(each -> each != null).toArray(Piece[]::new);
                 out.tag(Kind.BLOCK_SIGNS);
-                out.sink.u8(bits);
-                out.sink.last(Arrays.stream(written)
-                        .mapToInt(each -> each.sink.position())
-                        .sum());
-                Arrays.stream(written).forEach(each -> out.sink.append(each.sink));
-                return Arrays.stream(written).anyMatch(each -> each.any);
+                return BlockSigns.this.write(x, offset, m, null, dimension, out);
             }
         };
+    }
+
+    /**
+     * Writes the body of a {@link BlockSignsCode} for m entries. Returns false if they are zero.
+     *
+     * @param sent what the message already has of these entries, which is subtracted from them; null for nothing
+     * @param dimension of the encoder, which chooses the kernels
+     */
+    boolean write(double[] x, int offset, int m, Ranged sent, int dimension, Output out) {
+        Piece[] pieces = new Piece[(m - 1) / ParallelPasses.LENGTH + 1];
+        ParallelPasses.each(m, (from, to) -> {
+            Piece piece = new Piece(Kernels.of(dimension), to - from, out);
+            pieces[from / ParallelPasses.LENGTH] = piece;
+            if (sent == null) {
+                piece.writeBlocks(x, offset + from, to - from);
+                return;
+            }
+            double[] unsent = new double[4 * BLOCK];
+            for (int at = from; at < to; at += unsent.length) {
+                int count = Math.min(unsent.length, to - at);
+                System.arraycopy(x, offset + at, unsent, 0, count);
+                sent.addTo(unsent, 0, -1, at, at + count);
+                piece.writeBlocks(unsent, 0, count);
+            }
+        });
+        Piece[] written = Arrays.stream(pieces).filter(each -> each != null).toArray(Piece[]::new);
+        out.sink.u8(bits);
+        out.sink.last(
+                Arrays.stream(written).mapToInt(each -> each.sink.position()).sum());
+        Arrays.stream(written).forEach(each -> out.sink.append(each.sink));
+        return Arrays.stream(written).anyMatch(each -> each.any);
     }
 
     /** Encodes consecutive blocks in one thread. */
@@ -92,7 +108,13 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
             sink.last((length / BLOCK + 1) * bits * (Short.BYTES + BLOCK / Byte.SIZE));
         }
 
-        void write(double[] x, int from, int count) {
+        void writeBlocks(double[] x, int from, int count) {
+            for (int done = 0; done < count; done += BLOCK) {
+                write(x, from + done, Math.min(BLOCK, count - done));
+            }
+        }
+
+        private void write(double[] x, int from, int count) {
             if (bits == 1 && count == BLOCK) {
                 writeSigns(x, from, count);
                 return;

@@ -22,7 +22,8 @@ enum Kind {
     LOW_RANK(new LowRankCode()),
     INTEGER(new IntegerCode()),
     FRAGMENT(new FragmentCode()),
-    BLOCK_SIGNS(new BlockSignsCode());
+    BLOCK_SIGNS(new BlockSignsCode()),
+    LOW_RANK_SIGNS(new LowRankSignsCode());
 
     private static final Kind[] KINDS = values();
 

@@ -9,9 +9,11 @@ import laconic.compress.Bernoulli;
 import laconic.compress.BlockSigns;
 import laconic.compress.Blocks;
 import laconic.compress.Compressor;
+import laconic.compress.LowRankSigns;
 import laconic.compress.Norm;
 import laconic.compress.Size;
 import laconic.compress.Sparsifier;
+import laconic.compress.Tiling;
 
 /** Declares the configuration keys that compressors share, and builds a compressor from its settings. */
 final class CompressorKeys {
@@ -46,6 +48,11 @@ final class CompressorKeys {
     static final Key<Long> BITS = Key.of(
             "bits", Kind.whole(1, BlockSigns.BITS_MAX), 1L, "signs for each entry, each of what the earlier ones left");
     static final Key<Long> RANK = Key.of("rank", Kind.whole(1, 64), 2L, "rank of the approximation");
+    static final Key<Long> TILE_RANK = Key.of(
+            "rank",
+            Kind.whole(1, Tiling.RANK_MAX),
+            (long) Tiling.RANK_MAX,
+            "highest rank; a message with few rows of a matrix takes less");
     static final Key<List<Long>> BLOCKS =
             Key.optional("blocks", blocks(), "sizes of separately compressed blocks; a single number repeats");
     static final Key<Blocks.Order> ORDER = Key.of(
@@ -96,9 +103,13 @@ final class CompressorKeys {
             Compressor compressor = part.entry().builder().apply(s);
             if (s.has(THEN) && s.get(THEN) != null) {
                 Compressor then = make(s.get(THEN), List.of());
+                if (then instanceof LowRankSigns) {
+                    throw new IllegalArgumentException(
+                            "then = low-rank-signs needs the model's matrices; take block-signs");
+                }
                 compressor = s.has(ORDER) ? then : ((Sparsifier) compressor).then(then);
             }
-            List<Long> blocks = s.get(BLOCKS);
+            List<Long> blocks = s.has(BLOCKS) ? s.get(BLOCKS) : null;
             if (s.has(ORDER) && blocks == null) {
                 throw new IllegalArgumentException("it sends one of its blocks, and blocks says none");
             }

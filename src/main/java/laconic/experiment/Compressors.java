@@ -12,6 +12,7 @@ import static laconic.experiment.CompressorKeys.ORDER;
 import static laconic.experiment.CompressorKeys.PROBABILITY;
 import static laconic.experiment.CompressorKeys.RANK;
 import static laconic.experiment.CompressorKeys.RATIO;
+import static laconic.experiment.CompressorKeys.TILE_RANK;
 import static laconic.experiment.CompressorKeys.UNBIASED;
 import static laconic.experiment.CompressorKeys.of;
 import static laconic.experiment.CompressorKeys.scaled;
@@ -30,6 +31,7 @@ import laconic.compress.ExponentialRounding;
 import laconic.compress.GridRounding;
 import laconic.compress.Identity;
 import laconic.compress.IndRandK;
+import laconic.compress.LowRankSigns;
 import laconic.compress.NaturalCompression;
 import laconic.compress.PermK;
 import laconic.compress.PowerSgd;
@@ -37,6 +39,7 @@ import laconic.compress.Qsgd;
 import laconic.compress.RandK;
 import laconic.compress.SameRandK;
 import laconic.compress.ScaledSign;
+import laconic.compress.Tiling;
 import laconic.compress.TopK;
 
 /** The catalogue entries of all compressors: their names, keys and factories. */
@@ -173,6 +176,15 @@ final class Compressors {
                     "Karimireddy et al. 2019, arXiv:1901.09847; alpha is at least about 1/256",
                     of(BITS),
                     s -> new BlockSigns(s.get(BITS).intValue())),
+            new Entry<>(
+                    "low-rank-signs",
+                    "contractive",
+                    "a low-rank part of each matrix, and block-signs of the rest; for workers with unlike data",
+                    "Vogels, Karimireddy, Jaggi 2019, arXiv:1905.13727; alpha is at least about 1/256",
+                    List.of(TILE_RANK, BITS),
+                    s -> new LowRankSigns(
+                            new Tiling(s.get(TILE_RANK).intValue(), List.of()),
+                            new BlockSigns(s.get(BITS).intValue()))),
             new Entry<>(
                     "power-sgd",
                     "contractive",

@@ -353,6 +353,11 @@ public final class Experiment {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.LOOP));
     }
 
+    /** Whether the script's training loop has {@code data="own"}. Known once the script has started, also on a machine without it. */
+    public boolean hasOwnData() {
+        return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.OWN_DATA));
+    }
+
     /** Whether the script's training loop exchanges its parameters as float64. */
     public boolean hasFloat64Loop() {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.FLOAT64));

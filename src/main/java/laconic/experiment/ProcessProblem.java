@@ -80,6 +80,9 @@ public final class ProcessProblem {
             Kind.flag(),
             "whether the loop exchanges its parameters as float64; set by the script and precision.wire");
 
+    static final Key<Boolean> OWN_DATA =
+            Key.optional("own-data", Kind.flag(), "whether the loop has data=\"own\"; set by the script");
+
     static final Entry<Problems.Builder> ENTRY = new Entry<>(
             NAME,
             "a model of one's own",
@@ -98,6 +101,7 @@ public final class ProcessProblem {
                     LAYERS,
                     LOOP,
                     FLOAT64,
+                    OWN_DATA,
                     SampleKeys.DATA_DIGEST),
             "script = train.py",
             ProcessProblem::make);
@@ -111,7 +115,8 @@ public final class ProcessProblem {
     private ProcessProblem() {}
 
     private static ScriptModel model(ModelProcesses processes, Problems.Given given, Settings s) {
-        processes.setAutomatic(given.rounds().automatic(processes.begun().join().dimension()));
+        ModelDescription model = processes.begun().join();
+        processes.setAutomatic(given.rounds().automatic(model.unstacked(), model.ownData()));
         int rows = s.intOr(EVALUATION_ROWS, Integer.MAX_VALUE);
         return new ScriptModel(
                 processes,
@@ -162,6 +167,7 @@ public final class ProcessProblem {
             List<Layer> layers =
                     !loop || texts(model.layers()).equals(s.get(LAYERS)) ? model.layers() : model.unstacked();
             checkLayers(s, texts(layers));
+            checkOwnData(s, model.ownData());
             if (loop && configured != null && !configured.equals(digest)) {
                 Predicate<StoredVector> isRunsStart =
                         start -> digest(model, start).equals(configured);
@@ -175,6 +181,7 @@ public final class ProcessProblem {
             Settings found = s.with(SCRIPT, name, null)
                     .with(LOOP, loop ? true : null, null)
                     .with(FLOAT64, float64 ? true : null, null)
+                    .with(OWN_DATA, model.ownData() ? true : null, null)
                     .with(LAYERS, texts(layers), null)
                     .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
@@ -288,6 +295,17 @@ public final class ProcessProblem {
                             + ", but the script here has "
                             + (first < found.size() ? found.get(first) : "nothing more")
                             + ": this is another model, which needs a new run");
+        }
+    }
+
+    /** A run with layers but without the key has begun without own data. */
+    private static void checkOwnData(Settings configured, boolean found) {
+        boolean isKnown = configured.get(OWN_DATA) != null || configured.get(LAYERS) != null;
+        if (isKnown && found != Boolean.TRUE.equals(configured.get(OWN_DATA))) {
+            throw configured
+                    .place(OWN_DATA)
+                    .refuse("is " + !found + " in this run, but the script here " + (found ? "has" : "lacks")
+                            + " data=\"own\": change the script, or begin a new run");
         }
     }
 

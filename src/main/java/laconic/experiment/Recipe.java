@@ -12,7 +12,11 @@ import java.util.stream.Collectors;
 import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
+import laconic.compress.LowRankSigns;
+import laconic.compress.Tiling;
 import laconic.compress.Wire;
+import laconic.loop.choice.RoundSettings;
+import laconic.loop.choice.UplinkFactors;
 import laconic.math.Span;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
@@ -191,15 +195,29 @@ public final class Recipe {
             return given;
         }
         Fragments sent = way == Stream.Way.UP ? fragments : fragments.ofAnswers();
-        return sent.compressor(
-                range(),
-                round -> script.automatic() == null
-                        ? given
-                        : forAggregation(script.automatic().compressor(round)));
+        RoundSettings automatic = script.automatic();
+        if (automatic == null) {
+            return sent.compressor(range(), round -> given);
+        }
+        int rank = given instanceof LowRankSigns named
+                ? named.tiling().rank()
+                : way == Stream.Way.UP ? automatic.uplinkRank() : 0;
+        Tiling tiling = rank == 0 ? null : tiling(rank);
+        return sent.compressor(range(), round -> {
+            Compressor chosen = forAggregation(automatic.compressor(round));
+            return tiling != null && chosen instanceof BlockSigns signs ? new LowRankSigns(tiling, signs) : chosen;
+        });
+    }
+
+    private Tiling tiling(int rank) {
+        return UplinkFactors.tiling(rank, layers).within(range());
     }
 
     /** The split rule does not overshoot where workers agree, so a few large entries would stay in their residuals. */
     private Compressor forAggregation(Compressor compressor) {
+        if (compressor instanceof LowRankSigns both) {
+            return new LowRankSigns(both.tiling(), new BlockSigns(both.signs().bits(), splits()));
+        }
         return splits() && compressor instanceof BlockSigns signs ? new BlockSigns(signs.bits(), true) : compressor;
     }
 
@@ -322,7 +340,9 @@ public final class Recipe {
         } catch (IllegalArgumentException e) {
             throw refuse(key, "= " + settings.get(key).name() + " cannot be used here: " + e.getMessage());
         }
-        return compressor;
+        return compressor instanceof LowRankSigns both
+                ? new LowRankSigns(tiling(both.tiling().rank()), both.signs())
+                : compressor;
     }
 
     /** Whether the compressor under a key is unbiased: E C(x) = x. */

@@ -29,6 +29,13 @@ public record Span(int from, int to) {
         return first < end ? new Span(first, end) : EMPTY;
     }
 
+    /** The rows of a matrix that lie within this span. A row begins at {@code origin}. */
+    public Span wholeRows(int origin, int columns) {
+        long first = (long) from + Math.floorMod(origin - from, columns);
+        int end = to - Math.floorMod(to - origin, columns);
+        return first < end ? new Span((int) first, end) : EMPTY;
+    }
+
     /** The shortest span that contains both. */
     public Span hull(Span other) {
         return isEmpty()

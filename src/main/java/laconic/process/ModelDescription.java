@@ -23,6 +23,7 @@ import laconic.process.vector.StoredVector;
  * @param ends whether that loop ends by itself, as after some epochs
  * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
  * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
+ * @param ownData whether that loop has {@code data="own"}
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
@@ -41,6 +42,7 @@ public record ModelDescription(
         boolean ends,
         boolean countsBatches,
         boolean ownPace,
+        boolean ownData,
         long memory,
         boolean hasFloat64,
         Precision precision,
@@ -116,6 +118,7 @@ public record ModelDescription(
                 begun.path("ends").asBoolean(),
                 begun.path("batches").asBoolean(),
                 begun.path("deals").asBoolean(),
+                begun.path("own_data").asBoolean(),
                 begun.path("memory").asLong(),
                 begun.path("float64").asBoolean(),
                 precision,

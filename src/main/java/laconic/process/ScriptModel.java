@@ -22,7 +22,8 @@ public record ScriptModel(
 
     /** Gives the same processes another plan. Call it before any request. */
     public ScriptModel with(LocalStepPlan plan) {
-        processes.setAutomatic(plan.automatic(description().dimension()));
+        processes.setAutomatic(
+                plan.automatic(description().unstacked(), description().ownData()));
         return new ScriptModel(processes, evaluator, plan, weightDecay, isAlone);
     }
 

@@ -119,7 +119,8 @@ final class NodeBuilder {
         boolean everyModel = trial.isAlone() || experiment.sendsModel();
         Node hub = hub(returning ? process : 0);
         if (experiment.hasLoop()) {
-            Calibration calibration = LocalConfig.rounds(experiment).calibration(trial.dimension(), process);
+            Calibration calibration =
+                    LocalConfig.rounds(experiment).calibration(problem.layers(), experiment.hasOwnData(), process);
             hub = new LoopHub(
                     hub, plan(), experiment.workersMin(), process, everyModel, calibration, OpenFile::temporary);
         }

@@ -24,6 +24,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
+import laconic.objective.Layer;
 import laconic.sim.PlainLoop;
 import laconic.sim.Simulation;
 import laconic.trial.Trial;
@@ -247,7 +248,9 @@ class UnequalSlicesTest {
 
         assertThat(experiment.isAutomatic()).isTrue();
         assertThat(experiment.slices()).isEqualTo(slices);
-        assertThat(LocalConfig.rounds(experiment).automatic(40 * 1024).fragments(0))
+        assertThat(LocalConfig.rounds(experiment)
+                        .automatic(List.of(new Layer("w", 0, 1, 40 * 1024)), false)
+                        .fragments(0))
                 .isEqualTo(fragments);
         assertThat(Experiment.parse(experiment.text(), "stored", directory, List.of())
                         .text())

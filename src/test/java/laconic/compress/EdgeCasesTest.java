@@ -81,7 +81,7 @@ class EdgeCasesTest {
         }
         for (double[] x : vectors) {
             // The scales of block signs have the range of float32 on both wires.
-            if (!(Specs.all().get(name) instanceof BlockSigns)) {
+            if (!name.contains("-signs")) {
                 for (double value : decoded(Specs.all().get(name), Wire.FLOAT64, x)) {
                     assertThat(value).isFinite();
                 }

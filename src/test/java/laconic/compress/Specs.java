@@ -42,6 +42,9 @@ final class Specs {
         all.put("scaled-sign", new ScaledSign());
         all.put("block-signs-1", new BlockSigns(1));
         all.put("block-signs-3", new BlockSigns(3));
+        List<Tiling.Matrix> layers =
+                List.of(new Tiling.Matrix(0, 1, 5), new Tiling.Matrix(6, 8, 10), new Tiling.Matrix(90, 80, 99));
+        all.put("low-rank-signs", new LowRankSigns(new Tiling(4, layers), new BlockSigns(1)));
         all.put("top-0.5-natural-dithering", new TopK(Size.ratio(0.5)).then(Dithering.natural(8, Norm.L2)));
         all.put("top-0.5-sign", new TopK(Size.ratio(0.5)).then(new ScaledSign()));
         all.put("rand-0.5-qsgd-4", RandK.unbiased(Size.ratio(0.5)).then(new Qsgd(4, Norm.L2)));

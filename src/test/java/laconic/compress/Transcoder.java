@@ -67,6 +67,10 @@ final class Transcoder {
                 nested(varint(), draw);
             }
             case BLOCK_SIGNS -> planes(m);
+            case LOW_RANK_SIGNS -> {
+                tiles();
+                planes(m);
+            }
             case LOW_RANK -> {
                 int r = varint();
                 for (int i = 0; i < r * (PowerSgd.rows(m) + PowerSgd.cols(m)); i++) {
@@ -130,6 +134,18 @@ final class Transcoder {
             zero[j / 32] |= (v[j] == 0 ? 1 : 0) << j;
         }
         SignCode.write(m, scale, below, zero, out);
+    }
+
+    private void tiles() throws DecodeException {
+        for (int tiles = varint(); tiles > 0; tiles--) {
+            varint();
+            int[] sides = {varint(), varint()};
+            for (int factors = 2 * varint(); factors > 0; factors--) {
+                double[] factor = new double[sides[factors % 2]];
+                FactorCode.read(in.source, factor, 0, factor.length);
+                FactorCode.write(factor, 0, factor.length, out.sink);
+            }
+        }
     }
 
     private void planes(int m) throws DecodeException {

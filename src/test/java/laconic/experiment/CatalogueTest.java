@@ -24,7 +24,7 @@ class CatalogueTest {
 
     private static final List<String> COMPRESSORS = List.of(
             ("identity top-k rand-k bernoulli perm-k same-rand-k ind-rand-k qsgd tern-grad natural exponential-rounding"
-                            + " grid-rounding natural-dithering exponential-dithering adaptive-random scaled-sign block-signs"
+                            + " grid-rounding natural-dithering exponential-dithering adaptive-random scaled-sign block-signs low-rank-signs"
                             + " power-sgd fragment")
                     .split(" "));
 
@@ -80,7 +80,10 @@ class CatalogueTest {
             assertThat(compressor(name, join(entry.example(), "then { type = natural }")))
                     .isNotNull();
         }
-        assertThat(compressor(name, join(entry.example(), "blocks = [10, 4]"))).isNotNull();
+        if (!name.equals("low-rank-signs")) {
+            assertThat(compressor(name, join(entry.example(), "blocks = [10, 4]")))
+                    .isNotNull();
+        }
     }
 
     private static String join(String one, String other) {

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import laconic.compress.BlockSignsTest;
+import laconic.compress.LowRankSignsTest;
 import org.junit.jupiter.api.Test;
 
 /** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, with the launcher's option for the vector module. */
@@ -53,6 +54,17 @@ class WideKernelsTest {
         assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
     }
 
+    private static void compareRows(SplittableRandom random, int count, int from, boolean odd) {
+        int rows = random.nextInt(1, RowKernels.ROWS + 1);
+        double[] matrix = vector(random, rows * (count + 1), odd);
+        double[] weights = vector(random, rows, false);
+        double[] plain = vector(random, from + count, odd);
+        double[] wide = plain.clone();
+        RowKernels.PLAIN.add(matrix, 1, count + 1, rows, weights, count, plain, from);
+        RowKernels.WIDE.add(matrix, 1, count + 1, rows, weights, count, wide, from);
+        assertThat(wide).isEqualTo(plain);
+    }
+
     public static void main(String[] none) throws Exception {
         if (Kernels.WIDE == Kernels.PLAIN) {
             Class.forName(MODULE + ".DoubleVector"); // The module must be loaded even so.
@@ -63,6 +75,7 @@ class WideKernelsTest {
             new BlockSignsTest().aLongVectorHasTheValuesOfItsBlocksAlone(bits);
             new BlockSignsTest().aSumInFloat32IsTheFloat64SumRounded(bits, -1, 1);
         }
+        new LowRankSignsTest().aFragmentOfALongVectorHasTheBitsOfAShortVectorAlsoInParts();
         int compared = 0;
         for (int seed = 0; seed < 600; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -96,6 +109,7 @@ class WideKernelsTest {
                     wide,
                     y,
                     z);
+            compareRows(new SplittableRandom(seed), count, from, odd);
             int[] position = new int[count + 10];
             int[] positionToo = new int[count + 10];
             long[] magnitude = new long[count + 10];

@@ -26,6 +26,7 @@ import laconic.loop.choice.Calibration;
 import laconic.loop.choice.RoundSettings;
 import laconic.loop.choice.ServerRule;
 import laconic.loop.choice.SettingsSchedule;
+import laconic.loop.choice.UplinkFactors;
 import laconic.loop.hub.LoopHub;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.RemoteCalls;
@@ -220,9 +221,12 @@ final class MainJob {
                 new Durable.Policy(Durable.Mode.STRICT, 20),
                 ModelRetention.NOTHING,
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, spools, () -> false, false));
-        Node slices =
-                new SlicedHubNode(setup(new SettingsSchedule(layout, StandInLoop.DIMENSION)), schedule, new double[0]);
-        Calibration calibration = new Calibration(ServerRule.SPLIT, layout, StandInLoop.DIMENSION, process);
+        Node slices = new SlicedHubNode(
+                setup(new SettingsSchedule(layout, StandInLoop.DIMENSION, UplinkFactors.NONE)),
+                schedule,
+                new double[0]);
+        Calibration calibration =
+                new Calibration(ServerRule.SPLIT, layout, StandInLoop.DIMENSION, UplinkFactors.NONE, process);
         return new Machine(new LoopHub(slices, plan, 1, process, false, calibration, spools), null, false);
     }
 

@@ -13,6 +13,7 @@ import laconic.compress.Payload;
 import laconic.loop.choice.Calibration;
 import laconic.loop.choice.RoundSettings;
 import laconic.loop.choice.SettingsSchedule;
+import laconic.loop.choice.UplinkFactors;
 import laconic.loop.deal.Hand;
 import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
@@ -89,7 +90,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         this.job = job;
         this.worker = worker;
         this.process = process;
-        settings = new SettingsSchedule(job.layout, DIMENSION);
+        settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE);
         peers = new Peers(job.n, this, other -> other == worker ? this : null);
     }
 

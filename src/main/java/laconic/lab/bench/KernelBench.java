@@ -12,7 +12,9 @@ import laconic.coding.LevelCode;
 import laconic.coding.LevelReader;
 import laconic.coding.Sink;
 import laconic.coding.Source;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
+import laconic.compress.LowRankSigns;
 import laconic.compress.NaturalCompression;
 import laconic.compress.Norm;
 import laconic.compress.Payload;
@@ -20,6 +22,7 @@ import laconic.compress.Qsgd;
 import laconic.compress.RandK;
 import laconic.compress.ScaledSign;
 import laconic.compress.Size;
+import laconic.compress.Tiling;
 import laconic.compress.TopK;
 import laconic.compress.Wire;
 import laconic.math.Draw;
@@ -45,9 +48,12 @@ public final class KernelBench {
     private static final long MEASURE_NANOS = 500_000_000;
     private static final long BATCH_NANOS = 2_000_000;
 
+    /** The length of most of GPT-2's rows. */
+    private static final int COLUMNS = 768;
+
     /** Kernels that are measured in one process. */
-    private static final List<String> COMPRESSORS =
-            List.of("top-k", "rand-k", "qsgd-1", "qsgd", "tern-grad", "natural", "scaled-sign");
+    private static final List<String> COMPRESSORS = List.of(
+            "top-k", "rand-k", "qsgd-1", "qsgd", "tern-grad", "natural", "scaled-sign", "block-signs", "low-rank");
 
     private static final List<String> CODES = List.of("levels", "exponents");
 
@@ -141,6 +147,12 @@ public final class KernelBench {
                 whole(group, new NaturalCompression());
             }
             case "scaled-sign" -> whole(group, new ScaledSign());
+            case "block-signs" -> whole(group, new BlockSigns(1, true));
+            case "low-rank" -> {
+                int columns = Math.min(COLUMNS, (int) Math.sqrt(d));
+                Tiling tiling = new Tiling(Tiling.RANK_MAX, List.of(new Tiling.Matrix(0, d / columns, columns)));
+                whole(group, new LowRankSigns(tiling, new BlockSigns(1, true)));
+            }
             case "levels" -> entropy(group, new int[] {-1, 0, 1}, 1.2);
             case "exponents" -> entropy(group, new int[] {-3, -2, -1, 0, 1, 2, 3}, 2.5);
             default -> throw new IllegalArgumentException("no kernels " + group);

@@ -78,24 +78,44 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return bits == DENSE ? new Identity() : new BlockSigns(bits);
     }
 
+    /** Whether a part of low rank precedes the signs of an uplink, in a run with this {@link RoundSettings#uplinkRank}. */
+    boolean hasFactors(int rank) {
+        return rank > 0 && bits != DENSE;
+    }
+
     /** The section {@code method} of an experiment with this compression. */
     public String method(ServerRule rule) {
+        return method(rule, 0);
+    }
+
+    private String method(ServerRule rule, int rank) {
         String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
-        return "method { type = double-squeeze, residual-in-model = true, " + rule.keys() + "\n         up "
-                + compressor + "\n         down " + compressor + " }\n";
+        String up =
+                hasFactors(rank) ? "{ type = low-rank-signs, rank = " + rank + ", bits = " + bits + " }" : compressor;
+        return "method { type = double-squeeze, residual-in-model = true, " + rule.keys() + "\n         up " + up
+                + "\n         down " + compressor + " }\n";
     }
 
     /** The keys of an experiment with these settings. */
     public String keys(ServerRule rule) {
-        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule);
+        return keys(rule, 0);
+    }
+
+    String keys(ServerRule rule, int rank) {
+        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule, rank);
     }
 
     /** The settings in words, with the seconds of the slowest step and of an exchange. */
     public String explained(ServerRule rule, boolean ownPace, double step, double exchange) {
+        return explained(rule, 0, ownPace, step, exchange);
+    }
+
+    String explained(ServerRule rule, int rank, boolean ownPace, double step, double exchange) {
         return String.format(
                 Locale.ROOT,
-                "%s, with %s; a step takes %.3g s, and an exchange %.3g s",
+                "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",
                 this,
+                hasFactors(rank) ? "a low-rank part in each uplink and " : "",
                 rule.explained(ownPace),
                 step,
                 exchange);

@@ -36,7 +36,14 @@ public final class Calibration {
     /** The time between two measurements once the run has chosen. */
     private static final long WATCH_NANOS = 3_000_000_000L;
 
+    /** The factors' share of an uplink depends on the fragments. Until trials have measured the exchanges, so many are assumed. */
+    private static final int ASSUMED_FRAGMENTS = 10;
+
     private final ServerRule rule;
+    private final int rank;
+    /** The bits of an uplink's factors for each entry. */
+    private final double factorBits;
+
     private final SliceLayout slices;
     private final int sliceLength;
     private final Map<Integer, RecentTimes> recent = new TreeMap<>();
@@ -46,7 +53,9 @@ public final class Calibration {
     private long measuredNanos;
 
     /** @param process a number that no other hub of this run has */
-    public Calibration(ServerRule rule, SliceLayout slices, int dimension, long process) {
+    public Calibration(ServerRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
+        rank = factors.rank();
+        factorBits = ASSUMED_FRAGMENTS * factors.bits(ASSUMED_FRAGMENTS) / dimension;
         this.rule = rule;
         this.slices = slices;
         sliceLength = slices.widest(dimension);
@@ -65,7 +74,7 @@ public final class Calibration {
         if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
             chooser = new Chooser(
                     sliceLength,
-                    sliceLength * (1 + 1.0 / slices.parts()) / told.links.slowest(),
+                    sliceLength * (1 + factorBits + 1.0 / slices.parts()) / told.links.slowest(),
                     told.links.roundTrip());
         }
         if (chooser.isOpening() && !told.result.isEmpty()) {
@@ -93,8 +102,8 @@ public final class Calibration {
         return news == null
                 ? null
                 : new RunEvent.Chosen(
-                        news.choice().explained(rule, ownPace, news.step(), news.exchange()),
-                        news.choice().keys(rule));
+                        news.choice().explained(rule, rank, ownPace, news.step(), news.exchange()),
+                        news.choice().keys(rule, rank));
     }
 
     private void measure(long end, long newestRound, boolean ownPace) {

@@ -1,7 +1,10 @@
 package laconic.loop.choice;
 
+import java.util.List;
 import laconic.compress.Fragments;
+import laconic.compress.Tiling;
 import laconic.node.slice.SliceLayout;
+import laconic.objective.Layer;
 
 /**
  * How many local steps a worker takes in a round, which coordinates it sends, and how it merges the server's answer into its model.
@@ -28,16 +31,30 @@ public record LocalStepPlan(
     }
 
     /** The automatic settings of a run; null if the experiment fixes the settings. */
-    public RoundSettings automatic(int dimension) {
+    public RoundSettings automatic(List<Layer> layers, boolean ownData) {
         if (steps != AUTO) {
             return null;
         }
-        return fragments == 0 ? new EarlierChoice() : new SettingsSchedule(slices, dimension);
+        return fragments == 0
+                ? new EarlierChoice()
+                : new SettingsSchedule(slices, dimension(layers), factors(layers, ownData));
     }
 
     /** The hub's side of a {@link SettingsSchedule}; null for other settings. */
-    public Calibration calibration(int dimension, long process) {
-        return steps == AUTO && fragments != 0 ? new Calibration(rule, slices, dimension, process) : null;
+    public Calibration calibration(List<Layer> layers, boolean ownData, long process) {
+        return steps == AUTO && fragments != 0
+                ? new Calibration(rule, slices, dimension(layers), factors(layers, ownData), process)
+                : null;
+    }
+
+    private UplinkFactors factors(List<Layer> layers, boolean ownData) {
+        return ownData
+                ? new UplinkFactors(UplinkFactors.tiling(Tiling.RANK_MAX, layers), slices.bounds(dimension(layers)))
+                : UplinkFactors.NONE;
+    }
+
+    private static int dimension(List<Layer> layers) {
+        return layers.stream().mapToInt(Layer::size).sum();
     }
 
     /** The settings of a built-in problem; null unless they change. */

@@ -30,6 +30,11 @@ public interface RoundSettings {
 
     Compressor compressor(long round);
 
+    /** The highest rank of the part that precedes an uplink's signs; 0 for no such part. */
+    default int uplinkRank() {
+        return 0;
+    }
+
     /** Gives the links' rates, as measured when the machines joined. Call it before the first round. */
     default void expectLinks(Supplier<MeasuredLinks> links) {}
 }

@@ -21,12 +21,14 @@ public final class SettingsSchedule implements RoundSettings {
 
     private final Map<Integer, List<Times>> untold = new HashMap<>();
     private final UplinkSchedule uplink;
+    private final int uplinkRank;
     private long newestRound = -1;
     private Supplier<MeasuredLinks> links = () -> MeasuredLinks.UNKNOWN;
     private Calibration.Decision decision;
 
-    public SettingsSchedule(SliceLayout slices, int dimension) {
-        uplink = new UplinkSchedule(dimension);
+    public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors) {
+        uplinkRank = factors.rank();
+        uplink = new UplinkSchedule(dimension, factors);
         decision = new Calibration.Decision(0, 0, 0, AutomaticChoice.smallest(1, slices.widest(dimension)), List.of());
         schedule.put(Long.MIN_VALUE, decision.choice());
     }
@@ -60,6 +62,11 @@ public final class SettingsSchedule implements RoundSettings {
     @Override
     public Compressor compressor(long round) {
         return at(round).compressor();
+    }
+
+    @Override
+    public int uplinkRank() {
+        return uplinkRank;
     }
 
     /** The boards of a machine's workers may overtake each other. */

@@ -32,6 +32,7 @@ final class UplinkSchedule {
     private static final int TURNS_MAX = 32;
 
     private final int dimension;
+    private final UplinkFactors factors;
     /** The turns by their first round. */
     private final TreeMap<Long, Integer> schedule = new TreeMap<>();
 
@@ -41,7 +42,8 @@ final class UplinkSchedule {
     private int steplessRounds;
     private boolean isTold;
 
-    UplinkSchedule(int dimension) {
+    UplinkSchedule(int dimension, UplinkFactors factors) {
+        this.factors = factors;
         this.dimension = dimension;
         schedule.put(Long.MIN_VALUE, 1);
     }
@@ -85,7 +87,14 @@ final class UplinkSchedule {
                 Double.isNaN(step) ? 0 : (choice.bits() > 1 ? TOO_SLOW_SHARE : HARMLESS_SHARE) * choice.steps() * step;
         double allowed = Math.max(harmless, DOWNLINK_SHARE * bits / links.downlink())
                 * (steplessRounds >= ROUNDS_OF_MEETING ? IN_MEETING : 1);
-        return (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
+        int turns = (int) Math.min(TURNS_MAX, Math.ceil(senders * bits / links.uplink() / allowed));
+        // The factors do not shrink in proportion to the uplink.
+        while (choice.hasFactors(factors.rank())
+                && turns < TURNS_MAX
+                && senders * (bits / turns + factors.bits(turns * choice.fragments())) / links.uplink() > allowed) {
+            turns++;
+        }
+        return turns;
     }
 
     private int latest() {

@@ -39,7 +39,7 @@ public final class SplitRule {
         for (Layer layer : layers) {
             Span span = Span.all(layer.size()).shifted(layer.offset()).and(range);
             if (!span.isEmpty()) {
-                Span rows = wholeRows(span, layer.offset(), layer.cols());
+                Span rows = span.wholeRows(layer.offset(), layer.cols());
                 int side = Math.min(layer.cols(), rows.length() / layer.cols());
                 int rank = side <= NARROW ? 0 : side < 4 * Directions.MOST ? Kernels.RANK : Directions.MOST;
                 pieces.add(new Piece(
@@ -52,13 +52,6 @@ public final class SplitRule {
             }
         }
         sketchLength = length;
-    }
-
-    /** The rows that lie within a span. A row begins at {@code origin}. */
-    private static Span wholeRows(Span span, int origin, int columns) {
-        long from = (long) span.from() + Math.floorMod(origin - span.from(), columns);
-        int to = span.to() - Math.floorMod(span.to() - origin, columns);
-        return from < to ? new Span((int) from, to) : Span.EMPTY;
     }
 
     /** The factor by which so many effective workers may go beyond their mean: 1 for one worker, and 1.5 from four on. */
@@ -81,7 +74,7 @@ public final class SplitRule {
         Span sent = all.span();
         for (Piece piece : pieces) {
             Span span = piece.span.and(sent);
-            Span rows = wholeRows(piece.rows.and(span), piece.rows.from(), piece.columns);
+            Span rows = piece.rows.and(span).wholeRows(piece.rows.from(), piece.columns);
             int senders = all.of(rows).count();
             if (rows.isEmpty() || senders <= 1) {
                 addUnsplit(all, span, v, rate);

@@ -4,6 +4,7 @@ import static laconic.math.Kernels.RANK;
 import static laconic.method.split.Directions.ENERGY;
 import static laconic.method.split.Directions.PROJECTION;
 
+import java.util.Arrays;
 import laconic.math.ParallelPasses;
 import laconic.math.Span;
 import laconic.math.Vectors;
@@ -102,16 +103,16 @@ final class Tile {
     private void add(Span block, Factors factors, double flatMax, double[] v, double rate) {
         int count = block.length() / columns;
         double[] sum = zeros(0, count);
-        updates.addSum(block, sum, 0, 1);
+        Agreement[] agreements = new Agreement[count];
+        Arrays.setAll(agreements, row -> new Agreement(updates.count()));
+        for (int update = 0; update < updates.count(); update++) {
+            updates.addRows(update, block, sum, agreements);
+        }
         double[] projected = new double[count * PROJECTION];
         directions.project(sum, count, projected);
         double[] rates = new double[count];
         for (int row = 0; row < count; row++) {
-            Agreement whole = new Agreement(updates.count());
-            Span entries = Span.all(columns).shifted(block.from() + row * columns);
-            for (int update = 0; update < updates.count(); update++) {
-                whole.addToUpdate(update, updates.energy(update, entries));
-            }
+            Agreement whole = agreements[row];
             whole.addToSum(projected[row * PROJECTION + ENERGY]);
             double a = factors.steep(whole);
             double b = Math.max(a, factors.guarded(flatMax, whole.without(steepEnergy(projected, row, row + 1))));

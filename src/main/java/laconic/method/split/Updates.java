@@ -87,16 +87,25 @@ final class Updates {
         updates.get(update).addTo(span, v, 0, 1);
     }
 
-    /** The energy of a span of one update. Signs tell it without being decoded. */
-    double energy(int update, Span span) {
+    /**
+     * Adds some rows of one update to the beginning of {@code sum}, and each row's energy to its agreement. Signs tell their energy without
+     * being decoded. Other updates are decoded only once for both.
+     */
+    void addRows(int update, Span span, double[] sum, Agreement[] rows) {
         Update one = updates.get(update);
-        double known = one.whole == null ? one.payload.squaredNorm(span.from(), span.to()) : Double.NaN;
-        if (!Double.isNaN(known)) {
-            return known;
+        int columns = span.length() / rows.length;
+        double[] energies = new double[rows.length];
+        boolean known = true;
+        for (int row = 0, from = span.from(); row < rows.length; row++, from += columns) {
+            energies[row] = one.whole == null ? one.payload.squaredNorm(from, from + columns) : Double.NaN;
+            known &= !Double.isNaN(energies[row]);
         }
-        double[] decoded = zeros(1, span.length());
+        double[] decoded = known ? sum : zeros(1, span.length());
         add(update, span, decoded);
-        return kernels.drainSquares(decoded, 0, span.length(), decoded);
+        for (int row = 0; row < rows.length; row++) {
+            double measured = known ? 0 : kernels.drainSquares(decoded, row * columns, columns, sum);
+            rows[row].addToUpdate(update, Double.isNaN(energies[row]) ? measured : energies[row]);
+        }
     }
 
     /** One of this thread's two blocks, which begins with so many zeros. */

@@ -16,6 +16,7 @@ import laconic.compress.Identity;
 import laconic.node.MeasuredLinks;
 import laconic.node.RunEvent;
 import laconic.node.slice.SliceLayout;
+import laconic.objective.Layer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -54,11 +55,11 @@ class CalibrationTest {
     private Calibration hub = hub(0);
 
     private static SettingsSchedule machine() {
-        return new SettingsSchedule(SliceLayout.equal(2, 2), PARAMETERS);
+        return new SettingsSchedule(SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE);
     }
 
     private static Calibration hub(long process) {
-        return new Calibration(ServerRule.mean(2), SliceLayout.equal(2, 2), PARAMETERS, process);
+        return new Calibration(ServerRule.mean(2), SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE, process);
     }
 
     /** A worker's note, and the next boards. */
@@ -423,6 +424,31 @@ class CalibrationTest {
                 .containsExactly(
                         "Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100. It gets every answer,"
                                 + " and sends only as much as its link allows.");
+    }
+
+    /** With rows of 10 entries a direction adds 4.25 / 10 bits to the 17 / 16 of an entry. So 10 / 0.7 turns become just over 20. */
+    @Test
+    void withOwnDataTheChoiceNamesTheFactorsAndASlowUplinkCountsThem() {
+        List<Layer> layers = List.of(new Layer("w", 0, PARAMETERS / 10, 10));
+        LocalStepPlan plan = new LocalStepPlan(
+                LocalStepPlan.AUTO,
+                LocalStepPlan.AUTO,
+                true,
+                LocalStepPlan.AUTO,
+                SliceLayout.equal(2, 2),
+                ServerRule.SPLIT);
+        machines.replaceAll(each -> (SettingsSchedule) plan.automatic(layers, true));
+        hub = plan.calibration(layers, true, 0);
+        expectLink(rate);
+        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+
+        train(60);
+
+        assertThat(machines.get(1).turns(round)).isEqualTo(21);
+        assertThat(machines.get(1).uplinkRank()).isEqualTo(4);
+        assertThat(plan.automatic(layers, false).uplinkRank()).isZero();
+        assertThat(announced.get(0))
+                .contains("up { type = low-rank-signs, rank = 4, bits = 1 }", "down { type = block-signs, bits = 1 }");
     }
 
     @Test

@@ -1,0 +1,98 @@
+package laconic.compress;
+
+import java.util.ArrayList;
+import java.util.List;
+import laconic.coding.DecodeException;
+import laconic.coding.Sink;
+import laconic.math.Draw;
+import laconic.math.Kernels;
+import laconic.math.ParallelPasses;
+import laconic.math.RowKernels;
+import laconic.math.Span;
+
+/**
+ * The wire format of {@link LowRankSigns}: the number of tiles, the tiles, and the body of a {@link BlockSignsCode}. A tile names its place and
+ * shape, so a reader needs no layers. Each of its directions is followed by the rows' weights, both in the {@link FactorCode}.
+ */
+final class LowRankSignsCode implements Code {
+
+    /** The byte in place of the signs if the rest is zero. */
+    static final int NO_SIGNS = 0;
+
+    /** @param end of the tile before */
+    static void writeHead(LowRankPart.Product product, int end, Sink sink) {
+        sink.varint(product.tile().offset() - end);
+        sink.varint(product.tile().columns());
+        sink.varint(product.tile().rows());
+        sink.varint(product.rank());
+    }
+
+    @Override
+    public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
+        int begin = in.source.position();
+        Ranged sum = new Sum(lowRank(in, m, v != null), signs(in, m), Kernels.of(m));
+        if (v != null) {
+            ParallelPasses.inBlocks(Span.all(m), (from, to) -> sum.addTo(v, offset + from, rate, from, to));
+        }
+        return (double) Byte.SIZE * (in.source.position() - begin - 1);
+    }
+
+    @Override
+    public Ranged ranged(Input in, int m) throws DecodeException {
+        return new Sum(lowRank(in, m, true), signs(in, m), Kernels.of(m));
+    }
+
+    /** Validates the tiles. The result has them only if {@code decodes} is set. */
+    private static LowRankPart lowRank(Input in, int m, boolean decodes) throws DecodeException {
+        List<LowRankPart.Product> products = new ArrayList<>();
+        int end = 0;
+        for (int tiles = in.count(1, m); tiles > 0; tiles--) {
+            int offset = end + in.count(0, m - end - 1);
+            int columns = in.count(1, m - offset);
+            int rows = in.count(1, (m - offset) / columns);
+            int rank = in.count(1, Math.min(Tiling.RANK_MAX, Math.min(rows, columns)));
+            double[] left = decodes ? new double[rank * rows] : null;
+            double[] right = decodes ? new double[rank * columns] : null;
+            for (int k = 0; k < rank; k++) {
+                FactorCode.read(in.source, right, k * columns, columns);
+                FactorCode.read(in.source, left, k * rows, rows);
+            }
+            if (decodes) {
+                products.add(new LowRankPart.Product(new Tiling.Matrix(offset, rows, columns), rank, left, right));
+            }
+            end = offset + rows * columns;
+        }
+        return new LowRankPart(products, RowKernels.of(m));
+    }
+
+    private static Ranged signs(Input in, int m) throws DecodeException {
+        if (in.source.u8() == NO_SIGNS) {
+            return Entries.NONE;
+        }
+        in.source.position(in.source.position() - 1);
+        return Kind.BLOCK_SIGNS.node().ranged(in, m);
+    }
+
+    private record Sum(LowRankPart lowRank, Ranged signs, Kernels kernels) implements Ranged {
+
+        private static final int BLOCK = 512;
+
+        /** The default would choose its kernels by the length of v, which is only a block of the model. */
+        @Override
+        public void addTo(float[] v, int at, double rate, int from, int to) {
+            double[] wide = new double[BLOCK];
+            for (int done = 0; done < to - from; done += BLOCK) {
+                int count = Math.min(BLOCK, to - from - done);
+                kernels.widen(v, at + done, count, wide, 0);
+                addTo(wide, 0, rate, from + done, from + done + count);
+                kernels.narrow(wide, 0, count, v, at + done);
+            }
+        }
+
+        @Override
+        public void addTo(double[] v, int at, double rate, int from, int to) {
+            lowRank.addTo(v, at, rate, from, to);
+            signs.addTo(v, at, rate, from, to);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package laconic.loop.choice;
+
+import java.util.List;
+import java.util.stream.LongStream;
+import laconic.compress.Fragments;
+import laconic.compress.Tiling;
+import laconic.objective.Layer;
+
+/**
+ * The part of low rank that the automatic settings send before an uplink's signs, and its cost.
+ *
+ * @param tiling of the whole model; null if the uplinks have only signs
+ * @param bounds of the slices
+ */
+public record UplinkFactors(Tiling tiling, int[] bounds) {
+
+    public static final UplinkFactors NONE = new UplinkFactors(null, null);
+
+    /** The most rounds of a turn from which the cost is estimated. */
+    private static final int SAMPLE = 16;
+
+    /** The tiling of a model with these layers. */
+    public static Tiling tiling(int rank, List<Layer> layers) {
+        return Tiling.of(
+                rank,
+                layers.stream()
+                        .map(layer -> new Tiling.Matrix(layer.offset(), layer.rows(), layer.cols()))
+                        .toList());
+    }
+
+    /** 0 for no such part. */
+    int rank() {
+        return tiling == null ? 0 : tiling.rank();
+    }
+
+    /** The mean bits of an uplink's factors, if so many uplinks carry the model once. */
+    double bits(int uplinks) {
+        if (tiling == null) {
+            return 0;
+        }
+        Fragments fragments = new Fragments(bounds, round -> uplinks);
+        int rounds = Math.min(SAMPLE, uplinks);
+        return LongStream.range(0, rounds)
+                .map(k -> fragments.spans(k * uplinks / rounds).stream()
+                        .mapToLong(tiling::bits)
+                        .sum())
+                .average()
+                .orElseThrow();
+    }
+}
