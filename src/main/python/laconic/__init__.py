@@ -14,6 +14,7 @@ from collections.abc import Iterable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Callable, Literal, TypeVar, overload
 
 from laconic._channel import group
+from laconic._data.site_options import SiteOptions
 from laconic._loop.block import Block
 from laconic._serve import answers
 from laconic.errors import UsageError
@@ -40,6 +41,12 @@ def sync(
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
     pace: Literal["common", "own"] = "common",
     scale_lr: bool = False,
+    data: Literal["common", "own"] = "common",
+    site: str | None = None,
+    weights: Literal["rows", "sites"] | float = "rows",
+    local: Sequence[str] = (),
+    share_moments: bool = True,
+    all_sites: bool = True,
 ) -> Block:
     """The block in which a training loop takes part in a run::
 
@@ -64,16 +71,25 @@ def sync(
         equally many steps, so the slowest sets the pace.
     scale_lr: multiplies the learning rate by the square root of the effective workers, and by at most 2. LoRA needs that to gain
         from more machines. Schedules and saved states keep the script's own rate.
+    data: with "own", each worker is a site with rows of its own. An epoch has every row of every site once, and steps count as with
+        `pace="own"`. Only such a script has the further arguments.
+    site: this site's name, for messages and the table of sites.
+    weights: "sites" gives all sites equally many steps, and a number is this site's weight. By default the sites weigh by their rows.
+        Streams and `run.steps` have no known rows, and then weigh equally.
+    local: patterns for the parameters and buffers that never leave the site, such as ["head.*"].
+    share_moments: whether the sites share the second moments of Adam, as means of rows and columns.
+    all_sites: with False, a run may end while a site is absent.
     """
     _check_scale(scale_lr)
-    own_pace = _is_own(pace)
+    options = SiteOptions(site, weights, local, share_moments, all_sites).checked(data)
+    own_pace = _is_own(pace) or options is not None
     if _is_worker():
         from laconic._loop import loop
         from laconic._loop.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
-        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr)
+        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr, options)
         if connected:
             block = WorkerBlock(connected, optimizer, own_pace)
             if not own_pace:

@@ -7,6 +7,8 @@ import socket
 import threading
 from contextlib import suppress
 
+from laconic._data.pooled import Shares
+
 PASS = 1 << 32
 
 
@@ -89,6 +91,25 @@ class Dealer:
             self._next[key] = number + 1
             self._returned.setdefault(key, [])[:0] = [number - number % PASS + each for each in self.repeated.pop(number % PASS, [])]
             return number
+
+
+class SiteDealer(Dealer):
+    """Gives each site its own numbers at once, so a site may lead by any amount."""
+
+    def _serve(self, connection, _):
+        shares, following = None, 0
+        with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
+            for request in map(json.loads, lines):
+                if request["do"] == "site":
+                    shares = Shares(request["site"], request["counts"])
+                elif request["do"] == "draw":
+                    floor = max(following, request["floor"], request["current"] * PASS + request["reached"])
+                    number = floor - floor % PASS + shares.following(floor % PASS)
+                    is_over = 0 <= request["limit"] <= number
+                    following = number + (not is_over)
+                    _reply(connection, number=-2 if is_over else number, settled=request["ended"])
+                elif request["do"] in ("ledger", "settle"):
+                    _reply(connection, settled=request["ended"])
 
 
 class Rota(Dealer):

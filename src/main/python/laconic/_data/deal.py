@@ -12,6 +12,7 @@ from typing import Any, Callable
 import torch
 
 from laconic._data.comparison import fields_of
+from laconic._data.pooled import ELSEWHERE
 
 KEPT_MAX, KEPT_BYTES = 1 << 14, 1 << 27
 """Limit the batches that are kept after their turn. A lost worker's numbers come back, and a stream cannot be rewound."""
@@ -56,8 +57,9 @@ class Deal:
                 self.length = read if len(group) < self.together else self.length
                 kept.add(group)
             for index, item in enumerate(kept.get(number), number * self.together):
-                self._picked.append(index)
-                yield item
+                if item is not ELSEWHERE:
+                    self._picked.append(index)
+                    yield item
         self.is_over = True
         if self.length is None:
             self._find_length(items, read)
@@ -109,10 +111,10 @@ class _Kept:
         self._bytes = 0
 
     def add(self, group: list[Any]) -> None:
-        fields = list(fields_of(group))
+        fields = list(fields_of([each for each in group if each is not ELSEWHERE]))
         size = sum(map(_bytes_of, fields))
         if any(torch.is_tensor(each) and each.is_shared() for each in fields):  # type: ignore[no-untyped-call]  # Each holds a file open.
-            group = copy.deepcopy(group)
+            group = copy.deepcopy(group, {id(ELSEWHERE): ELSEWHERE})
         self._groups.append((group, size))
         self._bytes += size
         while len(self._groups) > 1 and (len(self._groups) > KEPT_MAX or self._bytes > KEPT_BYTES):

@@ -81,7 +81,7 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
     inner = next(iter(loaders.values())) if len(loaders) == 1 else None  # the one DataLoader that does the loading
     if not _is_shared_in_group(loader, inner, sharing.processes):
         sharing = sharing.among_processes()
-    if sharing.split == "own" or sharing.workers == 1:
+    if sharing.split == "own" and not sharing.dealt_to or sharing.workers == 1:
         return Whole(loader, inner, sharing)
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
         if _is_shared_among_workers(_row_sampler(inner), sharing) and sharing.split not in FIXED:

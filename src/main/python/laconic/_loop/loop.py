@@ -27,6 +27,7 @@ from laconic._checks.start_comparison import StartComparison
 from laconic._checks.step_check import StepCheck
 from laconic._data.admission import Admission
 from laconic._data.shard import Sharing
+from laconic._data.site_options import SiteOptions
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.mirrors import Mirror, Mirrors
@@ -37,6 +38,7 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
+from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
 from laconic._recovery import moments
 from laconic._recovery.accidents import Accidents
@@ -62,7 +64,13 @@ current: Loop | None = None
 
 
 def connect(
-    model: Any, objects: Mapping[str, Any] | None, evaluate: Evaluate | None, interface: str, own_pace: bool = False, scale_lr: bool = False
+    model: Any,
+    objects: Mapping[str, Any] | None,
+    evaluate: Evaluate | None,
+    interface: str,
+    own_pace: bool = False,
+    scale_lr: bool = False,
+    site: SiteOptions | None = None,
 ) -> Loop | None:
     """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
@@ -71,7 +79,9 @@ def connect(
         return None
     current = Loop(channel, model, objects, evaluate, interface)
     current.scales_rate = scale_lr
-    if own_pace:
+    if site:
+        current.take_own_data(site)
+    elif own_pace:
         current.take_own_pace()
     if "laconic.launch" not in sys.modules:  # as in a notebook
         atexit.register(lambda: finish(getattr(sys, "last_value", None)))
@@ -109,6 +119,7 @@ class Loop:
         self._is_returning = False
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
+        self.sites: Sites | None = None  # with `data="own"`
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
@@ -140,10 +151,17 @@ class Loop:
             self.fail(
                 UsageError(
                     f'pace="own" contradicts problem.split = {self.sharing.split}, because the model would follow the fastest'
-                    " machine's rows: leave one of them out"
+                    " machine's rows: leave one of them out, or write data=\"own\" for sites with rows of their own"
                 )
             )
         self.connection.sharing = self.sharing._replace(dealt_to=int(self.sharing.workers > 1))
+
+    def take_own_data(self, site: SiteOptions) -> None:
+        """As `take_own_pace`."""
+        if self.sharing.split not in ("shuffled", "own"):
+            self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
+        self.sites = Sites(site, self.connection, self.peers)
+        self.connection.sharing = self.sharing._replace(split="own", dealt_to=int(self.sharing.workers > 1))
 
     def start(self, ends: bool, caller: FrameType | None) -> None:
         """Describes the model to the JVM, and opens the first round.
@@ -167,7 +185,7 @@ class Loop:
             timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
             lanes.before_suspect = self._accidents.before_suspect
-            self.pace = OwnPace(lanes, timeline, self.position)
+            lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
             self.recovery.follow(self.pace)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
         request = connection.next_round()
@@ -214,7 +232,7 @@ class Loop:
         self.recovery = Recovery(
             connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
         )
-        self.resumption = self.recovery.resumption
+        self.resumption, self.recovery.sites = self.recovery.resumption, self.sites
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
         self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.last_saved, self.position)
         self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
@@ -248,6 +266,7 @@ class Loop:
             "software": f"torch {torch.__version__}",
             "memory": memory(),
             "loop": True,
+            "own_data": self.sites is not None,
             "batches": self.interface == "laconic.steps",
             "range": self._ranges.length,
             "loop_protocol": 3,
@@ -322,7 +341,7 @@ class Loop:
         connection, rounds = self.connection, self.rounds
         self.state.on("depart")
         if self.pace:
-            self.pace.lanes.leave()
+            self.pace.lanes.leave(has_finished=False)
         rounds.merge()
         self._meetings.depart()
         while rounds.owed and not self.ended:
@@ -385,7 +404,8 @@ class Loop:
         self.step_check.reset()
         self._meetings.mark = mark
         self.averages.complete()
-        self._meetings.average(waits, leaves)
+        with self.pace.lanes.meeting() if self.pace else nullcontext():
+            self._meetings.average(waits, leaves)
         highest, self._meetings.mark = self._meetings.mark, 0
         return highest
 
@@ -417,7 +437,7 @@ class Loop:
                 self.connection.tell({"early": early})
             if self.pace:
                 self.pace.timeline.finish()
-                self.pace.lanes.leave()
+                self.pace.lanes.leave(has_finished=not self._accidents.is_retired)
             else:
                 self._checks.check_schedules(self.position.step)
             self.position.unfinished = "nothing"

@@ -19,6 +19,7 @@ from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison, Facts
 from laconic._data.deal import END
+from laconic._data.pooled import Pooled
 from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
 from laconic._loop.loop import Loop
 from laconic._pace.own_pace import Pass
@@ -55,6 +56,10 @@ class Passes:
         with self._loop.reporting_errors():
             self._newest = shard = shard_of(loader, self._loop.sharing)
             shard.count()
+            if self._loop.sites and shard.sharing.dealt_to:
+                if self._loop.started and (self._loop.sites.shares or not self._loop.ended):
+                    self._newest = self._loop.sites.pooled(shard, self._loop.admission.accumulation or 1)
+                return self._newest
             if isinstance(shard, Whole) and shard.sharing.dealt_to:
                 raise UsageError('the loader\'s sampler has only this worker\'s rows, and pace="own" deals all rows: leave that sampler out')
             if self._loop.started and not self._loop.ended:
@@ -229,7 +234,7 @@ class Passes:
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
             + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
-            "" if not loop.pace else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
+            "" if not loop.pace or loop.sites else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
             "the learning rate follows the workers" if loop.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
@@ -253,6 +258,9 @@ def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:
 
 def _batches(shard: Shard) -> str:
     count, size = shard.count(), shard.batch_size()
+    if isinstance(shard, Pooled):
+        shares = ", ".join(map(str, shard.shares.counts))
+        return f"the sites keep their rows, and take {shares} steps in each epoch" if count else f"the sites keep their streams, with the weights {shares}"
     if shard.sharing.dealt_to:
         return f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, for all workers together"
     if isinstance(shard, Block):

@@ -16,6 +16,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._checks import own_counts
 from laconic._checks.step_check import REMEDY
+from laconic._data.shard import length, shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
 from laconic._loop.block import Block, Range
@@ -47,6 +48,7 @@ class WorkerBlock(Block):
         self._multiples = loop.multiples
         self._epoch_loops = self._step_loops = 0
         self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
+        self._finished_site: str | None = None  # as of the last batch
         self._places: set[str] = set()
         self._inside = self._shards = False
 
@@ -163,6 +165,13 @@ class WorkerBlock(Block):
         if self._loop.ended:
             raise Stopped
 
+    def _check_sites(self) -> None:
+        """Call it when the script is about to get a batch. The model would forget a site that has finished."""
+        if self._finished_site:
+            self._unfinished = f"at step {self._loop.position.step}, because {self._finished_site} has left its own"
+            raise Stopped
+        self._finished_site = self._loop.pace.lanes.finished_site if self._loop.pace else None
+
     def _is_after_block(self) -> bool:
         return self._loop.started and not self._inside
 
@@ -214,11 +223,15 @@ class WorkerBlock(Block):
                 f"run.steps({stop}) has no step, because the run is at step {self.step}. Its argument is the step at which the loop ends:"
                 f" for {stop} further steps, write run.steps({self.step + stop})."
             )
-        if self._step_loops == 1 and not self.step and not state.target:  # A worker that began later might miss a whole warm-up.
+        if self._loop.sites:
+            with self._loop.reporting_errors():
+                self._loop.sites.enter()
+        elif self._step_loops == 1 and not self.step and not state.target:  # A worker that began later might miss a whole warm-up.
             self._loop.peers.gather("first loop", True)
         self._multiples.begin_pass()
         with closing(pace.steps(self._step_loops, stop, place)) as dealt:
             for step in dealt:
+                self._check_sites()
                 yield step
                 self._catch_up()
         self._check()
@@ -290,15 +303,28 @@ class WorkerBlock(Block):
         if self._is_after_block():
             return loader
         place = self._place_of(sys._getframe(1))
-        return SizedIterable(loader, lambda: self._batches(loader, place), lambda: self._passes.shard(loader).count())
+        return SizedIterable(loader, lambda: self._batches(loader, place), lambda: self._length(loader))
+
+    def _is_only_of_site(self) -> bool:
+        """Whether a pass is no part of the pooled one: a validation, or a loader inside the loop that the dealer paces."""
+        loop = self._loop
+        return bool(loop.sites and loop.pace and (loop.pace.has_open_pass or not torch.is_grad_enabled()))
+
+    def _length(self, loader: Iterable[Any]) -> int | None:
+        sites = self._loop.sites
+        if sites and sites.shares and shard_of(loader, self._loop.sharing).count() != sites.roster[sites.shares.site]["steps"]:
+            return length(loader)
+        return self._passes.shard(loader).count()
 
     def _batches(self, loader: Iterable[T], place: str) -> Iterator[T]:
-        if self._is_outside_training():
+        if self._is_outside_training() or self._is_only_of_site():
             yield from loader
             return
         self._check()
         with self._in_pass(), closing(self._passes.batches(loader, place)) as batches:
-            yield from batches
+            for batch in batches:
+                self._check_sites()
+                yield batch
         self._check()
 
     def average(self) -> None:

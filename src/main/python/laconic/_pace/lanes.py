@@ -5,12 +5,16 @@ from __future__ import annotations
 import threading
 import time
 from collections import deque
+from collections.abc import Iterator
+from contextlib import contextmanager
 from dataclasses import asdict, dataclass, replace
 from functools import partial
 from typing import Any, Callable
 
 from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, OVER, WAIT, DealChannel
+from laconic._data.pooled import Shares
+from laconic._pace.sites import Sites
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds
 from laconic.errors import UsageError
@@ -51,6 +55,8 @@ class Lanes:
     def __init__(self, connection: Connection, rounds: Rounds, channel: DealChannel | None, position: Callable[[], dict[str, float]]) -> None:
         """channel: None in a group's followers. position: for the progress line, which goes on while the rounds wait."""
         self._connection, self._rounds, self._channel, self._position = connection, rounds, channel, position
+        self.sites: Sites | None = None  # with `data="own"`
+        self._highest = -1  # of the dealer's numbers that the script has received
         self._lanes: dict[int, Lane] = {}
         self._at_merge: dict[int, Lane] = {}
         self._thread = threading.current_thread()
@@ -67,7 +73,7 @@ class Lanes:
         self.before_suspect: Callable[[], None] = lambda: None
         self.on_over: Callable[[int, Callable[[], bool]], None] = lambda *_: None
         """Gets the lane of a pass that has no more numbers, and a test of whether that pass is settled."""
-        self._merges, self._fragments = 0, 1
+        self._merges, self._fragments, self._idle_steps = 0, 1, 0
 
     def __getitem__(self, lane: int) -> Lane:
         return self._lanes.setdefault(lane, Lane())
@@ -79,6 +85,16 @@ class Lanes:
     @property
     def has_ended(self) -> bool:
         return self._connection.ended
+
+    @property
+    def shares(self) -> Shares | None:
+        return self.sites.shares if self.sites else None
+
+    @property
+    def finished_site(self) -> str | None:
+        """The name of a site that has left its block, once this one is a step further. By then a common `break` would have come."""
+        sites = self.sites
+        return sites.name(sites.finished[0]) if sites and sites.finished and self._highest >= sites.finished[1] else None
 
     def enter(self, lane: int, number: int) -> None:
         """Makes a pass the lane's current one, unless it is that already. A trainer that trains longer enters its last pass again."""
@@ -108,7 +124,7 @@ class Lanes:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
-                if reply["is_late"] and self.is_training_thread and self.may_exchange:
+                if (reply["is_late"] or self.sites) and self.is_training_thread and self.may_exchange:
                     self._rounds.idle()
         self.found[lane] = 0
         return None
@@ -121,6 +137,8 @@ class Lanes:
         reply = group.current.from_leader(asked)
         if reply.get("settled", 0) > self[lane].settled:
             vars(self[lane]).update({key: reply[key] for key in LEDGER})
+        if self.sites:
+            self.sites.absent, self.sites.finished = reply.get("absent", []), reply.get("finished")
         self.left_out.update((lane, number) for number in reply.get("last_left_out", ()))
         return reply
 
@@ -130,16 +148,33 @@ class Lanes:
     def _draw_in_turn(self, lane: int, floor: int, count: int | None) -> int | None:
         sharing = self._connection.sharing
         floor = max(floor, self._turns.get(lane, -1) + 1)
+        if self.shares:
+            return self._draw_own(lane, floor, count, self.shares)
         first = 0 if lane == 0 else self[lane].current  # Another worker begins each pass, so that all get equally many batches.
         self._turns[lane] = number = floor + (sharing.worker - first - floor) % sharing.workers
         return number if count is None or number < count else None
+
+    def _draw_own(self, lane: int, floor: int, count: int | None, shares: Shares) -> int | None:
+        """A round counts the steps of the largest site. A smaller site lets those pass that it does not have."""
+        self._turns[lane] = number = shares.following(floor)
+        is_over = count is not None and number >= count
+        idle = shares.ticks(count if is_over and count else number + 1) - shares.ticks(floor) - (not is_over)
+        self._idle_steps += idle
+        while self._idle_steps > 0 and self.is_training_thread and self.may_exchange and not self._connection.ended:
+            if self._rounds.due:
+                self._rounds.exchange()
+            self._rounds.count_step()
+            self._idle_steps -= 1
+        if self._rounds.due and idle > 0 and not is_over and self.is_training_thread and self.may_exchange:
+            self._rounds.exchange()
+        return None if is_over else number
 
     def receive(self, lane: int, index: int, together: int) -> None:
         """The script gets a batch."""
         self[lane].reached = max(self[lane].reached, index + 1)
         if lane in self._received and index % together == 0:
             number = self[lane].current * PASS + index // together
-            self._received[lane] += 1
+            self._received[lane], self._highest = self._received[lane] + 1, max(self._highest, number)
             self._unsent[lane].append(number)
             self._in_step.add((lane, number))
             if (lane, number) in self.suspects and self.is_training_thread:
@@ -200,14 +235,28 @@ class Lanes:
             self._unsent[lane].popleft()
         self._tell("merged", lane, count=count)
 
-    def leave(self) -> None:
+    def leave(self, has_finished: bool) -> None:
         for lane in self._lanes if self._rounds.delay == AUTO else ():  # A script that has resumed behind its loop has drawn nothing.
             self._open(lane)
+            self._tell_site(lane, finished=self._highest + 1 if has_finished else -1)
             self._tell("leave", lane, **vars(self[lane]))
 
     def _open(self, lane: int) -> None:
-        self._unsent.setdefault(lane, deque())
-        self._received.setdefault(lane, 0)
+        if lane not in self._received:
+            self._unsent[lane], self._received[lane] = deque(), 0
+            self._tell_site(lane)
+
+    def _tell_site(self, lane: int, **fields: Any) -> None:
+        if self.shares:
+            self._tell("site", lane, **vars(self[lane]), **self.shares._asdict(), **fields)
+
+    @contextmanager
+    def meeting(self) -> Iterator[None]:
+        for lane in self._received:
+            self._tell_site(lane, meets=True)
+        yield
+        for lane in self._received:
+            self._tell_site(lane)
 
     def _tell(self, do: str, lane: int, **fields: Any) -> None:
         if self._channel and lane in self._received:

@@ -53,6 +53,10 @@ class OwnPace:
         self._open: dict[int, Pass] = {}
         self._leading: Pass | None = None
 
+    @property
+    def has_open_pass(self) -> bool:
+        return bool(self._open)
+
     def is_leading(self, lane: int) -> bool:
         return self._leading is not None and self._leading.lane == lane
 
@@ -161,6 +165,10 @@ class OwnPace:
         dealt, clock = self._leading, self.timeline.clock
         if not dealt or not clock or clock.is_threaded:
             return self._position.step
+        if self.lanes.shares and not dealt.deal.is_over:  # A draw might wait for a site that waits for this one at a meeting.
+            following = self.lanes.shares.following(-(-max(dealt.offset, self.lanes[dealt.lane].reached) // dealt.deal.together))
+            end = following * dealt.deal.together
+            return max(self._position.step, self.timeline.step_at(dealt.length(min(end, dealt.deal.end or end))))
         index = dealt.deal.upcoming()
         if index is None and not self._is_whole(dealt):
             return self._position.step

@@ -23,6 +23,7 @@ from laconic._exchange.weight_copies import WeightCopies
 from laconic._pace import earlier_pace
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
+from laconic._pace.sites import Sites
 from laconic._recovery import checkpoint, moments
 from laconic._recovery.checkpoint import SavedState, StateFiles
 from laconic._recovery.pass_ends import PassEnds
@@ -77,6 +78,7 @@ class Recovery:
         self.needs_restart = False  # whether the script can catch up only as a new process, as with a trainer
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
+        self.sites: Sites | None = None
         self.multiples, self._pass_ends = Multiples(), PassEnds()
         self._older: SavedState | None = None  # this worker's state of another round, while it looks for a better one
         peers.topics.update(moments=self._state_for_peer, older=self._older_for_peer)
@@ -118,6 +120,8 @@ class Recovery:
             "taken": self._rounds.taken if self._rounds.delay else 0,
             "unsent": self._rounds.unsent,
             "fragments": self._rounds.fragments,
+            "sites": self.sites and self.sites.roster,
+            "site": self.sites and self.sites.index,
             "surplus": self._rounds.level.surplus,
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
@@ -299,6 +303,8 @@ class Recovery:
             own = self._read[1]
         else:
             own = self._files.newest(round, self._peers.devices) if round > connection.first_round else None
+        if self.sites and own:
+            self.sites.index = own.get("site")
         exact = round == connection.first_round or bool(own and own["round"] == round) or connection.sampled and not returning
         if own and exact:
             self._restore(own)
@@ -406,6 +412,10 @@ class Recovery:
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._saved_step = self.merged_step = target.step
         self._rounds.level.surplus = saved.get("surplus", 0)
+        if bool(self.sites) != (saved.get("sites") is not None):
+            raise UsageError(f'the run began {"without" if self.sites else "with"} data="own": set that back, or begin a new run')
+        if self.sites:
+            self.sites.roster = saved["sites"] or self.sites.roster
         if bool(self.pace) != bool(saved.get("pace")):
             began = "without" if self.pace else "with"
             raise UsageError(f'the run began {began} pace="own", which counts steps otherwise: continue it {began} that, or begin a new run')

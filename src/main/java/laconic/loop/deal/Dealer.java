@@ -53,6 +53,9 @@ public final class Dealer {
     /** The numbers that were in an accident, each with its worker. */
     private final TreeMap<Long, Seat> suspects = new TreeMap<>();
 
+    /** Null for common data. */
+    private Sites sites;
+
     private Outcomes outcomes = new Outcomes();
     private long next;
 
@@ -90,7 +93,9 @@ public final class Dealer {
         List<Seat> players = seats.values().stream()
                 .filter(each -> each.takesPart() && !each.isSilent(heard))
                 .toList();
-        if (seat.takesPart()) {
+        if (note.site() != null) {
+            dealToSites(seat, nanos);
+        } else if (seat.takesPart()) {
             hurryEndOfPass(seat, heard, nanos);
             deal(seat, players, nanos);
         }
@@ -110,7 +115,9 @@ public final class Dealer {
                 outcomes.settle(settled),
                 known,
                 seat.held.stream().filter(suspects::containsKey).toList(),
-                outcomes.lastLeftOut());
+                outcomes.lastLeftOut(),
+                sites == null ? List.of() : sites.absent(),
+                sites == null ? null : sites.finished());
     }
 
     /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */
@@ -123,6 +130,7 @@ public final class Dealer {
             limits.clear();
             next = note.ledger().settled();
             ended = 0;
+            sites = null;
             missedBefore = missed;
             outcomes = new Outcomes();
             beganNanos = nanos;
@@ -266,6 +274,18 @@ public final class Dealer {
         }
     }
 
+    private void dealToSites(Seat asker, long nanos) {
+        sites = sites == null ? new Sites(asker.note.site().shares(), nanos) : sites;
+        sites.hear(asker, nanos);
+        if (asker.takesPart()) {
+            pool.removeIf(number -> sites.give(number, asker, false));
+            orphans.keySet().retainAll(pool);
+            while (next >= asker.note.floor() && sites.give(next, asker, true)) {
+                next = isBeyondItsPass(next + 1) ? Numbers.nextPass(next) : next + 1;
+            }
+        }
+    }
+
     /** Returns whether a worker can take the number. One whose speed is not known yet counts as the fastest. A suspect goes to another worker. */
     private boolean give(long number, List<Seat> players, double fastest) {
         Seat first = players.stream()
@@ -302,7 +322,7 @@ public final class Dealer {
 
     /** All workers' steps in a second, divided by those of the fastest. It stays as it is while nobody takes a step; 0 at first. */
     public double effectiveWorkers() {
-        return effectiveWorkers;
+        return sites == null ? effectiveWorkers : sites.effectiveWorkers();
     }
 
     /** When {@link #effectiveWorkers} was last counted. */

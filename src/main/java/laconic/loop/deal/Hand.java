@@ -46,6 +46,7 @@ public final class Hand {
      * @param returned the numbers that the worker gives back
      * @param suspects those of them that may have spoiled the worker's weights
      * @param leftOut suspects of an earlier accident that have spoiled this worker's weights
+     * @param site null for common data
      */
     public record Note(
             long process,
@@ -63,7 +64,20 @@ public final class Hand {
             List<Long> done,
             List<Long> returned,
             List<Long> suspects,
-            List<Long> leftOut) {}
+            List<Long> leftOut,
+            Site site) {}
+
+    /**
+     * A worker with data of its own.
+     *
+     * @param meets whether the script waits for the others, as at {@code run.average()}
+     * @param finished once the script has left its block, the number after its last one; else −1
+     */
+    public record Site(Shares shares, boolean meets, long finished) {
+        boolean hasFinished() {
+            return finished >= 0;
+        }
+    }
 
     /**
      * Dealer to worker.
@@ -75,6 +89,8 @@ public final class Hand {
      * @param limits those that the dealer knows, from the note's pass on
      * @param suspects among the held numbers
      * @param lastLeftOut by any worker
+     * @param absent the sites whose numbers are skipped now
+     * @param finished a site that has left its block; null for none
      */
     public record Board(
             long count,
@@ -84,7 +100,9 @@ public final class Hand {
             Ledger ledger,
             List<Long> limits,
             List<Long> suspects,
-            List<Long> lastLeftOut) {}
+            List<Long> lastLeftOut,
+            List<Integer> absent,
+            Site finished) {}
 
     private final long process;
     private final Numbers.Lane lane;
@@ -102,6 +120,7 @@ public final class Hand {
     private long asked;
     private long ended;
     private Board board;
+    private Site site;
     private long merged;
     private boolean waits;
     private boolean hasLeft;
@@ -118,7 +137,7 @@ public final class Hand {
     public Hand(long process, Numbers.Lane lane, Ledger ledger) {
         this.lane = lane;
         this.process = process;
-        board = new Board(-1, List.of(), 0, 0, ledger, List.of(), List.of(), List.of());
+        board = new Board(-1, List.of(), 0, 0, ledger, List.of(), List.of(), List.of(), List.of(), null);
     }
 
     /** The script's next number of the pass that {@code from} is in; else {@link #WAIT} or {@link #OVER}. */
@@ -184,6 +203,11 @@ public final class Hand {
     public void blame(Collection<Long> suspected, Collection<Long> bad) {
         suspects.addAll(suspected);
         bad.stream().filter(returned::remove).forEach(leftOut::add);
+    }
+
+    public void onSite(Site now) {
+        isUrgent |= !now.equals(site);
+        site = now;
     }
 
     /** As {@link Note#ended} and {@link Note#asked}. */
@@ -252,7 +276,8 @@ public final class Hand {
                 Numbers.packed(done),
                 Numbers.packed(returned),
                 Numbers.packed(suspects),
-                Numbers.packed(leftOut));
+                Numbers.packed(leftOut),
+                site);
         return sent;
     }
 

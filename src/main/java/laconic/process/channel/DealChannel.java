@@ -2,6 +2,7 @@ package laconic.process.channel;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.Closeable;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import java.util.stream.StreamSupport;
 import laconic.loop.deal.Hand;
 import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
+import laconic.loop.deal.Shares;
 import laconic.loop.worker.Loop;
 
 /**
@@ -27,9 +29,10 @@ import laconic.loop.worker.Loop;
  * one. Each request is a line of JSON, which may also have the fields of {@code Lane} in {@code lanes.py}.
  *
  * <pre>
- * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, last_left_out}
+ * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, last_left_out, absent, finished}
  * ledger {lane} → the same without a number; settle {lane} → likewise, once the dealer has settled the ended passes
  * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}, leave {lane}
+ * site {lane, site, counts, meets, finished}, as {@link Hand.Site}
  * </pre>
  */
 public final class DealChannel implements Loop.Hands, Closeable {
@@ -89,6 +92,13 @@ public final class DealChannel implements Loop.Hands, Closeable {
                                 request.path("trained").longValue(),
                                 request.path("left_out").longValue())));
         hand.onEnded(request.path("ended").longValue(), request.path("asked").longValue());
+        if (request.has("site")) {
+            Shares shares = new Shares(request.get("site").intValue(), numbers(request.get("counts")));
+            hand.onSite(new Hand.Site(
+                    shares,
+                    request.path("meets").asBoolean(),
+                    request.path("finished").asLong(-1)));
+        }
         position = request.has("step") ? request : position;
         long floor = request.path("floor").longValue();
         switch (request.get("do").textValue()) {
@@ -112,6 +122,7 @@ public final class DealChannel implements Loop.Hands, Closeable {
                 return reply(hand, Hand.WAIT, floor);
             }
             case "close" -> hand.closePass(floor);
+            case "site" -> {}
             case "leave" -> hand.leave();
             default -> {
                 long limit = request.get("limit").longValue();
@@ -133,10 +144,21 @@ public final class DealChannel implements Loop.Hands, Closeable {
 
     private static String reply(Hand hand, long number, long floor) {
         Hand.Board board = hand.board();
-        return "{\"number\":" + number + ",\"suspect\":" + board.suspects().contains(number) + ",\"limit\":"
-                + hand.othersLimit(floor) + ",\"settled\":" + board.ledger().settled() + ",\"trained\":"
-                + board.ledger().trained() + ",\"left_out\":" + board.ledger().leftOut() + ",\"last_left_out\":"
-                + board.lastLeftOut() + "}\n";
+        ObjectNode reply = JSON.createObjectNode()
+                .put("number", number)
+                .put("suspect", board.suspects().contains(number))
+                .put("limit", hand.othersLimit(floor))
+                .put("settled", board.ledger().settled())
+                .put("trained", board.ledger().trained())
+                .put("left_out", board.ledger().leftOut());
+        board.lastLeftOut().forEach(reply.putArray("last_left_out")::add);
+        board.absent().forEach(reply.putArray("absent")::add);
+        if (board.finished() != null) {
+            reply.putArray("finished")
+                    .add(board.finished().shares().site())
+                    .add(board.finished().finished());
+        }
+        return reply + "\n";
     }
 
     private static List<Long> numbers(JsonNode list) {

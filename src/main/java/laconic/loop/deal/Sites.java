@@ -1,0 +1,87 @@
+package laconic.loop.deal;
+
+import java.util.List;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/**
+ * The {@link Dealer}'s rule for sites with data of their own. A number can go only to its site. The dealing waits while that site's hand is
+ * full, so no site leads by more than a hand. It skips the numbers of an absent site.
+ */
+final class Sites {
+
+    /** A new dealer waits so long for a site that it has not heard of. */
+    private static final long ARRIVAL_NANOS = 60_000_000_000L;
+
+    private final Shares shares;
+    private final long beganNanos;
+
+    /** By site, its newest seat. */
+    private final Map<Integer, Seat> seats = new TreeMap<>();
+
+    private long nanos;
+
+    Sites(Shares shares, long nanos) {
+        this.shares = shares;
+        beganNanos = nanos;
+    }
+
+    void hear(Seat seat, long now) {
+        seats.put(seat.note.site().shares().site(), seat);
+        nanos = now;
+    }
+
+    /**
+     * Gives a number to its site, or skips it. Returns false if the dealing must wait.
+     *
+     * @param isNew false for a number that has come back
+     */
+    boolean give(long number, Seat asker, boolean isNew) {
+        int owner = shares.owner(number);
+        Seat seat = seats.get(owner);
+        if (seat == null || !seat.takesPart() || number < seat.note.floor()) {
+            return seat != null || isAbsent(owner);
+        }
+        // A site that waits at a meeting draws nothing until the others have come there, too.
+        boolean isAwaited = seat.note.site().meets() && asker.starves() && number < asker.end();
+        if (isNew && !isAwaited && seat.held.size() >= Math.max(2, seat.wanted())) {
+            return false;
+        }
+        seat.held.add(number);
+        return true;
+    }
+
+    private boolean isAbsent(int site) {
+        Seat seat = seats.get(site);
+        return seat == null
+                ? nanos - beganNanos >= ARRIVAL_NANOS
+                : !seat.takesPart() && !seat.note.site().hasFinished();
+    }
+
+    List<Integer> absent() {
+        return all().filter(this::isAbsent).boxed().toList();
+    }
+
+    /** The first site that has finished; null for none. */
+    Hand.Site finished() {
+        return seats.values().stream()
+                .map(each -> each.note.site())
+                .filter(Hand.Site::hasFinished)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** As {@link Dealer#effectiveWorkers}. The shares set the speeds. */
+    double effectiveWorkers() {
+        LongSummaryStatistics present = all().filter(site -> !isAbsent(site))
+                .mapToLong(shares.counts()::get)
+                .summaryStatistics();
+        return Math.max(1, (double) present.getSum() / present.getMax());
+    }
+
+    private IntStream all() {
+        return IntStream.range(0, shares.counts().size());
+    }
+}
