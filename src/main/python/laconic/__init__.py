@@ -95,7 +95,7 @@ def sync(
             if not own_pace:
                 _adapt_accelerate(block._loop, block._passes)
             return block
-    return Block(optimizer, own_pace)
+    return Block(model, optimizer, own_pace)
 
 
 def steps(

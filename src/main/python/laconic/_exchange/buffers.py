@@ -3,7 +3,7 @@
 They are not compressed, and a tensor that never changes costs no traffic. Each has one of three rules:
 
 * A parameter that changes is averaged after every round, whether an optimizer moves it or the script, as by merging an adapter.
-* Batch norm's statistics and an EMA are averaged when the script gets the common model.
+* Batch norm's statistics and an EMA are averaged when the script gets the common model. Sites with their own data pool the statistics.
 * Any other buffer is copied from the first worker, as by DistributedDataParallel: a mean of masks or codebooks means nothing.
 """
 
@@ -12,6 +12,7 @@ from __future__ import annotations
 import hashlib
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from typing import Any, Callable
 
 import torch
@@ -21,9 +22,8 @@ from laconic._channel import group
 from laconic._exchange import packing, sharded
 from laconic._exchange.changes import Changes
 from laconic._exchange.mirrors import Mirror
+from laconic._exchange.packing import STATISTICS
 from laconic.errors import UsageError
-
-STATISTICS = "running_mean", "running_var"
 
 COUNTER = "num_batches_tracked"
 """The name of batch norm's counter. It advances alike in all workers, so it needs no copy during the training."""
@@ -42,6 +42,8 @@ class Buffers:
         self.changed: list[str] = []
         """The changed tensors, plus each parameter that an optimizer may move: another worker's batches may change it."""
         self.moved: set[str] = set()  # the tensors that this process has changed
+        self.share: Callable[[], float] | None = None  # with `data="own"`, this site's weight in pooled statistics
+        self.has_frozen_statistics = False
         self._model, self._exchanged = model, list(exchanged)
         self._shapes = {p.shape for p in self._exchanged}
         self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
@@ -117,6 +119,11 @@ class Buffers:
         """The model's changed buffers that come from the first worker."""
         return [name for name in self.without(self.changed, self.mirrors) if not self._is_averaged(name) and not name.endswith(COUNTER)]
 
+    @property
+    def statistics(self) -> list[str]:
+        """Those of the model's batch norm."""
+        return [name for name in self.without(self.names, self.mirrors) if name.endswith(STATISTICS)]
+
     def _is_averaged(self, name: str) -> bool:
         tensor, (container, _) = self[name], self._places[name]
         is_weight = isinstance(tensor, torch.nn.Parameter) or any(container is each for each in self.mirrors.values())
@@ -144,7 +151,9 @@ class Buffers:
         def finish() -> list[str]:
             names = group.current.from_leader(changed)
             stepped = [name for name in self.names if id(self[name]) in self.stepped and self[name].requires_grad]
-            self.changed = list(dict.fromkeys([*self.changed, *names, *stepped]))
+            layers = [name.removesuffix(each) for name in names for each in STATISTICS if self.share and name.endswith(each)]
+            pooled = [layer + each for layer in layers for each in STATISTICS if layer + each in self]  # Each needs the other.
+            self.changed = list(dict.fromkeys([*self.changed, *names, *stepped, *pooled]))
             self.moved.update(names)
             return names
 
@@ -159,11 +168,15 @@ class Buffers:
     def pack(self, names: Iterable[str], worker: int, downloads: _device.Downloads, entries: dict[str, bytes]) -> None:
         """Puts the tensors' entries into `entries`, by the end of `downloads.wait`."""
 
-        def add(name: str, averaged: bool) -> Callable[[torch.Tensor], None]:
-            return lambda values: entries.update({name: packing.mean(name, values) if averaged else packing.copy(name, values, worker)})
+        def add(name: str, averaged: bool, values: torch.Tensor) -> None:
+            if averaged and self.share and name.endswith(STATISTICS):
+                is_frozen = self.has_frozen_statistics and name not in self._mirror_of
+                entries[name] = packing.copy(name, values, worker) if is_frozen else packing.pooled(name, values, self.share())
+            else:
+                entries[name] = packing.mean(name, values) if averaged else packing.copy(name, values, worker)
 
         for name in names:
-            downloads.add(sharded.local(self[name]).detach(), add(name, self._is_averaged(name)))
+            downloads.add(sharded.local(self[name]).detach(), partial(add, name, self._is_averaged(name)))
 
     def load_entries(self, entries: Mapping[str, packing.Entry]) -> None:
         """Loads what the JVM has combined."""
@@ -172,7 +185,7 @@ class Buffers:
             if worker is not None and name in self._places:
                 self._put(name, values)
             elif name in self and self[name].numel() == values.numel():
-                self._put(name, values.view(self[name].shape))
+                self._put(name, values.view(self[name].shape).to(self[name].dtype))
 
     @contextmanager
     def using(self, entries: Mapping[str, packing.Entry]) -> Iterator[list[torch.Tensor]]:

@@ -19,6 +19,11 @@ WIDE = "=~"
 COPY = "=:"
 """The name prefix of a copy: a line of JSON with worker, type and shape, then the tensor's bytes. The JVM takes the first worker's."""
 
+POOLED = "*"
+"""After `WIDE`, the name prefix of a site's statistics: its weight, and that weight times the values, and for a mean times their squares."""
+
+MEAN, VARIANCE = STATISTICS = "running_mean", "running_var"
+
 MARK = "?"
 """The name prefix of an entry without numbers. The entry says which request needs tensors that are not in the message."""
 
@@ -35,6 +40,12 @@ def mean(name: str, values: torch.Tensor) -> bytes:
     if values.dtype == torch.float64:
         return _pieces(WIDE + name, _bytes(values))
     return _entry(name, values.to(torch.float32, copy=True).numpy())
+
+
+def pooled(name: str, values: torch.Tensor, weight: float) -> bytes:
+    """An entry of batch norm's statistics. `unpacked` gives those of all sites' rows: the variance includes the spread of the means."""
+    wide = values.reshape(-1).double()
+    return mean(POOLED + name, weight * torch.cat([wide.new_ones(1), wide, *[wide.square()] * name.endswith(MEAN)]))
 
 
 def copy(name: str, values: torch.Tensor, worker: int) -> bytes:
@@ -62,7 +73,17 @@ def unpacked(packed: bytes) -> dict[str, Entry]:
             found[name[len(WIDE) :]] = Entry(torch.from_numpy(numbers.astype("<u2").view("<f8")))
         elif not name.startswith(MARK):
             found[name] = Entry(torch.from_numpy(numbers.copy()))
-    return found
+    sums = {name[len(POOLED) :]: found.pop(name).values for name in list(found) if name.startswith(POOLED)}
+    return {**_statistics(sums), **found}  # A copy of frozen statistics wins.
+
+
+def _statistics(sums: dict[str, torch.Tensor]) -> dict[str, Entry]:
+    means = {name: each[1:] / each[0] for name, each in sums.items()}
+    for name in [name for name in means if name.endswith(MEAN)]:
+        means[name], squares = means[name].chunk(2)
+        if (variance := name.removesuffix(MEAN) + VARIANCE) in means:
+            means[variance] += (squares - means[name].square()).clamp(min=0)
+    return {name: Entry(each) for name, each in means.items()}
 
 
 def _copy_of(data: bytes) -> Entry:

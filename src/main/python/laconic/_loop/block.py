@@ -14,6 +14,8 @@ from laconic.errors import UsageError
 if TYPE_CHECKING:
     from torch.optim import Optimizer
 
+    from laconic._script.norms import Norms
+
 T = TypeVar("T")
 
 
@@ -27,7 +29,7 @@ class Range(SizedIterable[int]):
 class Block:
     """The `run` of `with laconic.sync(model, optimizer) as run`."""
 
-    def __init__(self, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool = False) -> None:
+    def __init__(self, model: Any, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool = False) -> None:
         from torch.optim import Optimizer
 
         from laconic._script.optimizers import unwrapped
@@ -41,6 +43,8 @@ class Block:
         self._stepping = False
         self._step, self._has_own_pace = 0, own_pace
         self._multiples = Multiples()
+        self._model = model
+        self._norms: Norms | None = None
 
     @property
     def rank(self) -> int:
@@ -96,6 +100,22 @@ class Block:
     def average(self) -> None:
         """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
 
+    def freeze_norms(self, at: int) -> None:
+        """From this step on, batch norm uses fixed statistics, pooled over the sites. It needs `data="own"`. Call it once, before the loop."""
+        from laconic._script.norms import Norms
+
+        if self._norms:
+            raise UsageError("run.freeze_norms is called twice: call it once, before the training loop")
+        self._norms = Norms(self._model, at)
+        self._freeze_alone()
+
+    def _freeze_alone(self) -> None:
+        if self._norms and not self._norms.are_frozen and self._is_alone() and self.step >= self._norms.at:
+            self._norms.freeze()
+
+    def _is_alone(self) -> bool:
+        return True
+
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
         from laconic._script.optimizers import hook_steps
 
@@ -106,7 +126,11 @@ class Block:
     def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:
         for hook in self._hooks:
             hook.remove()
-        return self._on_exit(error)
+        try:
+            return self._on_exit(error)
+        finally:
+            if self._norms:
+                self._norms.release()
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._stepping |= optimizer is self._counted_optimizer
@@ -115,6 +139,7 @@ class Block:
         if self._stepping and optimizer is self._counted_optimizer:  # once, also if a subclass calls its parent's step
             self._stepping = False
             self._on_step()
+            self._freeze_alone()
 
     def _on_step(self) -> None:
         self._step += 1

@@ -219,6 +219,7 @@ class Loop:
         self.averages.find([*self.objects.named.values(), *self.script_model.modules, *unnamed.values()])
         self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors)
         self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
+        self._buffers.share = self.sites.share if self.sites else None
         return list(unnamed)
 
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
@@ -331,6 +332,8 @@ class Loop:
         self._start.compare_update()
         self.first_steps.compare()
         self._buffer_rounds.load_for_round()
+        if self.sites and not self.sites.absent:
+            self.recovery.norms.on_merge(self.position.step)
         if request.get("keep"):
             self.recovery.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):

@@ -43,7 +43,7 @@ class WorkerBlock(Block):
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool) -> None:
         with loop.reporting_errors():
-            super().__init__(optimizer, own_pace)
+            super().__init__(loop.model, optimizer, own_pace)
         self._loop, self._passes = loop, Passes(loop)
         self._multiples = loop.multiples
         self._epoch_loops = self._step_loops = 0
@@ -339,6 +339,18 @@ class WorkerBlock(Block):
         if mark:
             self._multiples.skip_to(highest)
         self._check()
+
+    def freeze_norms(self, at: int) -> None:
+        self._check()
+        with self._loop.reporting_errors():
+            if not self._loop.sites:
+                raise UsageError('run.freeze_norms needs data="own"')
+            super().freeze_norms(at)
+            assert self._norms
+            self._loop.recovery.norms.follow(self._norms)
+
+    def _is_alone(self) -> bool:
+        return not self._loop.peers.others
 
     def _is_due(self, interval: int, line: Hashable) -> bool:
         pace = self._loop.pace

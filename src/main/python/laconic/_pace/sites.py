@@ -32,6 +32,10 @@ class Sites:
     def name(self, index: int) -> str:
         return str(self.roster[index]["name"] or f"site {index}")
 
+    def share(self) -> int:
+        """This site's steps in a pass; 1 while the site is not known."""
+        return _counts(self.roster)[self.index] if self.roster and self.index is not None else 1
+
     def pooled(self, own: Shard, together: int) -> Pooled:
         batches, size = own.count(), own.batch_size()
         if batches == 0:

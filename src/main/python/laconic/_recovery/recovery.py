@@ -30,6 +30,7 @@ from laconic._recovery.pass_ends import PassEnds
 from laconic._recovery.resumption import Resumption
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection, Request
+from laconic._rounds.frozen_norms import FrozenNorms
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import AUTO, Rounds
@@ -63,6 +64,7 @@ class Recovery:
         self._position, self._objects, self._buffers, self._buffer_rounds, self._copies = position, objects, buffers, buffer_rounds, copies
         self._state, self._admitted = connection.state, admitted
         self.resumption = Resumption(connection, position, objects, buffers, copies)
+        self.norms = FrozenNorms(peers, buffers, buffer_rounds)
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
         self._is_sharded = any(map(sharded.is_sharded, objects.tensors))
@@ -126,6 +128,7 @@ class Recovery:
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
+            "frozen_norms": buffers.has_frozen_statistics,
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
             "averaging": self._meetings.is_averaging,
             "drawn": self.rng_states or generators.states(),
@@ -426,6 +429,7 @@ class Recovery:
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.restore(saved.get("buffers", {}))
+        self.norms.restore(saved.get("frozen_norms", False))
         self.resumption.load()
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})
         if saved.get("drawn"):

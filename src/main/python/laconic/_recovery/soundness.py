@@ -12,8 +12,9 @@ from torch.optim import Optimizer
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
-from laconic._exchange.buffers import STATISTICS, Buffers
+from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.packing import STATISTICS
 from laconic._pace.averages import Averages
 from laconic._script.saved_objects import SavedObjects
 

@@ -43,6 +43,7 @@ class BufferRounds:
         self._evaluate_every = int(os.environ.get("LACONIC_EVALUATE_EVERY", "1")) if evaluates else 0
         self.only_at_end: Collection[str] = ()  # the mirrors that the script has not named
         self.unfrozen: dict[str, torch.Tensor] = {}  # with a delay, the trained tensors at the last report
+        self.needs_statistics = False  # whether each report must have those of batch norm
         self._complete = True  # whether the last report had all that a meeting needs
         self._averages_copies = True  # false once the optimizer's copies have proved too large
 
@@ -59,7 +60,7 @@ class BufferRounds:
         evaluated = self._evaluate_every and round % self._evaluate_every == 0
         if occasion == "meeting" or evaluated or buffers.size(shared) - buffers.size(trained) <= SMALL_BYTES:
             return shared
-        return trained + self._copied(round)
+        return trained + self._copied(round) + [name for name in (buffers.statistics if self.needs_statistics else ()) if name in shared]
 
     def _copied(self, round: int) -> list[str]:
         """The buffers that are copied from the first worker before this round."""
@@ -152,6 +153,10 @@ class BufferRounds:
         buffers.load_entries({name: entries[name] for name in trained + copied if name in entries and entries[name].worker != worker})
         for name in since.keys() & entries.keys():
             buffers[name].detach().add_(since[name])
+
+    def load_statistics(self) -> None:
+        entries = self._combined()
+        self._buffers.load_entries({name: entries[name] for name in self._buffers.statistics if name in entries})
 
     def load_for_meeting(self) -> None:
         if (self._buffers.without(self._buffers.changed, self.only_at_end) or self._may_lack_steps) and not self._connection.ended:
