@@ -49,6 +49,7 @@ class Worker:
             "LOCAL_RANK": rank,
             "WORKERS": run.count,
             "SEED": run.begin["seed"],
+            "SITE_SEED": run.site_seed,
             "RANGE": run.range,
             "PROCESSES": run.groups.get(rank, run.processes),
             "USUAL_PROCESSES": run.processes * (rank in run.groups),
@@ -157,6 +158,7 @@ class Run:
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
         self.x, self.dealer, self.tallies = None, Dealer(), {}
+        self.site_seed = "tests"
         self.speeds = [1] * workers
         self.groups = {}  # the processes of the workers that have another number than the run
         self._early = {}  # by worker, the records of a round that it has not reported yet

@@ -40,9 +40,11 @@ final class ChildProcesses implements ProcessSource {
     private long printedBefore;
     private boolean killed;
     private Process process;
+    private volatile boolean hasOwnData;
 
     ChildProcesses(Script script) throws IOException {
         this.script = script;
+        hasOwnData = script.seemsToHaveOwnData();
         output = script.output() == null
                 ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
                 : script.output();
@@ -89,13 +91,13 @@ final class ChildProcesses implements ProcessSource {
                 throw new ProcessGoneException(
                         e.getMessage() + " before it called laconic.sync, laconic.steps or laconic.serve");
             }
-            List<String> output = output();
+            List<String> output = lastLines();
             if (process.isAlive() || process.exitValue() == 0 || output.isEmpty()) {
                 throw new ProcessGoneException(
                         e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve:"
                                 + " put its training loop into a block of laconic.sync(model, optimizer)");
             }
-            String why = output.get(output.size() - 1);
+            String why = shareable(output.get(output.size() - 1));
             throw new ProcessGoneException(e.getMessage() + ": " + why
                     + (why.startsWith("ModuleNotFoundError")
                             ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
@@ -156,7 +158,31 @@ final class ChildProcesses implements ProcessSource {
     }
 
     @Override
+    public void onOwnData(boolean said) {
+        hasOwnData = said;
+    }
+
+    /** A run that stores the output has all its workers on this machine. */
+    @Override
+    public boolean isPrivate() {
+        return hasOwnData && !storesOutput();
+    }
+
+    @Override
+    public String shareable(String error) {
+        if (!isPrivate()) {
+            return error;
+        }
+        LOG.info("{} has failed: {}\n  its last output:\n    {}", this, error, String.join("\n    ", lastLines()));
+        return "an error whose text stays at its site";
+    }
+
+    @Override
     public List<String> output() {
+        return isPrivate() ? List.of() : lastLines();
+    }
+
+    private List<String> lastLines() {
         try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
             file.seek(Math.max(printedBefore, file.length() - LINES_BYTES));
             byte[] last = new byte[(int) (file.length() - file.getFilePointer())];

@@ -48,6 +48,8 @@ public record Script(
     private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps|prepare)\\(");
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
 
+    private static final Pattern OWN_DATA = Pattern.compile("(?m)^[^#\\n]*\\bdata\\s*=\\s*[\"']own[\"']");
+
     public Script {
         python = List.copyOf(python);
         arguments = List.copyOf(arguments);
@@ -109,6 +111,16 @@ public record Script(
         }
     }
 
+    /** Guesses from the source, because a script may fail on its rows before it says that it has {@code data="own"}. */
+    boolean seemsToHaveOwnData() {
+        try {
+            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            return OWN_DATA.matcher(text).find();
+        } catch (IOException e) {
+            return false; // Starting it will report the error.
+        }
+    }
+
     /** Starts the script, which will connect to the socket. */
     Process start(Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(python);
@@ -132,6 +144,8 @@ public record Script(
         // Otherwise the order of a set of strings, and so a numbering of classes, differs between the processes.
         variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
         variables.remove("LACONIC_TOKEN"); // Libraries such as experiment trackers record a script's environment.
+        Path models = this.output == null ? Path.of("site-models") : this.output.resolveSibling("site-models");
+        variables.putIfAbsent("LACONIC_SITE_MODELS", models.toAbsolutePath().toString());
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
         variables.put("PYTHONUNBUFFERED", "1"); // Otherwise a killed process's last output is lost.

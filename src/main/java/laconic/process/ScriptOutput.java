@@ -8,10 +8,11 @@ import laconic.node.RunEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns what a training loop prints into reports for the hub. */
+/** Turns what a training loop prints into reports for the hub. A site's output goes to its own terminal and log instead. */
 final class ScriptOutput {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
+    private static final Logger SITE = LoggerFactory.getLogger("laconic.notice");
 
     /** Limits the output that a worker forwards on a cluster, because the server stores all of it. */
     private static final long FORWARDED_MAX = 16 << 20;
@@ -26,6 +27,9 @@ final class ScriptOutput {
     }
 
     synchronized void forward(boolean isLast) {
+        if (!isLast && !process.source.storesOutput() && !process.begun().isDone()) {
+            return; // The script has not said whether its output is private.
+        }
         try {
             for (String lines; process.output != null && (lines = process.output.next(isLast)) != null; ) {
                 forward(lines);
@@ -36,6 +40,10 @@ final class ScriptOutput {
     }
 
     private void forward(String lines) throws IOException {
+        if (process.source.isPrivate()) {
+            lines.lines().forEach(SITE::info);
+            return;
+        }
         boolean stored = process.source.storesOutput();
         if (lines.isEmpty() || stored && worker > 0 || forwarded > FORWARDED_MAX) {
             return;

@@ -25,7 +25,7 @@ class ScriptChecks:
         return known != len(optimizer.param_groups)
 
     def check_optimizer(self, optimizer: Optimizer, exchanged: list[torch.Tensor]) -> None:
-        shared = set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()]))
+        shared = set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()])) | self._buffers.local.ids()
         held = [p for p in optimizers.parameters(optimizer) if isinstance(p, torch.nn.Parameter) and p.grad is not None]
         names = [self._objects.variable_names.get(id(p), f"a parameter of shape {list(p.shape)}") for p in held if id(p) not in shared]
         if names and self._objects.may_search:

@@ -10,17 +10,21 @@ from typing import Any
 
 import torch
 
-from laconic._exchange.buffers import Buffers
+from laconic._checks.script_checks import short_list
+from laconic._exchange.buffers import COUNTER, Buffers
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.packing import STATISTICS
 from laconic._rounds.connection import Connection, Request
 from laconic._rounds.peers import Peers
 from laconic.errors import UsageError
 
+OF_NORMS = *STATISTICS, COUNTER
+
 
 class StartComparison:
-    def __init__(self, connection: Connection, peers: Peers, buffers: Buffers) -> None:
-        """Publishes what `compare` gathers. Create this object before any training."""
-        self._connection, self._peers, self._buffers = connection, peers, buffers
+    def __init__(self, connection: Connection, peers: Peers, buffers: Buffers, is_site: bool) -> None:
+        """Publishes what `compare` gathers. Create this object before any training. is_site: with `data="own"`."""
+        self._connection, self._peers, self._buffers, self._is_site = connection, peers, buffers, is_site
         self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
         cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
         self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests), "dealt": bool(connection.sharing.dealt_to)}
@@ -30,7 +34,19 @@ class StartComparison:
 
     def _differing(self, request: Request) -> dict[str, Any]:
         names = [name for name, digest in self._digests.items() if digest != request["digests"].get(name) and name in self._buffers]
-        return {"digests": self._digests, "values": self._buffers.values(names)}
+        return {"digests": self._digests, "values": self._buffers.values(filter(self._is_copied, names))}
+
+    def _is_copied(self, name: str) -> bool:
+        """With data of its own, a worker may have computed a buffer from its rows."""
+        is_common = self._connection.sharing.split != "own" or isinstance(self._buffers[name], torch.nn.Parameter) or name.endswith(OF_NORMS)
+        return is_common and not self._is_site
+
+    def _check_uncopied(self, digests: dict[str, str]) -> None:
+        names = [name for name in {**self._digests, **digests} if digests.get(name) != self._digests.get(name) and not name.endswith(OF_NORMS)]
+        if names and self._is_site:
+            raise UsageError(f"the sites' models differ in {short_list(names)}: name these tensors in local=, or give them equal values at all sites")
+        if kept := [name for name in names if name in self._buffers and not self._is_copied(name)]:
+            self._connection.warn(f"The workers differ in {short_list(kept)}. Each keeps its own values, and model.safetensors has one worker's.")
 
     def compare(self) -> None:
         """Takes this worker's share of the cores, and the first worker's buffers and frozen parameters."""
@@ -43,12 +59,15 @@ class StartComparison:
             if each.get("dealt", False) != own["dealt"]:
                 why = "give all machines the same script" if "dealt" in each else "stop the run, upgrade all machines, and type the same commands"
                 raise UsageError(f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: {why}')
+        if self._connection.sharing.split == "own" and not self._is_site and worker == min(workers):
+            self._connection.tell({"remark": 'With data="own" in the script, the sites weigh by their rows, and keep their output and seeds.'})
         _share_cores(sum(each["machine"] == own["machine"] for each in workers.values()))
         if workers[min(workers)]["buffers"] == own["buffers"]:
             return
         for other in sorted(workers.keys() - {worker}):
             start = self._peers.fetch(other, "digests", self._digests)
             if start:
+                self._check_uncopied(start["digests"])
                 self._buffers.load_initial(start["values"], start["digests"], self._digests, f"worker {worker}")
                 return
         self._connection.warn(f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none.")

@@ -11,6 +11,39 @@ from typing import Any
 
 import numpy as np
 
+TWISTER_WORDS, TWISTER_START = 624, 24
+"""The state of a Mersenne Twister in words of 32 bits. In torch's bytes these words begin at this offset, and take 64 bits each."""
+
+
+class Secret(int):
+    """A site's seed of 256 bits. An address that begins with it sets a generator's whole state, since anyone could try all 32-bit seeds."""
+
+    @classmethod
+    def of(cls, *address: object) -> Secret:
+        return cls.from_bytes(hashlib.blake2b(repr(address).encode(), digest_size=32).digest(), "little")
+
+
+def _seed(*address: object) -> int:
+    return Secret.of(*address) if address and isinstance(address[0], Secret) else seed_of(*address)
+
+
+def _seed_one(generator: Any, seed: int) -> None:
+    """generator: also the module `random` or `np.random`."""
+    if isinstance(generator, np.random.Generator):
+        generator.bit_generator.state = type(generator.bit_generator)(int(seed)).state
+    elif hasattr(generator, "manual_seed"):
+        generator.manual_seed(seed % 2**64)
+        if isinstance(seed, Secret) and generator.device.type == "cpu":  # There torch uses only 32 bits of a seed.
+            state = generator.get_state()
+            state.numpy()[TWISTER_START:].view(np.uint64)[:TWISTER_WORDS] = _words(seed)
+            generator.set_state(state)
+    else:
+        generator.seed(_words(seed) if isinstance(seed, Secret) and hasattr(generator, "get_state") else int(seed))
+
+
+def _words(seed: int) -> np.ndarray:
+    return np.frombuffer(hashlib.shake_256(repr(seed).encode()).digest(4 * TWISTER_WORDS), "<u4")
+
 
 def seed_of(*address: object) -> int:
     """A 32-bit seed that depends only on the arguments."""
@@ -19,10 +52,10 @@ def seed_of(*address: object) -> int:
 
 def seed_all(*address: object) -> None:
     """Seeds the global generators, those of accelerators included."""
-    seed = seed_of(*address)
+    seed = _seed(*address)
     _seed_cpu(seed)
     if "torch" in sys.modules:
-        _accelerators().seed_generators(seed)
+        _accelerators().seed_generators(seed % 2**64)
 
 
 def _accelerators() -> Any:
@@ -33,10 +66,10 @@ def _accelerators() -> Any:
 
 
 def _seed_cpu(seed: int) -> None:
-    random.seed(seed)
-    np.random.seed(seed)
+    _seed_one(random, seed)
+    _seed_one(np.random, seed)
     if "torch" in sys.modules:
-        sys.modules["torch"].default_generator.manual_seed(seed)
+        _seed_one(sys.modules["torch"].default_generator, seed)
 
 
 def states(accelerators: bool = True) -> tuple[Any, ...]:
@@ -75,11 +108,7 @@ def generators_of(*owners: object) -> list[Any]:
 def seed_each(generators: Sequence[Any], *address: object) -> None:
     """Seeds generators that `generators_of` found."""
     for number, generator in enumerate(generators):
-        seed = seed_of(*address, number)
-        if isinstance(generator, np.random.Generator):
-            generator.bit_generator.state = type(generator.bit_generator)(seed).state
-        else:
-            (generator.manual_seed if hasattr(generator, "manual_seed") else generator.seed)(seed)
+        _seed_one(generator, _seed(*address, number))
 
 
 def _state(generator: Any) -> Any:
@@ -105,7 +134,7 @@ class RandomStream:
         if accelerators:
             seed_all(*address)
         else:
-            _seed_cpu(seed_of(*address))
+            _seed_cpu(_seed(*address))
         seed_each(generators, *address)
         self._swap()
 

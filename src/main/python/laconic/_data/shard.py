@@ -13,6 +13,7 @@ from typing import Any, Callable, NamedTuple
 from weakref import WeakKeyDictionary
 
 import numpy as np
+import torch
 from torch.utils.data import (
     BatchSampler,
     DataLoader,
@@ -22,7 +23,7 @@ from torch.utils.data import (
     SequentialSampler,
 )
 
-from laconic._data.generators import RandomStream, generators_of, seed_each, seed_of
+from laconic._data.generators import RandomStream, Secret, generators_of, seed_each, seed_of
 from laconic._data.labels import labels
 from laconic._data.rows import Rows, generator
 from laconic.errors import UsageError
@@ -121,7 +122,10 @@ class Shard:
     def __init__(self, loader: Any, inner: DataLoader[Any] | None, sharing: Sharing) -> None:
         """inner: the DataLoader that `loader` is or wraps."""
         self.loader, self.inner, self.sharing = loader, inner, sharing
-        owners = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
+        owners: list[Any] = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
+        if isinstance(sharing.seed, Secret) and owners and type(owners[-1]) is RandomSampler and owners[-1].generator is None:
+            owners[-1].generator = torch.Generator()  # Else it would make one from 32 bits.
+            seed_each([owners[-1].generator], sharing.seed)
         self._generators = generators_of(*owners)
         self.pick: Callable[[Iterator[Any], int], Iterator[Any]] | None = None  # as `Deal.pick`, with `pace="own"`
         self.repeats: int | None = 1
@@ -274,6 +278,8 @@ class Sampled(Shard):
         rows = _row_sampler(self.inner)
         if self.repeats and _is_seedable(rows):  # The sampler's epoch count restarts in a new process.
             rows.initial_seed = seed_of(*address) - rows.epoch
+        elif isinstance(self.sharing.seed, Secret) and isinstance(rows, DistributedSampler):
+            rows.seed = seed_of(self.sharing.seed)
         return self._turns(self.common(sampler, address))
 
     def _skips_unloaded(self, exactly: bool) -> bool:

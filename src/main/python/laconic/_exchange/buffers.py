@@ -21,6 +21,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange import packing, sharded
 from laconic._exchange.changes import Changes
+from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror
 from laconic._exchange.packing import STATISTICS
 from laconic.errors import UsageError
@@ -33,10 +34,16 @@ class Buffers:
     """The model's buffers and frozen parameters, its mirrors, and parameters outside the model that an optimizer holds."""
 
     def __init__(
-        self, model: torch.nn.Module, exchanged: Iterable[torch.Tensor], outside: Mapping[str, torch.Tensor], mirrors: dict[str, Mirror]
+        self,
+        model: torch.nn.Module,
+        exchanged: Iterable[torch.Tensor],
+        outside: Mapping[str, torch.Tensor],
+        mirrors: dict[str, Mirror],
+        local: LocalTensors | None = None,
     ) -> None:
         """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more later."""
         self.outside, self.mirrors = dict(outside), mirrors
+        self.local = local or LocalTensors(model)  # These are left out.
         self.following: set[int] = set()  # the ids of parameters that require a gradient, and that no optimizer moves
         self.stepped: set[int] = set()  # the ids of parameters whose optimizer has taken a step
         self.changed: list[str] = []
@@ -63,7 +70,7 @@ class Buffers:
         """A buffer may appear during the training, as a mask of pruning does."""
         self.reshard()
         self._places, self._mirror_of = {name: (self.outside, name) for name in self.outside}, {}
-        seen = set(map(id, [*self._exchanged, *self.outside.values()]))
+        seen = set(map(id, [*self._exchanged, *self.outside.values()])) | self.local.ids()
         for root, owner in {"": self._model, **self.mirrors}.items():
             for name, container, key in _places(owner, f"{root}/" if root else ""):
                 tensor = container[key]

@@ -30,6 +30,7 @@ from laconic._data.shard import Sharing
 from laconic._data.site_options import SiteOptions
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
+from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
 from laconic._pace.averages import Averages
@@ -40,7 +41,7 @@ from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
 from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
-from laconic._recovery import moments
+from laconic._recovery import moments, site_state
 from laconic._recovery.accidents import Accidents
 from laconic._recovery.recovery import Recovery
 from laconic._recovery.soundness import Soundness
@@ -158,6 +159,7 @@ class Loop:
 
     def take_own_data(self, site: SiteOptions) -> None:
         """As `take_own_pace`."""
+        self.connection.tell({"own_data": True})  # From now on the JVM keeps the script's output and errors at this site.
         if self.sharing.split not in ("shuffled", "own"):
             self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
         self.sites = Sites(site, self.connection, self.peers)
@@ -205,19 +207,20 @@ class Loop:
         """Finds the exchanged parameters, and all other tensors that may change. Returns the mirrors that the script has not named."""
         found, is_shared = optimizers.in_process(), self.sharing.split != "own"  # With its own data a worker may have models of its own.
         held = {id(p) for optimizer in found[0] for p in optimizers.parameters(optimizer)}
-        self.trained = self.script_model.trained(held)
+        self.local = LocalTensors(self.model, self.sites.options.local if self.sites else ())
+        self.trained = self.script_model.trained(held, self.local)
         self._ranges = Ranges(self.trained, self.connection.begin["vectors"], self.channel.send, self.connection.receive)
         self.exchange = Exchange(self.trained, self._ranges.common)
         self.exchange.copies.find_at_start(found[0])
         self.objects.find(self.model, caller, found, list(self.exchange.copies.masters.values()))
         mirrors = Mirrors(self.script_model.modules, held)
-        self.mirrors.update(mirrors.among(self.objects.named))
+        self.mirrors.update(mirrors.among({} if self.sites else self.objects.named))
         modules = {name: each for name, each in optimizers.variables(caller, {}) if is_shared and issubclass(type(each), torch.nn.Module)}
         unnamed = {name: each for name, each in modules.items() if name not in self.mirrors and mirrors.is_mirror(each)}
         self.mirrors.update(unnamed)
         self.averages = Averages(mirrors)
         self.averages.find([*self.objects.named.values(), *self.script_model.modules, *unnamed.values()])
-        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors)
+        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors, self.local)
         self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
         self._buffers.share = self.sites.share if self.sites else None
         return list(unnamed)
@@ -239,7 +242,12 @@ class Loop:
         self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
-        self._start = StartComparison(connection, peers, buffers)
+        if self.sites:
+            self.common.site = self.sites.own_name
+            self.recovery.kept = site_state.own_objects(self.objects, has_trainer=self.interface == "laconic.prepare")
+        elif self.sharing.split == "own":
+            self.recovery.kept = site_state.own_modules(self.objects) or None
+        self._start = StartComparison(connection, peers, buffers, self.sites is not None)
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])

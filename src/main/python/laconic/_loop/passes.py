@@ -215,7 +215,7 @@ class Passes:
         self.has_common_seed = True
 
     def seed_own(self, *address: object) -> None:
-        generators.seed_all(*address, self._loop.sharing.rank)
+        generators.seed_all(*address, self._loop.sharing.rank, *self._loop.recovery.salt)
         self.has_common_seed = False
 
     def describe(self, steps: str, end: str) -> None:

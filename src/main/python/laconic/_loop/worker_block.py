@@ -87,7 +87,7 @@ class WorkerBlock(Block):
         if self._loop.pace:
             for warning in own_counts.warnings(files):
                 self._loop.warn(warning)
-            if not self._shards:
+            if not self._shards and not self._loop.sites:
                 self._loop.first_steps.watch_batches(any(".compile" in source.names_used(file) for file in files))
         return super().__enter__()
 

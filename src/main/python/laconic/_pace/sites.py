@@ -32,6 +32,9 @@ class Sites:
     def name(self, index: int) -> str:
         return str(self.roster[index]["name"] or f"site {index}")
 
+    def own_name(self) -> str:
+        return self.options.site or f"site {self._connection.sharing.worker if self.index is None else self.index}"
+
     def share(self) -> int:
         """This site's steps in a pass; 1 while the site is not known."""
         return _counts(self.roster)[self.index] if self.roster and self.index is not None else 1
@@ -78,6 +81,8 @@ class Sites:
         if not fitting:
             known = "; ".join(map(_described, self.roster))
             raise UsageError(f"this machine ({_described(mine)}) is none of the run's sites ({known}): set that back, or begin a new run")
+        if self.index is not None and self.index not in fitting:
+            raise UsageError("this site has found another site's saved state: give each site its name with site=, or its own LACONIC_STATE")
         taken = self._peers.of_others("site", None, wait=False) if len(fitting) > 1 else []
         return min(fitting, key=lambda each: ([each] in taken, each != self.index, each != self._connection.sharing.worker))
 

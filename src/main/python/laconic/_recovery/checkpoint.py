@@ -7,6 +7,7 @@ import glob
 import os
 import pickle
 import shutil
+import sys
 import threading
 import time
 from collections.abc import Sequence
@@ -32,7 +33,7 @@ SavedState = dict[str, Any]
 """The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
 and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
 `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and `pace` that of `OwnPace`.
-`loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`.
+`loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`. A site also saves its `local` tensors, and its number as a `worker`.
 With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Level`, and beside a checkpoint
 the worker's own `model`.
 """
@@ -85,6 +86,7 @@ class StateFiles:
         self._seconds = 0.0  # the duration of the last periodic save
         self._completing: threading.Thread | None = None
         self.may_overlap = False
+        self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
@@ -99,7 +101,7 @@ class StateFiles:
                 os.remove(later)
         found = self._newest_of(self._path, round, devices)
         for other in self._other_workers():
-            if found and found["round"] == round:
+            if found and (found["round"] == round or self.is_private):
                 break
             with suppress(FileNotFoundError):  # Its worker shares this folder, and has just replaced the file.
                 state = self._newest_of(other, round, devices)
@@ -226,7 +228,11 @@ class StateFiles:
         with suppress(OSError):
             os.remove(f"{self._path}.new")
         if not self._is_failing:
-            self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {_cause(error)}. Each later save tries again.")
+            why: object = _cause(error)
+            if self.is_private and not isinstance(why, OSError):
+                print(f"The state cannot be saved: {why}", file=sys.stderr)
+                why = "its output has the error"
+            self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {why}. Each later save tries again.")
         self._is_failing = True
 
 

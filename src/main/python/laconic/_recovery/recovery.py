@@ -24,7 +24,7 @@ from laconic._pace import earlier_pace
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._pace.sites import Sites
-from laconic._recovery import checkpoint, moments
+from laconic._recovery import checkpoint, moments, site_identity, site_state
 from laconic._recovery.checkpoint import SavedState, StateFiles
 from laconic._recovery.pass_ends import PassEnds
 from laconic._recovery.resumption import Resumption
@@ -81,6 +81,8 @@ class Recovery:
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step
         self.pace: OwnPace | None = None
         self.sites: Sites | None = None
+        self.kept: list[str] | None = None  # if not None, these objects and all moments stay with this worker
+        self.salt: tuple[int, ...] = ()  # makes a site's noise new in each process: equal noise in two updates would cancel
         self.multiples, self._pass_ends = Multiples(), PassEnds()
         self._older: SavedState | None = None  # this worker's state of another round, while it looks for a better one
         peers.topics.update(moments=self._state_for_peer, older=self._older_for_peer)
@@ -128,6 +130,8 @@ class Recovery:
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
+            "local": buffers.local.saved(),
+            "worker": self._connection.sharing.worker,
             "frozen_norms": buffers.has_frozen_statistics,
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
             "averaging": self._meetings.is_averaging,
@@ -229,6 +233,8 @@ class Recovery:
         if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._has_current_state() or resuming):
             return {"left": True} if self._state.is_in(Phase.LEFT) else None
         saved: SavedState = {**(self.resumption.restored if resuming else self._current()), **checkpoint.WITHOUT_RANK}
+        if self.kept is not None:
+            return site_state.for_peer(saved, self.kept)
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
@@ -241,7 +247,7 @@ class Recovery:
 
     def moments_for_peer(self, request: bytes) -> bytes:
         """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
-        if not self._has_current_state() or self._state.is_in(Phase.LEFT) or self._copies or self._objects.sharded:
+        if not self._has_current_state() or self._state.is_in(Phase.LEFT) or self._copies or self._objects.sharded or self.kept is not None:
             return b""
         return moments.answer(self._objects.optimizers, request) if _device.allow_threads(self._peers.devices) else b""
 
@@ -259,7 +265,7 @@ class Recovery:
                 self._files.wait()
                 return {"restart": True}
         else:
-            self._use_folder(request.get("folder"))
+            self._use_folder(request.get("folder"), has_begun=True)
             own = self._files.newest(round, self._peers.devices)
             self._read, is_recent = (round, own), bool(own and moments.are_recent(own["round"], round, own.get("fragments", 1)))
         self._prepared = (own["states"], "its own") if own and is_recent else None
@@ -269,7 +275,7 @@ class Recovery:
 
     def _copy_moments(self, stale: SavedState | None) -> None:
         optimizers = self._objects.optimizers
-        for peer in () if self._objects.sharded else self._peers.others:
+        for peer in () if self._objects.sharded or self.kept is not None else self._peers.others:
             old = stale["states"] if stale else object_states.states_of(optimizers)
             if copied := moments.copy(partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress):
                 self._prepared = copied, f"worker {peer}'s"
@@ -282,12 +288,26 @@ class Recovery:
         if self.why_no_return and round > self._connection.first_round:
             raise UsageError(f"worker {self._connection.sharing.worker} cannot continue the run in round {round}: {self.why_no_return}")
 
-    def _use_folder(self, folder: str | None) -> None:
+    def _use_folder(self, folder: str | None, has_begun: bool) -> None:
         worker, warn = self._connection.sharing.worker, self._connection.warn
         if folder and os.access(folder, os.W_OK):
-            self._files = StateFiles(os.path.join(folder, f"worker-{worker}.state"), warn, self._is_sharded, any_rank=True)
-        elif folder:
-            warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
+            path = os.path.join(folder, f"worker-{self._identify(folder, has_begun)}.state")
+            self._files = StateFiles(path, warn, self._is_sharded, any_rank=not self.sites)
+        else:
+            self._identify(os.path.dirname(os.environ.get("LACONIC_LOOP_STATE", "")), may_have_moved=False)
+            if folder:
+                warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
+        self._files.is_private = self.kept is not None
+
+    def _identify(self, folder: str, may_have_moved: bool) -> int:
+        """Gives a site its secret seed. Returns the number of this worker's files."""
+        connection, worker = self._connection, self._connection.sharing.worker
+        if not self.sites or not self._peers.others:
+            return worker
+        name = self.sites.options.site
+        identity = group.current.from_leader(lambda: site_identity.find(folder, name, worker, may_have_moved))
+        connection.sharing, self.salt = connection.sharing._replace(seed=identity.secret), (site_identity.new_secret(connection.round),)
+        return identity.number
 
     def join(self, returning: bool, folder: str | None, compare_start: Callable[[], None]) -> None:
         """Restores the state for this process's first round.
@@ -297,17 +317,21 @@ class Recovery:
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
         self._check_return(round)
-        self._use_folder(folder)
+        self._use_folder(folder, has_begun=round > connection.first_round)
         self._files.may_overlap = rounds.delay == AUTO
         if self._read:  # A large save right after the return would stop the others.
             self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
-        generators.seed_all(connection.sharing.seed, connection.sharing.rank, round)
+        generators.seed_all(connection.sharing.seed, connection.sharing.rank, round, *self.salt)
         if self._read and self._read[0] <= round:  # Else the run has returned to a checkpoint since.
             own = self._read[1]
         else:
             own = self._files.newest(round, self._peers.devices) if round > connection.first_round else None
         if self.sites and own:
             self.sites.index = own.get("site")
+        if self.salt and own:
+            own = {**own, **checkpoint.WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
+        if (self.kept or self._buffers.local.patterns) and not own and round > connection.first_round and (returning or not connection.sampled):
+            connection.warn(f"Worker {worker} has no saved state, so its local tensors and its own part of state= begin anew.")
         exact = round == connection.first_round or bool(own and own["round"] == round) or connection.sampled and not returning
         if own and exact:
             self._restore(own)
@@ -316,7 +340,7 @@ class Recovery:
         recent = own["states"] if own and moments.are_recent(own["round"], round, own.get("fragments", 1)) else None
         if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
             self._copy_moments(own)
-        if not exact and not self._copy_peer(recent, lambda _: True) and (own or not self._copy_peer(None, lambda _: True, "older")):
+        if not exact and not self._copy_peer(recent, lambda _: True, own) and (own or not self._copy_peer(None, lambda _: True, topic="older")):
             self._state.on_missed_rounds()
             if own:
                 self._restore(own)
@@ -363,10 +387,10 @@ class Recovery:
             self.skipped += self._position.step - step
         return is_due and self._state.target is not None
 
-    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool], topic: str = "moments") -> bool:
+    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool], stored: SavedState | None = None, topic: str = "moments") -> bool:
         """Restores another worker's state. Returns whether one had a state, or the others have finished.
 
-        own: this worker's states, if their optimizer moments are recent enough to keep.
+        own: this worker's states, if their optimizer moments are recent enough to keep. stored: a new process's own saved state.
         """
         connection, rounds = self._connection, self._rounds
         worker, finished = connection.sharing.worker, False
@@ -381,9 +405,11 @@ class Recovery:
                 return True
             for name in saved.get("without_moments", ()):
                 saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
+            if self.kept is not None:
+                saved = site_state.completed(saved, stored or self._own_part(), self.kept)
             self._restore(saved)
             self._meetings.restored_step = self._position.step
-            self._announce(saved["round"], peer, whose if "without_moments" in saved else "that worker's")
+            self._announce(saved["round"], peer, whose if "without_moments" in saved or self.kept is not None else "that worker's")
             # The peer has replied at the end of its round. Until that round this worker sends no change.
             while connection.round < saved["round"] <= connection.round + connection.sharing.workers and not connection.ended:
                 rounds.exchange_now()
@@ -391,9 +417,19 @@ class Recovery:
             rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken
             return True
         if finished:
+            if stored and self.kept is not None:
+                self._buffers.local.restore(stored.get("local", {}))
+                object_states.load({name: self._objects.named[name] for name in self.kept}, stored["states"])
             connection.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
             self._meetings.leave()
         return finished
+
+    def _own_part(self) -> SavedState:
+        """What `site_state.completed` needs of the script's present objects. Moments that a group has divided begin anew."""
+        objects = self._objects
+        own = {**({} if objects.sharded else objects.optimizers), **{name: objects.named[name] for name in self.kept or ()}}
+        copies = self._copies.saved(objects.optimizers) if self._copies else None
+        return {"states": object_states.states_of(own), "copies": copies, "requires_grad": [p.requires_grad for p in objects.tensors]}
 
     def _announce(self, round: int, peer: int, whose: str) -> None:
         """A worker that was prepared without any state of its own is a late machine, which is no reason for a warning."""
@@ -428,6 +464,7 @@ class Recovery:
         self._objects.newest_first = saved.get("newest_first", False)
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
+        self._buffers.local.restore(saved.get("local", {}))
         self._buffers.restore(saved.get("buffers", {}))
         self.norms.restore(saved.get("frozen_norms", False))
         self.resumption.load()

@@ -51,6 +51,7 @@ class Soundness:
         for name, optimizer in self._objects.optimizers.items():
             self._heal_moments(optimizer, saved.get("states", {}).get(name, {}).get("state", {}), name in self._eager)
         self._exchange.copies.reset()
+        self._buffers.local.heal(saved.get("local", {}))
         for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
             mean.copy_(torch.where(mean.isfinite(), mean, p.to(mean)))
         for name, tensor in self._buffers.values(self._buffers.changed).items():

@@ -11,7 +11,7 @@ import torch
 from laconic import _device, tensorfile
 from laconic._channel import group
 from laconic._data.generators import preserving_generators
-from laconic._exchange import model_file, packing, sharded
+from laconic._exchange import local_tensors, model_file, packing, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._rounds.connection import Connection, Request
@@ -33,6 +33,7 @@ class CommonModel:
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
         self._model, self._buffers, self._evaluate = model, buffers, evaluate
         self.evaluating = False
+        self.site: Callable[[], str] = str  # gives this site's name
         self.final_weights: Weights | None = None  # replaces the common weights at the end, as a trainer's EMA does
         self._final: tuple[list[torch.Tensor], Request] | None = None
 
@@ -56,13 +57,22 @@ class CommonModel:
     def export(self, request: Request) -> None:
         """Needs only the leader, because the followers are gone after an error."""
         self._buffers.reshard()
-        group.current.on_leader(lambda: self._export(request))
+        group.current.on_leader(lambda: self._export(request, request["path"], with_local=False))
 
-    def _export(self, request: Request) -> None:
+    def _export(self, request: Request, path: str, with_local: bool) -> None:
         with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
-            trained = set(map(id, [*self._exchange.trained.parameters, *changed]))
+            trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
             weights = {**common, **(self.final_weights and self.final_weights() or {})}
-            tensorfile.write(request["path"], *model_file.arrays(self._model, trained, weights))
+            arrays, types, metadata = model_file.arrays(self._model, trained, weights)
+            tensorfile.write(path, arrays if with_local else self._buffers.local.without(arrays), types, metadata)
+
+    def _export_for_site(self, request: Request) -> None:
+        try:
+            path = local_tensors.site_file(self.site())
+            self._export(request, path, with_local=True)
+            print(f"This site's model, with its local tensors, is in {path}")
+        except OSError as error:
+            self._connection.warn(f"The model file of {self.site()} cannot be written: {error.strerror}. LACONIC_SITE_MODELS can name another folder.")
 
     @contextmanager
     def _common_weights(self) -> Iterator[dict[str, torch.Tensor]]:
@@ -80,6 +90,9 @@ class CommonModel:
         connection, exchange = self._connection, self._exchange
         if connection.state.failed:
             return
+        if self._buffers.local.patterns:
+            self._buffers.reshard()
+            group.current.from_leader(lambda: self._export_for_site(request))
         residual_check = self._rounds.residual_check
         with exchange.copies.following(exchange.trained.whole):
             exchange.load(residual_check.see_final if residual_check else None)

@@ -141,7 +141,7 @@ class Connection:
             self.next_round()  # An error is a reply, so it needs a request.
         self.state.on("report error")
         if not has_started or not self.channel.is_child:
-            self.channel.send({"error": describe_error(error)})
+            self.channel.send({"error": describe_error(error), **({"refused": True} if isinstance(error, UsageError) else {})})
             self.state.on("end")
             raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
         self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})

@@ -11,6 +11,7 @@ from torch.optim.swa_utils import AveragedModel
 
 from laconic._channel import group
 from laconic._exchange import model_file, sharded
+from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.trained_parameters import TrainedParameters
 from laconic.errors import UsageError
@@ -49,15 +50,20 @@ class ScriptModel:
                 " model in DistributedDataParallel or fully_shard"
             )
 
-    def trained(self, held: Container[int]) -> TrainedParameters:
+    def trained(self, held: Container[int], local: LocalTensors) -> TrainedParameters:
         """The parameters that require a gradient, without a module that mirrors another one and has no optimizer, such as an EMA.
 
         held: the ids of the parameters that optimizers hold.
         """
-        everything, mirrors = TrainedParameters(self.module), Mirrors(self.modules, held)
+        if local.patterns and {id(p) for p in self.module.parameters() if p.requires_grad} <= local.ids():
+            raise UsageError("local= names all trained parameters, so the sites would share nothing: name fewer")
+        everything, mirrors = TrainedParameters(self.module, local.ids()), Mirrors(self.modules, held)
+        for each in filter(mirrors.is_mirror, self.modules):
+            local.check_mirror(each)
         if os.environ.get("LACONIC_DIMENSION") == str(everything.size):  # A run of release 024cb729 has the mirror in its vector.
             return everything
-        return TrainedParameters(self.module, {id(p) for each in self.modules if mirrors.is_mirror(each) for p in each.parameters()} - mirrors.own)
+        following = {id(p) for each in self.modules if mirrors.is_mirror(each) for p in each.parameters()} - mirrors.own
+        return TrainedParameters(self.module, following | local.ids())
 
 
 def modules_of(given: Any) -> list[torch.nn.Module]:

@@ -30,7 +30,7 @@ class BestCheckpoint:
         self._folder = group.current.on_leader(lambda: tempfile.TemporaryDirectory(prefix="laconic-"))
         self.path: str = group.current.from_leader(lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt"))
         self.step: int | None = None  # the step of the copy
-        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else self.read())
+        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else owner.loop.local.without(self.read()))
 
     def keep(self, step: int, content: Callable[[], Any]) -> None:
         self.step = step

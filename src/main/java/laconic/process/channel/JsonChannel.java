@@ -76,8 +76,10 @@ public final class JsonChannel implements Closeable {
                     channel.close();
                     source.end(false);
                 }
-                throw new ProcessException(
-                        source + ": " + answer.fields.get("error").textValue(), source.output(), code);
+                String error = answer.fields.get("error").textValue();
+                boolean isRefusal = code == ScriptExit.REFUSED || answer.fields.has("refused");
+                String text = isRefusal ? error : source.shareable(error);
+                throw new ProcessException(source + ": " + text, source.output(), code);
             }
             return answer;
         } catch (IOException e) { // as when it was killed between two requests
@@ -134,6 +136,9 @@ public final class JsonChannel implements Closeable {
         }
         timeout.recordReplyTime(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos));
         JsonNode fields = JSON.readTree(line.toByteArray());
+        if (fields.path("own_data").isBoolean()) {
+            source.onOwnData(fields.get("own_data").booleanValue());
+        }
         byte[] bytes = new byte[announcedBytes(fields.path("bytes"))];
         for (int at = 0; at < bytes.length; ) {
             int count = Math.min(fillBuffer().remaining(), bytes.length - at);

@@ -37,7 +37,22 @@ public interface ProcessSource {
         return 0;
     }
 
-    /** The last lines that the process printed. */
+    /** The script has said whether it has {@code data="own"}. */
+    default void onOwnData(boolean hasOwnData) {
+        // The user of an attached process has its output.
+    }
+
+    /** Whether the script's output and the texts of its errors must stay on this machine. */
+    default boolean isPrivate() {
+        return false;
+    }
+
+    /** What other machines may learn of the script's error. */
+    default String shareable(String error) {
+        return error;
+    }
+
+    /** The last lines that the process printed; empty if they are private. */
     List<String> output();
 
     /** Makes the process exit after its channel was closed. Returns whether it has exited. */

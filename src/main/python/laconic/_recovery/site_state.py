@@ -1,0 +1,61 @@
+"""Divides a saved state into what a site keeps, and what a returning site takes from a peer: the position, the rates and the schedules."""
+
+from __future__ import annotations
+
+from collections.abc import Container
+from typing import Any
+
+import torch
+from torch.optim import Optimizer
+
+from laconic._recovery.checkpoint import SavedState
+from laconic._script.saved_objects import SavedObjects
+
+KEPT: SavedState = {"local": {}, "copies": None}
+"""The entries that a site keeps besides its moments and objects, with the values that a peer gets."""
+
+OF_GROUP = "params", "param_names"
+
+
+def own_objects(objects: SavedObjects, has_trainer: bool) -> list[str]:
+    """With `data="own"`: all of `state=` but optimizers and schedules."""
+    named = {name: each for name, each in objects.named.items() if not (has_trainer and name == "trainer")}
+    return [name for name, each in named.items() if not isinstance(each, Optimizer) and not _is_schedule(each)]
+
+
+def _is_schedule(value: Any) -> bool:
+    return any(kind.__name__.endswith(("Scheduler", "ReduceLROnPlateau")) for kind in type(value).__mro__)
+
+
+def own_modules(objects: SavedObjects) -> list[str]:
+    """With `problem.split = own`: the modules of `state=` that a worker trains for itself."""
+    outside = set(map(id, objects.outside.values()))
+    return [name for name, each in objects.named.items() if isinstance(each, torch.nn.Module) and outside & set(map(id, each.parameters()))]
+
+
+def for_peer(saved: SavedState, kept: Container[str]) -> SavedState:
+    """kept: the names of the objects that stay."""
+    states = {name: each for name, each in saved["states"].items() if name not in kept}
+    for name in states.keys() & saved.get("groups", {}).keys():
+        states[name] = {"state": {}, "param_groups": states[name]["param_groups"]}
+    if _has_log(states):
+        states["trainer"] = {**states["trainer"], "state": {**states["trainer"]["state"], "log_history": []}}
+    return {**saved, **KEPT, "states": states}
+
+
+def _has_log(states: dict[str, Any]) -> bool:
+    return "log_history" in states.get("trainer", {}).get("state", ())
+
+
+def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> SavedState:
+    """A peer's state with this site's part. The sites may have different numbers of local parameters."""
+    states = {**peers["states"], **{name: each for name, each in own["states"].items() if name in kept}}
+    for name in peers["groups"].keys() & own["states"].keys():
+        groups = states[name]["param_groups"]
+        for group, mine in zip(groups, own["states"][name]["param_groups"]):
+            group.update({key: mine[key] for key in OF_GROUP if key in mine})
+        states[name] = {**own["states"][name], "param_groups": groups}
+    if _has_log(states) and _has_log(own["states"]):
+        states["trainer"]["state"]["log_history"] = own["states"]["trainer"]["state"]["log_history"]
+    requires_grad = (peers if len(peers["requires_grad"]) == len(own["requires_grad"]) else own)["requires_grad"]
+    return {**peers, **{key: own.get(key, empty) for key, empty in KEPT.items()}, "states": states, "requires_grad": requires_grad}
