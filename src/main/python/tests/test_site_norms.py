@@ -40,6 +40,10 @@ def test_the_statistics_are_those_of_the_pooled_rows(new_run):
     assert run.values("final") == [[POOLED]] * 2 and run.model["0.running_var"] == POOLED[1]
 
 
+def test_local_statistics_stay(new_run):
+    assert sites(new_run, 'local=["*.running_*"]').train().finish().values("final") == [[each] for each in OWN]
+
+
 @pytest.mark.parametrize("settings", [{}, {"delay": -1, "fragments": 2}])
 def test_frozen_statistics_are_pooled_and_survive_a_stop(new_run, settings):
     run = sites(new_run, line="run.freeze_norms(at=8)", **settings).train(8).stop()

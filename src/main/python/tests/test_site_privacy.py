@@ -81,6 +81,28 @@ def test_sites_that_swap_ranks_keep_their_state_and_order_and_draw_new_noise(new
         assert sorted(row for rows in {tuple(each[1]) for each in taken if each[0] <= 16} for row in rows) == list(range(32))
 
 
+def test_a_groups_processes_share_one_order_and_freeze_alike(new_run):
+    script = """
+        torch.distributed.init_process_group("gloo")
+        model = nn.parallel.DistributedDataParallel(toy.network())
+        optimizer = torch.optim.Adam(model.parameters())
+        with laconic.sync(model, optimizer, data="own", local=["1.*"]) as run:
+            run.freeze_norms(at=4)
+            for rows in run.shard(DataLoader(range(32), 2, shuffle=True)):
+                toy.loss(model, rows).backward()
+                toy.step(optimizer)
+                toy.record(rows=rows, mean=model.module[0][2].running_mean)
+    """
+    run = new_run(script, processes=2, forks_followers=True)
+    run.site_seed, run.dealer = "", SiteDealer()
+    run.start().train().finish()
+    for rank in range(2):
+        follower = [each for each in map(json.loads, (run.folder / f"follower-{rank}").read_text().splitlines()) if "rows" in each]
+        assert sorted(row for each in follower + run.records(rank, "rows") for row in each["rows"]) == list(range(32))
+        assert follower[-1]["mean"] == run.model["0.2.running_mean"].tolist()
+    assert len(list(run.folder.glob("site-models/*"))) == 2 and run.codes == {0: 0, 1: 0}
+
+
 @pytest.mark.parametrize(("local", "why"), [(["head.*"], '"head.*" in local= matches no'), (["1.*"], "differ in scale"), (["*"], "share nothing")])
 def test_wrong_patterns_are_refused(new_run, local, why):
     assert why in sites(new_run, local).start().train().errors[1]["error"]

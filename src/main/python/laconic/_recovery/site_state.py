@@ -24,7 +24,9 @@ def own_objects(objects: SavedObjects, has_trainer: bool) -> list[str]:
 
 
 def _is_schedule(value: Any) -> bool:
-    return any(kind.__name__.endswith(("Scheduler", "ReduceLROnPlateau")) for kind in type(value).__mro__)
+    """Those of timm and Opacus have base classes of their own, and Accelerate wraps one."""
+    is_named_so = any(kind.__name__.endswith(("Scheduler", "ReduceLROnPlateau")) for kind in type(value).__mro__)
+    return is_named_so and hasattr(getattr(value, "scheduler", value), "optimizer")
 
 
 def own_modules(objects: SavedObjects) -> list[str]:
@@ -49,7 +51,7 @@ def _has_log(states: dict[str, Any]) -> bool:
 
 def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> SavedState:
     """A peer's state with this site's part. The sites may have different numbers of local parameters."""
-    states = {**peers["states"], **{name: each for name, each in own["states"].items() if name in kept}}
+    states = {**own["states"], **{name: each for name, each in peers["states"].items() if name not in kept}}
     for name in peers["groups"].keys() & own["states"].keys():
         groups = states[name]["param_groups"]
         for group, mine in zip(groups, own["states"][name]["param_groups"]):
