@@ -41,6 +41,7 @@ final class ChildProcesses implements ProcessSource {
     private boolean killed;
     private Process process;
     private volatile boolean hasOwnData;
+    private boolean hasConnected;
 
     ChildProcesses(Script script) throws IOException {
         this.script = script;
@@ -160,6 +161,7 @@ final class ChildProcesses implements ProcessSource {
     @Override
     public void onOwnData(boolean said) {
         hasOwnData = said;
+        hasConnected = true;
     }
 
     /** A run that stores the output has all its workers on this machine. */
@@ -173,7 +175,10 @@ final class ChildProcesses implements ProcessSource {
         if (!isPrivate()) {
             return error;
         }
-        LOG.info("{} has failed: {}\n  its last output:\n    {}", this, error, String.join("\n    ", lastLines()));
+        if (!hasConnected) { // Later, ScriptOutput shows these lines.
+            lastLines().forEach(LOG::info);
+        }
+        LOG.info("{} has failed: {}", this, error);
         return "an error whose text stays at its site";
     }
 

@@ -20,6 +20,7 @@ final class ScriptOutput {
     private final ModelProcess process;
     private final int worker;
     private long forwarded;
+    private boolean hasNamedPlace;
 
     ScriptOutput(ModelProcess process, int worker) {
         this.process = process;
@@ -41,6 +42,11 @@ final class ScriptOutput {
 
     private void forward(String lines) throws IOException {
         if (process.source.isPrivate()) {
+            if (!hasNamedPlace) {
+                hasNamedPlace = true;
+                process.published.notices.add(
+                        new RunEvent.Output("Each site's output stays on its machine's terminal, and in its log.\n"));
+            }
             lines.lines().forEach(SITE::info);
             return;
         }
