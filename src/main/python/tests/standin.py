@@ -157,7 +157,7 @@ class Run:
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
-        self.x, self.dealer, self.tallies = None, Dealer(), {}
+        self.x, self.dealer, self.tallies, self.sites = None, Dealer(), {}, {}
         self.site_seed = "tests"
         self.speeds = [1] * workers
         self.groups = {}  # the processes of the workers that have another number than the run
@@ -318,6 +318,8 @@ class Run:
             self._values[rank, fields["publish"]] = json.loads(data)
         elif "tally" in fields:
             self.tallies[rank] = fields["tally"]
+        elif "site_note" in fields:
+            self.sites[rank] = fields["site_note"]
         elif "departed" in fields:
             self.departed.add(rank)
         elif "trained" in fields:

@@ -93,6 +93,11 @@ public interface Gradients extends NodeFuture {
         return false;
     }
 
+    /** Whether a worker of slices must keep its last checkpoint, and write no other. */
+    default boolean isCheckpointPinned() {
+        return false;
+    }
+
     /** The node writes a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 

@@ -13,6 +13,7 @@ public sealed interface RunEvent
                 RunEvent.Trouble,
                 LoopProgress,
                 Validation,
+                SiteTable,
                 Tally {
 
     /** The words for the user. Only code that prints or stores them calls this. */

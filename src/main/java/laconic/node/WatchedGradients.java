@@ -67,6 +67,11 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
+    public boolean isCheckpointPinned() {
+        return source.isCheckpointPinned();
+    }
+
+    @Override
     public void checkpointed() {
         source.checkpointed();
     }

@@ -133,6 +133,11 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
+    public boolean isCheckpointPinned() {
+        return processes.loop(worker).isPinned();
+    }
+
+    @Override
     public void checkpointed() {
         checkpointed = true;
     }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import laconic.loop.message.Note;
+import laconic.loop.message.SiteNote;
 import laconic.loop.message.TimeSpent.Figure;
 import laconic.loop.worker.BufferMean;
 import laconic.loop.worker.KeyedValues;
@@ -58,6 +59,7 @@ final class PublishedState {
 
     private volatile String earlyEnd;
     private volatile Tally tally;
+    volatile SiteNote site;
     volatile Runnable onDeparted = () -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
@@ -107,6 +109,8 @@ final class PublishedState {
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
         } else if (fields.has("tally")) {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
+        } else if (fields.has("site_note")) {
+            site = JSON.convertValue(fields.get("site_note"), SiteNote.class);
         } else if (fields.has("early")) {
             earlyEnd = fields.get("early").textValue();
         } else if (fields.has("understood")) {

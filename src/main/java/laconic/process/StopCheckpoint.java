@@ -48,6 +48,9 @@ final class StopCheckpoint {
     }
 
     private String writeNow(Node node, long timeoutNanos) {
+        if (checkpoints.isPinned()) {
+            return "the last checkpoint in which all sites took part stays, so the run repeats the steps since then";
+        }
         CompletableFuture<LoopCheckpoints.Kept> begun = checkpoints.begun();
         long age = System.nanoTime() - requestedNanos;
         // An old request is of an earlier stop, during which the first machine was killed.

@@ -25,6 +25,7 @@ import laconic.loop.message.LoopRequest.Buffers;
 import laconic.loop.message.Note;
 import laconic.loop.message.RemoteCalls;
 import laconic.loop.message.ScriptExit;
+import laconic.loop.message.SiteNote;
 import laconic.loop.message.TimeSpent;
 import laconic.loop.worker.Loop;
 import laconic.loop.worker.Peers;
@@ -195,13 +196,18 @@ public final class TrainingLoop implements Loop {
         return settings == null ? null : settings.folder();
     }
 
+    /** Whether the newest model may lack a site, so that the run keeps an earlier one. */
+    public boolean isPinned() {
+        return published.checkpoints.isPinned();
+    }
+
     private boolean writesCheckpoints() {
         return hasTrained() && folder() != null && settings.hasCheckpoints();
     }
 
     /** Asks all workers or peers for a checkpoint of one round, and waits for them. Gives up early if the rounds stand still. */
     public void requestCheckpoints() {
-        if (writesCheckpoints() && !published.away) {
+        if (writesCheckpoints() && !published.away && !isPinned()) {
             long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
             CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
             long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + 3 * roundNanos);
@@ -325,6 +331,11 @@ public final class TrainingLoop implements Loop {
     }
 
     @Override
+    public SiteNote site() {
+        return published.site;
+    }
+
+    @Override
     public String refusal() {
         // The refusal of a worker that returns must not end the run.
         return script.isRestarted ? null : script.errors.refusal();
@@ -363,6 +374,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public void onBoard(Note answered, Board board) {
+        published.checkpoints.pin(board.pin());
         if (answered.level() != null) {
             Note.Level it = board.slowest();
             Object slowest = it == null ? "" : List.of(it.round(), it.step(), it.taken());

@@ -30,6 +30,7 @@ import laconic.report.directory.MeanModel;
 import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
 import laconic.report.directory.Warning;
@@ -316,6 +317,10 @@ public final class Recorder implements Consumer<Report> {
         return models.best();
     }
 
+    public synchronized SiteSummary sites() {
+        return script.sites();
+    }
+
     /** The end that the hub reported; null where there is none. */
     public synchronized Report.Finished finished() {
         return finished;
@@ -419,8 +424,10 @@ public final class Recorder implements Consumer<Report> {
         }
         Row first = rows.get(0);
         Row end = rows.get(rows.size() - 1);
-        // The directory of --continue has no row of the start.
-        worse = first.round() == 0 && end.loss() > first.loss();
+        // The directory of --continue has no row of the start. With own data a row has only one site's loss.
+        worse = first.round() == 0
+                && end.loss() > first.loss()
+                && sites().entries().isEmpty();
         if (worse) {
             warnings.add(new Warning("The loss is higher than at the start: a smaller step may help."));
         }
@@ -480,15 +487,16 @@ public final class Recorder implements Consumer<Report> {
                 skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
         if (script.tally() != null && finished != null && finished.isDeserted()) {
             steps = StepCount.of(
-                    script.tally(),
-                    script.untrained(),
-                    setbacks.rowsTrained(),
-                    finished.cause() == Report.Finished.Cause.EARLY);
+                            script.tally(),
+                            script.untrained(),
+                            setbacks.rowsTrained(),
+                            finished.cause() == Report.Finished.Cause.EARLY)
+                    .without(script.sites());
             setbacks = setbacks.and(steps.shortfall());
         }
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
         setbacks = setbacks.withBatches(script.troubles());
-        if (!absent.isEmpty()) {
+        if (!absent.isEmpty() && (!isDealt || sites().entries().isEmpty())) { // Else the hub has named the sites.
             warnings.add(Warning.absent(trial, absent, isDealt));
         }
     }

@@ -14,11 +14,13 @@ import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.RunEvent;
+import laconic.node.SiteTable;
 import laconic.node.StoredText;
 import laconic.node.Tally;
 import laconic.node.Validation;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.ValidationCsv;
 import laconic.report.directory.Warning;
@@ -41,6 +43,7 @@ final class ScriptRecord {
     private String refusal;
     private Tally tally;
     private RunEvent.Untrained untrained = new RunEvent.Untrained(0, 0);
+    private SiteSummary sites = new SiteSummary(List.of());
     private int exitCode;
     private boolean progressBegun;
 
@@ -61,6 +64,8 @@ final class ScriptRecord {
         RunEvent event = report.event();
         if (event instanceof Validation validation) {
             validations.add(report.worker(), validation);
+        } else if (event instanceof SiteTable table) {
+            sites = SiteSummary.of(table);
         } else if (event instanceof Tally ofAll) {
             tally = ofAll;
         } else if (event instanceof RunEvent.Untrained counted) {
@@ -119,6 +124,10 @@ final class ScriptRecord {
         return tally;
     }
 
+    SiteSummary sites() {
+        return sites;
+    }
+
     RunEvent.Untrained untrained() {
         return untrained;
     }
@@ -148,6 +157,7 @@ final class ScriptRecord {
                             .mapToObj(worker -> Math.round(1000 * shares.getOrDefault(worker, 0.0)) / 1000.0)
                             .toList());
         }
+        summary.put(SiteSummary.FIELD, sites.entries());
         validations.addTo(summary);
         if (understood != null) {
             summary.put("script", understood);

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import laconic.node.RunEvent;
 import laconic.node.Tally;
+import laconic.report.directory.SiteSummary;
 
 /**
  * Compares the steps that a script has asked for with those that have reached the model.
@@ -35,6 +36,18 @@ record StepCount(long asked, long trained, List<String> causes) {
                 tally.asked(),
                 Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - bad - spoiled),
                 causes);
+    }
+
+    /** This count without the steps of absent sites. */
+    StepCount without(SiteSummary sites) {
+        List<String> all = new ArrayList<>(causes);
+        long left = trained;
+        for (SiteSummary.Entry site : sites.entries()) {
+            long skipped = site.skipped() == null ? 0 : site.skipped();
+            add(all, skipped, "skipped while " + site.name() + " was absent");
+            left -= skipped;
+        }
+        return new StepCount(asked, Math.max(0, left), all);
     }
 
     private static void add(List<String> causes, long steps, String why) {

@@ -5,7 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, TypeVar
+from typing import TYPE_CHECKING, Any, SupportsFloat, TypeVar
 
 from laconic._data.sized_iterable import SizedIterable
 from laconic._pace.multiples import Multiples
@@ -115,6 +115,10 @@ class Block:
 
     def _is_alone(self) -> bool:
         return True
+
+    def mean(self, value: SupportsFloat) -> float:
+        """The mean of all workers' values, for a common decision. It includes `average`. With `data="own"` the sites weigh by their rows."""
+        return float(value)
 
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
         from laconic._script.optimizers import hook_steps

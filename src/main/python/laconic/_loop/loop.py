@@ -261,7 +261,7 @@ class Loop:
             "stop": self.recovery.save_at_stop,
             "state": self._answer_peer,
             "prepare": self.recovery.prepare,
-            "end": lambda request: self.common.load_final(request, not self.state.is_in(Phase.LEFT) and self.interface != "laconic.steps"),
+            "end": self._end,
         }
 
     def _description(self) -> dict[str, Any]:
@@ -282,6 +282,11 @@ class Loop:
             "float64": self.trained.has_float64,
             **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
         }
+
+    def _end(self, request: Request) -> None:
+        self.common.load_final(request, not self.state.is_in(Phase.LEFT) and self.interface != "laconic.steps")
+        if self.sites and not self.state.failed:
+            self.sites.tell(self.common.score())
 
     def _keep(self, request: Request) -> None:
         if "last" not in request:
@@ -397,6 +402,8 @@ class Loop:
             self._is_returning = False
             self.rounds.start_clock()
         self.rounds.count_step()
+        if self.sites:
+            self.sites.steps += 1
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()

@@ -6,7 +6,7 @@ import sys
 from collections.abc import Generator, Hashable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, nullcontext
 from types import FrameType
-from typing import Any, TypeVar
+from typing import Any, SupportsFloat, TypeVar
 
 import torch
 from torch.optim import Optimizer
@@ -351,6 +351,16 @@ class WorkerBlock(Block):
 
     def _is_alone(self) -> bool:
         return not self._loop.peers.others
+
+    def mean(self, value: SupportsFloat) -> float:
+        loop, number = self._loop, float(value)
+        if self._is_outside_training():
+            raise UsageError("run.mean needs the other workers: call it inside the block of laconic.sync, and not in evaluate")
+        numbers = group.current.all_gather(number)
+        own = sum(numbers) / len(numbers), loop.sites.weight if loop.sites else 1
+        self.average()
+        pairs = [each for each in loop.gather(own) if each] or [own]
+        return float(sum(each * weight for each, weight in pairs) / sum(weight for _, weight in pairs))
 
     def _is_due(self, interval: int, line: Hashable) -> bool:
         pace = self._loop.pace

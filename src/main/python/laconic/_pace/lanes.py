@@ -7,7 +7,7 @@ import time
 from collections import deque
 from collections.abc import Iterator
 from contextlib import contextmanager
-from dataclasses import asdict, dataclass, replace
+from dataclasses import asdict, dataclass, field, replace
 from functools import partial
 from typing import Any, Callable
 
@@ -31,7 +31,7 @@ IDLE_SECONDS = 0.5
 SETTLING_TURNS = 100
 """A pass counts as settled so long after its end. A number that a script has given back by `break` may never be trained."""
 
-LEDGER = "settled", "trained", "left_out"
+LEDGER = "settled", "trained", "left_out", "by_site"
 """The fields of a lane that the dealer sets. `Ledger.java` describes them."""
 
 Dealt = tuple[int, int]
@@ -49,6 +49,7 @@ class Lane:
     settled: int = 0
     trained: int = 0
     left_out: int = 0
+    by_site: list[list[int]] = field(default_factory=list)
 
 
 class Lanes:
@@ -136,7 +137,7 @@ class Lanes:
 
         reply = group.current.from_leader(asked)
         if reply.get("settled", 0) > self[lane].settled:
-            vars(self[lane]).update({key: reply[key] for key in LEDGER})
+            vars(self[lane]).update({key: reply[key] for key in LEDGER if key in reply})
         if self.sites:
             self.sites.absent, self.sites.finished = reply.get("absent", []), reply.get("finished")
         self.left_out.update((lane, number) for number in reply.get("last_left_out", ()))
@@ -288,15 +289,15 @@ class Lanes:
         for lane, then in self._at_merge.items():
             vars(self[lane]).update({key: vars(then)[key] for key in LEDGER})
 
-    def renew_ledgers(self, saved: dict[int, dict[str, int]]) -> None:
+    def renew_ledgers(self, saved: dict[int, dict[str, Any]]) -> None:
         """Gives earlier saved lanes the newest ledgers."""
         for lane, each in saved.items():
             each.update({key: vars(self[lane])[key] for key in LEDGER})
 
-    def saved(self) -> dict[int, dict[str, int]]:
+    def saved(self) -> dict[int, dict[str, Any]]:
         return {lane: asdict(each) for lane, each in self._lanes.items()}
 
-    def restore(self, saved: dict[int, dict[str, int]]) -> None:
+    def restore(self, saved: dict[int, dict[str, Any]]) -> None:
         """The script reads its open passes anew, so the numbers in its loaders go back."""
         self._lanes, self._turns, self._floors = {lane: Lane(**each) for lane, each in saved.items()}, {}, {}
         for lane, each in self._lanes.items():

@@ -26,6 +26,8 @@ class Sites:
         self.roster: list[Entry] = []
         self.index: int | None = None  # until `shares` is known, that of this machine's saved state
         self.shares: Shares | None = None
+        self.steps = 0  # this site's, for a run without a dealer
+        self._score: dict[str, float] = {}
         self.absent: list[int] = []  # the sites that the dealer skips now
         self.finished: tuple[int, int] | None = None  # a site that has left its block, and the dealer's number after its last one
 
@@ -38,6 +40,21 @@ class Sites:
     def share(self) -> int:
         """This site's steps in a pass; 1 while the site is not known."""
         return _counts(self.roster)[self.index] if self.roster and self.index is not None else 1
+
+    @property
+    def weight(self) -> float:
+        """This site's weight in a mean of figures: its rows, or else its share of the steps."""
+        if not self.roster or self.index is None:
+            return 1
+        return float(self.roster[self.index]["rows"] if all(each["rows"] for each in self.roster) else self.share())
+
+    def tell(self, score: dict[str, float] | None = None) -> None:
+        """Sends this site's line for the table of sites, also after the last round. `SiteNote.java` describes the fields."""
+        self._score = score or self._score
+        if self.roster and self.index is not None:
+            sites = {"names": [self.name(each) for each in range(len(self.roster))], "rows": [each["rows"] for each in self.roster]}
+            own = {"index": self.index, "needsAll": self.options.all_sites, "steps": None if score is None else self.steps, "score": self._score}
+            self._connection.channel.send({"progress": True, "site_note": {**sites, **own}})
 
     def pooled(self, own: Shard, together: int) -> Pooled:
         batches, size = own.count(), own.batch_size()
@@ -55,6 +72,7 @@ class Sites:
             self.index = self._place_of(mine)
             self.shares = Shares(self.index, _counts(self.roster))
             self._peers.publish("site", [self.index])
+            self.tell()
         elif steps != self.roster[self.shares.site]["steps"]:
             raise UsageError(
                 'with data="own" all training loops of a site have the length of its first one: use either run.steps or one loader in'

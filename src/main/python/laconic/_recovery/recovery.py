@@ -126,6 +126,7 @@ class Recovery:
             "fragments": self._rounds.fragments,
             "sites": self.sites and self.sites.roster,
             "site": self.sites and self.sites.index,
+            "site_steps": self.sites and self.sites.steps,
             "surplus": self._rounds.level.surplus,
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
@@ -327,7 +328,7 @@ class Recovery:
         else:
             own = self._files.newest(round, self._peers.devices) if round > connection.first_round else None
         if self.sites and own:
-            self.sites.index = own.get("site")
+            self.sites.index, self.sites.steps = own.get("site"), own.get("site_steps") or 0
         if self.salt and own:
             own = {**own, **checkpoint.WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
         if (self.kept or self._buffers.local.patterns) and not own and round > connection.first_round and (returning or not connection.sampled):

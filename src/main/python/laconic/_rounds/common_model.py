@@ -40,19 +40,27 @@ class CommonModel:
     def evaluation(self, request: Request) -> dict[str, Any]:
         if self._evaluate is None:
             return {}
+        with self._evaluating(), self._rounds.preserving_own_model(), self._buffers.using(_entries(request)):
+            self._exchange.load()
+            return _measured(self._evaluate)
+
+    def score(self) -> dict[str, float]:
+        """The script's `evaluate` of the model as it is."""
+        if self._evaluate is None:
+            return {}
+        with self._evaluating():
+            return _measured(self._evaluate)
+
+    @contextmanager
+    def _evaluating(self) -> Iterator[None]:
         modes = [(module, module.training) for module in self._model.modules()]
         self._model.eval()
         self.evaluating = True
-        with self._rounds.preserving_own_model(), torch.no_grad(), preserving_generators(), self._buffers.using(_entries(request)):
-            self._exchange.load()
-            numbers = self._evaluate()
-            if not isinstance(numbers, Mapping):
-                raise UsageError(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
-            measured = {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
+        with torch.no_grad(), preserving_generators():
+            yield
         self.evaluating = False
         for module, training in modes:
             module.training = training
-        return measured
 
     def export(self, request: Request) -> None:
         """Needs only the leader, because the followers are gone after an error."""
@@ -119,6 +127,13 @@ class CommonModel:
                 for tensor, final in zip(self._exchange.trained.tensors(), parameters):
                     tensor.copy_(final)
             self._complete(request)
+
+
+def _measured(evaluate: Evaluate) -> dict[str, float]:
+    numbers = evaluate()
+    if not isinstance(numbers, Mapping):
+        raise UsageError(f"evaluate must return a dict of numbers, it returned a {type(numbers).__name__}")
+    return {name: float(value) for name, value in numbers.items()}  # A value may be a view of a buffer.
 
 
 def _entries(request: Request) -> dict[str, packing.Entry]:

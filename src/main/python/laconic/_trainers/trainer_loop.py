@@ -237,6 +237,8 @@ class TrainerLoop:
             self._validated_at, loop.status.validation_loss = self.place, float(loss)
             further = {"accuracy": accuracy} if isinstance(accuracy, (int, float)) else {}
             loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss), **further})
+            if loop.sites:
+                loop.sites.tell({"loss": float(loss), **further})
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and not self.has_run_dry and self.stops_early():

@@ -32,6 +32,7 @@ import laconic.loop.message.LoopRequest;
 import laconic.loop.message.RemoteCalls;
 import laconic.loop.worker.Loop;
 import laconic.loop.worker.LoopNode;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.method.Aggregation;
@@ -56,6 +57,7 @@ import laconic.node.Report;
 import laconic.node.RetryBounds;
 import laconic.node.RunEvent;
 import laconic.node.Schedule;
+import laconic.node.SiteTable;
 import laconic.node.Stop;
 import laconic.node.Tally;
 import laconic.node.Timer;
@@ -97,6 +99,10 @@ final class MainJob {
     final int steps;
     final long[] stepNanos;
     final SliceLayout layout;
+
+    /** Null for common data. */
+    final SiteChecks sites;
+
     final Map<Integer, StandInLoop.Saved> saved = new HashMap<>();
 
     /** By round, the numbers of fragments that the machines have used. */
@@ -113,19 +119,29 @@ final class MainJob {
     private final List<StandInLoop> loops = new ArrayList<>();
     private final List<Object> told = new ArrayList<>();
     private final Map<StandInLoop, Long> begunAt = new HashMap<>();
+    private final TreeMap<Long, double[]> checkpoints = new TreeMap<>();
     private long wantedCheckpoint = -1;
     private long keptAtOnce = Long.MAX_VALUE;
     private long now;
 
     MainJob(long seed) {
+        this(seed, false);
+    }
+
+    MainJob(long seed, boolean hasOwnData) {
         random = new SplittableRandom(seed);
         fate = Fate.values()[(int) (seed % Fate.values().length)];
         n = random.nextInt(2, 5);
         steps = 2 * random.nextInt(60, 200);
         stepNanos = random.longs(n, SECOND / 10, SECOND / 2).toArray();
         victim = random.nextInt(1, n);
-        double seconds =
-                steps / Arrays.stream(stepNanos).mapToDouble(each -> 1e9 / each).sum();
+        sites = hasOwnData ? new SiteChecks(n, steps, random) : null;
+        double seconds = hasOwnData
+                ? sites.seconds(stepNanos)
+                : steps
+                        / Arrays.stream(stepNanos)
+                                .mapToDouble(each -> 1e9 / each)
+                                .sum();
         at = 1 + random.nextDouble(seconds + 3);
         int[] shares = IntStream.range(0, n)
                 .map(worker -> worker == 0 || random.nextInt(3) == 0 ? 1 : 0)
@@ -260,10 +276,18 @@ final class MainJob {
 
         @Override
         public AsyncEvaluator.Pending chunk(int index) {
-            ByteBuffer file = ByteBuffer.allocate(Double.BYTES * model.length);
-            file.asDoubleBuffer().put(model);
-            return () -> new Message.FileChunk(round, 0, 1, Chunks.Chunk.of(file.array()));
+            return () -> new Message.FileChunk(round, 0, 1, Chunks.Chunk.of(file(model)));
         }
+    }
+
+    static byte[] file(double[] model) {
+        ByteBuffer file = ByteBuffer.allocate(Double.BYTES * model.length);
+        file.asDoubleBuffer().put(model);
+        return file.array();
+    }
+
+    void onCheckpoint(long round, Ranges model) {
+        checkpoints.put(round, model.whole().clone());
     }
 
     /** Runs a node's script beside the node, and gives alarms and futures their effect in virtual time. */
@@ -350,6 +374,10 @@ final class MainJob {
         return told.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
+    private <T> T last(Class<T> kind) {
+        return told(kind).stream().reduce((a, b) -> b).orElseThrow();
+    }
+
     /** Runs the job. Null if all is well. */
     String violation() {
         NodeFactory nodes =
@@ -364,11 +392,18 @@ final class MainJob {
                             report -> told.add(report instanceof Report.Script it ? it.event() : report))
                     .run();
             Report.Finished end = told(Report.Finished.class).get(0);
+            if (sites != null && end.hasFailed()) {
+                checkKeptModel(end);
+                return null;
+            }
             require(end.cause() == Report.Finished.Cause.TRAINED, "the run has " + end.ending());
-            Report.ModelFile file =
-                    told(Report.ModelFile.class).stream().reduce((a, b) -> b).orElseThrow();
+            Report.ModelFile file = last(Report.ModelFile.class);
             checkEnd(file);
-            checkSteps(file.numbers());
+            if (sites == null) {
+                checkSteps(file.numbers());
+            } else {
+                checkSites(file.numbers());
+            }
             checkFate(file.round());
             return null;
         } catch (RuntimeException | AssertionError e) {
@@ -425,6 +460,28 @@ final class MainJob {
         }
     }
 
+    private void checkSites(double[] model) {
+        if (fate == Fate.NOTHING) {
+            sites.checkUndisturbed(model, last(SiteTable.class));
+            require(told(RunEvent.Trouble.class).isEmpty(), "without a failure: " + told(RunEvent.Trouble.class));
+        }
+        if (told(RunEvent.SliceLost.class).isEmpty()) {
+            long lost = told(RunEvent.Untrained.class).stream()
+                    .mapToLong(RunEvent.Untrained::lost)
+                    .sum();
+            sites.checkCounts(model, last(SiteTable.class), lost);
+        }
+        sites.checkAllTookPart(model, "the final model");
+    }
+
+    private void checkKeptModel(Report.Finished end) {
+        require(
+                fate != Fate.NOTHING && sites.needsAll && end.reason().contains("all sites took part"),
+                "the run has " + end.ending());
+        sites.checkAllTookPart(last(Report.ModelFile.class).numbers(), "the kept model");
+        sites.checkAllTookPart(checkpoints.lastEntry().getValue(), "the newest checkpoint");
+    }
+
     private void checkFate(long rounds) {
         if (fate == Fate.NOTHING) {
             require(
@@ -456,7 +513,7 @@ final class MainJob {
         }
     }
 
-    private static void require(boolean holds, String otherwise) {
+    static void require(boolean holds, String otherwise) {
         if (!holds) {
             throw new AssertionError(otherwise);
         }

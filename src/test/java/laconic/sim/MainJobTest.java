@@ -2,15 +2,17 @@ package laconic.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Searches the simulated main job for violations. {@code -Dseeds=2000} searches longer. */
 class MainJobTest {
 
-    @Test
-    void theRunEndsWithOneModelAndEveryStepIsTrainedOrReported() {
-        for (int seed = 1; seed <= Integer.getInteger("seeds", 40); seed++) {
-            MainJob job = new MainJob(seed);
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRunEndsWithOneModelAndEveryStepIsTrainedOrReported(boolean hasOwnData) {
+        for (int seed = 1; seed <= Integer.getInteger("seeds", hasOwnData ? 20 : 40); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
     }

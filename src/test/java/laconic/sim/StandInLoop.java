@@ -6,9 +6,11 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import laconic.coding.Chunks;
 import laconic.compress.Payload;
 import laconic.loop.choice.Calibration;
 import laconic.loop.choice.RoundSettings;
@@ -21,6 +23,7 @@ import laconic.loop.message.Board;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
 import laconic.loop.message.ScriptExit;
+import laconic.loop.message.SiteNote;
 import laconic.loop.message.TimeSpent;
 import laconic.loop.worker.Loop;
 import laconic.loop.worker.LoopCheckpoints;
@@ -107,6 +110,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             meet(gathered.join());
         }
         boolean isIdle = isAtMeeting || isDeparting || met == MEETINGS || !step();
+        tellSite();
         if (isDeparting || isAtMeeting && met == MEETINGS - 1) {
             hand.leave();
         }
@@ -121,6 +125,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
     }
 
+    private void tellSite() {
+        if (job.sites != null) {
+            boolean hasFinished = met + (isAtMeeting ? 1 : 0) == MEETINGS;
+            hand.onSite(new Hand.Site(job.sites.shares(worker), isAtMeeting, hasFinished ? job.steps : -1));
+        }
+    }
+
     private boolean step() {
         long limit = (met + 1L) * job.steps / MEETINGS;
         long number = hand.draw(0, limit);
@@ -130,6 +141,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         } else if (number != Hand.WAIT) {
             hand.receive(number, now);
             travelling.add(number);
+            if (job.sites != null) {
+                job.sites.onStep(worker, number);
+            }
             unsent[coordinate(number)]--;
             taken++;
             busyUntil = now + job.stepNanos[worker];
@@ -152,7 +166,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     void saveState(long of) {
-        job.saved.put(worker, new Saved(of, ledgerAtMerge));
+        job.saved.put(worker, new Saved(of, SiteChecks.saved(ledgerAtMerge)));
     }
 
     /** A round begins. */
@@ -161,6 +175,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             Saved saved = job.saved.get(worker);
             hand = new Hand(
                     process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
+            tellSite();
         } else {
             double trained = reportedSteps * job.stepNanos[worker] / 1e9;
             settings.onRound(
@@ -177,6 +192,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         ledgerAtMerge = hand.board().ledger();
         if (saves) {
             saves = false;
+            job.onCheckpoint(round, x);
             saveState(round);
             checkpoints.onKept(new LoopCheckpoints.Kept(round, ledgerAtMerge.settled()));
         }
@@ -237,6 +253,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public boolean isCheckpointPinned() {
+        return checkpoints.isPinned();
+    }
+
+    @Override
     public void checkpointed() {
         saves = true;
     }
@@ -282,6 +303,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public SiteNote site() {
+        return job.sites == null || hand == null ? null : job.sites.note(worker);
+    }
+
+    @Override
     public String refusal() {
         return null;
     }
@@ -308,6 +334,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public void onBoard(Note answered, Board board) {
+        checkpoints.pin(board.pin());
         settings.follow(board.decision());
     }
 
@@ -334,7 +361,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
-        job.saved.put(worker, new Saved(rounds, new Ledger(job.steps, job.steps, 0)));
+        job.saved.put(
+                worker,
+                new Saved(
+                        rounds,
+                        new Ledger(
+                                job.steps,
+                                job.steps,
+                                0,
+                                SiteChecks.saved(hand.board().ledger()).sites())));
     }
 
     @Override
@@ -357,6 +392,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
-        return completedFuture(null);
+        return completedFuture(
+                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(MainJob.file(model.whole())))) : null);
     }
 }

@@ -150,6 +150,7 @@ final class RunText {
             if (!result.isEmpty()) {
                 out.println("  " + String.join(", ", result));
             }
+            recorder.sites().lines().forEach(line -> out.println("  " + line));
             if (recorder.setbacks().rowsSentence() != null) {
                 out.println("  " + recorder.setbacks().rowsSentence());
             }
@@ -182,6 +183,9 @@ final class RunText {
         }
         if (!Double.isNaN(row.get(Column.ACCURACY))) {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
+        }
+        if (!recorder.sites().entries().isEmpty()) {
+            parts.replaceAll(each -> "one site's " + each);
         }
         String bits = Units.bits(row.totalBits()) + (experiment.hasLoop() ? " of updates" : "");
         // A run in slices that gives up has counted its bits only until the last evaluation.

@@ -393,6 +393,7 @@ public final class Training {
     public static Report.ModelFile newestModel(Trial trial) {
         return trial.processes()
                 .flatMap(all -> all.loops().findFirst())
+                .filter(loop -> !loop.isPinned())
                 .map(loop -> loop.export(new LoopRequest.Export(0, 0), null))
                 .orElse(CompletableFuture.completedFuture(null))
                 .completeOnTimeout(null, MODEL_SECONDS + trial.dimension() / PARAMETERS_A_SECOND, TimeUnit.SECONDS)

@@ -63,6 +63,7 @@ public final class Dealer {
     private long ended;
 
     private boolean hasEnded;
+    private boolean areAllReachable;
     private long beganNanos;
     private long repeated;
     private long missed;
@@ -138,6 +139,15 @@ public final class Dealer {
         Seat seat = new Seat(note, nanos);
         seats.put(worker, seat);
         return seat;
+    }
+
+    public void onReachable(boolean areAll) {
+        areAllReachable = areAll;
+    }
+
+    /** Null for common data. */
+    public Turnout turnout() {
+        return sites == null ? null : sites.turnout(outcomes.all().sites());
     }
 
     /** The worker cannot be reached. */
@@ -275,11 +285,13 @@ public final class Dealer {
     }
 
     private void dealToSites(Seat asker, long nanos) {
-        sites = sites == null ? new Sites(asker.note.site().shares(), nanos) : sites;
-        sites.hear(asker, nanos);
+        sites = sites == null
+                ? new Sites(asker.note.site().shares(), outcomes.sites(), revoked::containsKey, nanos)
+                : sites;
+        sites.hear(asker, areAllReachable, nanos);
+        pool.removeIf(number -> sites.give(number, asker, false));
+        orphans.keySet().retainAll(pool);
         if (asker.takesPart()) {
-            pool.removeIf(number -> sites.give(number, asker, false));
-            orphans.keySet().retainAll(pool);
             while (next >= asker.note.floor() && sites.give(next, asker, true)) {
                 next = isBeyondItsPass(next + 1) ? Numbers.nextPass(next) : next + 1;
             }

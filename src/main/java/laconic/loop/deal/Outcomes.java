@@ -20,7 +20,14 @@ final class Outcomes {
 
     private final Deque<Long> lastLeftOut = new ArrayDeque<>();
 
+    /** Null for common data. */
+    private SiteCounts sites;
+
     void learn(Hand.Note note) {
+        if (note.site() != null) {
+            sites = sites == null ? new SiteCounts(note.site().shares()) : sites;
+            sites.learn(note);
+        }
         asked = Math.max(asked, note.asked());
         ledger = note.ledger().settled() > ledger.settled() ? note.ledger() : ledger;
         Numbers.unpacked(note.done()).forEach(number -> open.put(number, true));
@@ -36,13 +43,29 @@ final class Outcomes {
     Ledger settle(long number) {
         ledger = upTo(Math.max(number, ledger.settled()));
         open.headMap(number).clear();
+        if (sites != null) {
+            sites.onSettled(ledger.settled());
+        }
         return ledger;
     }
 
     private Ledger upTo(long number) {
         SortedMap<Long, Boolean> below = open.headMap(number);
         int done = Collections.frequency(below.values(), true);
-        return new Ledger(number, ledger.trained() + done, ledger.leftOut() + below.size() - done);
+        return new Ledger(
+                number,
+                ledger.trained() + done,
+                ledger.leftOut() + below.size() - done,
+                sites == null ? List.of() : sites.added(ledger.sites(), below, number));
+    }
+
+    SiteCounts sites() {
+        return sites;
+    }
+
+    /** As if all numbers were settled. */
+    Ledger all() {
+        return upTo(Long.MAX_VALUE);
     }
 
     List<Long> lastLeftOut() {
@@ -50,11 +73,12 @@ final class Outcomes {
     }
 
     long leftOut() {
-        return upTo(Long.MAX_VALUE).leftOut();
+        return all().leftOut();
     }
 
-    /** How many numbers of whole passes are neither done nor left out. The numbers of a pass that ended by {@code break} may hide some. */
+    /** How many numbers of whole passes are not done, left out or skipped. The numbers of a pass that ended by {@code break} may hide some. */
     long lost() {
-        return Math.max(0, asked - upTo(Long.MAX_VALUE).trained() - leftOut());
+        long skipped = all().sites().stream().mapToLong(Ledger.Site::skipped).sum();
+        return Math.max(0, asked - all().trained() - leftOut() - skipped);
     }
 }

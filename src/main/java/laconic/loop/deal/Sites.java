@@ -4,6 +4,8 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.IntUnaryOperator;
+import java.util.function.LongPredicate;
 import java.util.stream.IntStream;
 
 /**
@@ -15,7 +17,12 @@ final class Sites {
     /** A new dealer waits so long for a site that it has not heard of. */
     private static final long ARRIVAL_NANOS = 60_000_000_000L;
 
+    /** The same, while all machines can be reached. One of them may be fetching a large model. */
+    private static final long FETCH_NANOS = 30 * ARRIVAL_NANOS;
+
     private final Shares shares;
+    private final SiteCounts counts;
+    private final LongPredicate isRevoked;
     private final long beganNanos;
 
     /** By site, its newest seat. */
@@ -23,12 +30,19 @@ final class Sites {
 
     private long nanos;
 
-    Sites(Shares shares, long nanos) {
+    private boolean isArrivalOver;
+
+    /** @param isRevoked whether a number was taken from a lost process */
+    Sites(Shares shares, SiteCounts counts, LongPredicate isRevoked, long nanos) {
+        this.counts = counts;
+        this.isRevoked = isRevoked;
         this.shares = shares;
         beganNanos = nanos;
     }
 
-    void hear(Seat seat, long now) {
+    void hear(Seat seat, boolean areAllReachable, long now) {
+        absent().forEach(site -> counts.onAbsent(site, now - nanos));
+        isArrivalOver |= now - beganNanos >= (areAllReachable ? FETCH_NANOS : ARRIVAL_NANOS);
         seats.put(seat.note.site().shares().site(), seat);
         nanos = now;
     }
@@ -42,6 +56,9 @@ final class Sites {
         int owner = shares.owner(number);
         Seat seat = seats.get(owner);
         if (seat == null || !seat.takesPart() || number < seat.note.floor()) {
+            if (isAbsent(owner) || seat != null && isRevoked.test(number)) {
+                counts.onSkipped(number);
+            }
             return seat != null || isAbsent(owner);
         }
         // A site that waits at a meeting draws nothing until the others have come there, too.
@@ -56,12 +73,23 @@ final class Sites {
     private boolean isAbsent(int site) {
         Seat seat = seats.get(site);
         return seat == null
-                ? nanos - beganNanos >= ARRIVAL_NANOS
+                ? isArrivalOver
                 : !seat.takesPart() && !seat.note.site().hasFinished();
     }
 
     List<Integer> absent() {
         return all().filter(this::isAbsent).boxed().toList();
+    }
+
+    Turnout turnout(List<Ledger.Site> now) {
+        boolean isOver = finished() != null && seats.values().stream().noneMatch(Seat::takesPart);
+        // The last meeting brings the steps that still travel into the model.
+        IntUnaryOperator coming = site ->
+                isOver && seats.containsKey(site) ? seats.get(site).received.size() : 0;
+        List<Integer> lacking = all().filter(site -> now.get(site).owed() > coming.applyAsInt(site))
+                .boxed()
+                .toList();
+        return new Turnout(now, absent(), lacking, isOver);
     }
 
     /** The first site that has finished; null for none. */

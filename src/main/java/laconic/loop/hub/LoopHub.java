@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
 import laconic.loop.choice.Calibration;
+import laconic.loop.message.Board;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
 import laconic.loop.message.RemoteCalls;
@@ -51,6 +52,7 @@ public final class LoopHub extends NodeWrapper {
     private final Map<Integer, Long> kept = new HashMap<>();
     private final TimeMeter meter;
     private final Noticeboard board;
+    private final SiteWatch sites;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -60,6 +62,9 @@ public final class LoopHub extends NodeWrapper {
 
     /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
     private Report.ModelFile unchanged;
+
+    /** Whether the run's model file is that of the pinned checkpoint; null without a pin. */
+    private CompletableFuture<Boolean> pinnedFile;
 
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
@@ -86,7 +91,8 @@ public final class LoopHub extends NodeWrapper {
         calls = new RemoteCalls(
                 plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
         meter = new TimeMeter(plan.n());
-        board = new Noticeboard(plan.n(), meter, calibration, this::tell);
+        sites = new SiteWatch(hub instanceof SlicedHubNode, this::tell);
+        board = new Noticeboard(plan.n(), meter, calibration, sites, this::tell);
     }
 
     private Object answer(int worker, LoopRequest<?> request) {
@@ -95,13 +101,43 @@ public final class LoopHub extends NodeWrapper {
             if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
                 node.onCheckpoint(round, this);
             }
-            return board.answer(worker, note, nanos());
+            Board answer = board.answer(worker, note, nanos());
+            if (end == null) {
+                followPin();
+            }
+            return answer;
         }
         if (request instanceof LoopRequest.Refuse refusal) {
             finish(new Report.Finished(Report.Outcome.FAILED, refusal.reason(), new double[0]));
         }
         boolean hasModel = end != null && end.ranges().length() > 0;
         return request instanceof LoopRequest.FinalModel it && hasModel ? finalModel(it.isFloat64()) : null;
+    }
+
+    /** A run fails before its last evaluation if it can, because the continued run may end in an earlier round. */
+    private void followPin() {
+        if (!sites.pins()) {
+            pinnedFile = null;
+        } else if (pinnedFile == null) {
+            pinnedFile = sites.isPinInherited()
+                    ? CompletableFuture.completedFuture(true)
+                    : export(0, new LoopRequest.Export(0, 0)).thenApply(this::reportPinned);
+        } else if (sites.hasFailed()) {
+            finish(withoutSite());
+        }
+    }
+
+    private boolean reportPinned(Report.ModelFile file) {
+        if (file != null && pinnedFile != null) {
+            host().report(file);
+        }
+        return file != null;
+    }
+
+    private Report.Finished withoutSite() {
+        String reason = sites.lack() + ", so the run keeps the last model in which all sites took part"
+                + " (continue it with all sites, or with --continue, fewer --members and all_sites=False in the script)";
+        return new Report.Finished(Report.Outcome.FAILED, reason, new double[0]);
     }
 
     private LoopRequest.Bulk finalModel(boolean isFloat64) {
@@ -164,8 +200,12 @@ public final class LoopHub extends NodeWrapper {
 
     @Override
     public void report(Report report) {
+        boolean isPinned = sites.pins() && sites.lack() != null;
         if (report instanceof Report.Finished finished) {
-            finish(finished);
+            finish(finished.outcome() == Report.Outcome.STOPPED && isPinned ? withoutSite() : finished);
+            return;
+        }
+        if (report instanceof Report.ModelFile && isPinned) {
             return;
         }
         if (report instanceof Report.ModelFile file) {
@@ -203,37 +243,50 @@ public final class LoopHub extends NodeWrapper {
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
+            pinnedFile = null;
+            if (sites.lack() != null) {
+                warn(sites.lack() + ". The model may have forgotten these rows.");
+            }
             boolean isKept =
                     end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
             endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
+        } else if (pinnedFile != null) {
+            pinnedFile.thenAccept(isWritten -> {
+                if (!isWritten) {
+                    warn(
+                            "Only the checkpoint has the last model in which all sites took part: no worker could write its file.");
+                }
+                endScripts(new LoopRequest.Abort());
+            });
         } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
-            saveNewestModel(0);
+            saveNewestModel();
         } else {
             endScripts(new LoopRequest.Abort());
         }
     }
 
-    /** Requests a model file from each worker in turn. A worker may have a round that this hub does not know, as with slices. */
-    private void saveNewestModel(int worker) {
-        if (worker == plan.n()) {
+    /** A worker may have a round that this hub does not know, as with slices. */
+    private void saveNewestModel() {
+        export(0, new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
+            if (newest != null && meter.hasSteps()) {
+                host().report(newest);
+            } else {
+                unchanged = newest;
+            }
             endScripts(new LoopRequest.Abort());
-            return;
+        });
+    }
+
+    /** Requests a model file from each worker in turn. The result is null if none has one. */
+    private CompletableFuture<Report.ModelFile> export(int worker, LoopRequest.Export request) {
+        if (worker == plan.n()) {
+            return CompletableFuture.completedFuture(null);
         }
         Chunks.Spool file = spools.get();
-        calls.call(worker, new LoopRequest.Export(modelRound, rounds), file::append)
-                .thenAccept(model -> {
-                    if (model == null) {
-                        saveNewestModel(worker + 1);
-                    } else {
-                        Report.ModelFile newest = new Report.ModelFile(model.round(), file.chunks());
-                        if (meter.hasSteps()) {
-                            host().report(newest);
-                        } else {
-                            unchanged = newest;
-                        }
-                        endScripts(new LoopRequest.Abort());
-                    }
-                });
+        return calls.call(worker, request, file::append)
+                .thenCompose(model -> model == null
+                        ? export(worker + 1, request)
+                        : CompletableFuture.completedFuture(new Report.ModelFile(model.round(), file.chunks())));
     }
 
     private void endScripts(LoopRequest<LoopRequest.Ended> how) {

@@ -3,6 +3,7 @@ package laconic.loop.hub;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -28,11 +29,14 @@ final class Noticeboard {
     private final SortedMap<Integer, Dealer> dealers = new TreeMap<>();
     private final SortedMap<Integer, String> early = new TreeMap<>();
     private final Map<Integer, Tally> tallies = new TreeMap<>();
+    private final SiteWatch sites;
+    private boolean areAllReachable = true;
     private long toldRepeated;
     private long toldMissed;
 
     /** @param calibration null unless the run chooses its settings */
-    Noticeboard(int workers, TimeMeter meter, Calibration calibration, Consumer<RunEvent> events) {
+    Noticeboard(int workers, TimeMeter meter, Calibration calibration, SiteWatch sites, Consumer<RunEvent> events) {
+        this.sites = sites;
         this.workers = workers;
         this.meter = meter;
         this.calibration = calibration;
@@ -46,8 +50,15 @@ final class Noticeboard {
         Map<Integer, Hand.Board> hands = new TreeMap<>();
         note.hands().forEach((lane, hand) -> {
             Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
+            dealer.onReachable(areAllReachable);
             hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
         });
+        sites.hear(worker, note);
+        dealers.values().stream()
+                .map(Dealer::turnout)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(sites::follow);
         Note.Level slowest = note.level() == null ? null : pace.answer(worker, note.level(), nanos);
         if (note.meter() != null) {
             meter.add(worker, note.meter(), pace.takeHeld(worker));
@@ -61,14 +72,21 @@ final class Noticeboard {
                 .map(Dealer::effectiveWorkers)
                 .orElse(0.0);
         return new Board(
-                hands, slowest, effective, calibration == null ? null : calibration.decision(), meter.arrivedRound());
+                hands,
+                slowest,
+                effective,
+                calibration == null ? null : calibration.decision(),
+                meter.arrivedRound(),
+                sites.pin(worker));
     }
 
     void onPeers(BitSet reachable) {
+        areAllReachable = reachable.nextClearBit(0) >= workers;
         for (int worker = reachable.nextClearBit(0); worker < workers; worker = reachable.nextClearBit(worker + 1)) {
             int lost = worker;
             dealers.values().forEach(dealer -> dealer.onLost(lost));
             meter.onLost(lost);
+            sites.onLost(lost);
         }
     }
 
@@ -102,6 +120,7 @@ final class Noticeboard {
         if (!progress.lines().isEmpty()) {
             events.accept(progress);
         }
+        sites.report(tally() == null ? 1 : tally().numbersInStep());
         long repeated = dealers.values().stream().mapToLong(Dealer::repeated).sum();
         long missed = dealers.values().stream().mapToLong(Dealer::missed).sum();
         if (repeated > toldRepeated) {

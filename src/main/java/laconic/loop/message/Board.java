@@ -11,10 +11,22 @@ import laconic.loop.deal.Hand;
  * @param effectiveWorkers as {@link laconic.loop.deal.Dealer#effectiveWorkers}; 0 if nothing is dealt
  * @param decision null unless the hub has chosen settings
  * @param arrivedRound the messages of earlier rounds have arrived everywhere, so their times can be summed
+ * @param pin null if the hub does not know
  */
 public record Board(
         Map<Integer, Hand.Board> hands,
         Note.Level slowest,
         double effectiveWorkers,
         Calibration.Decision decision,
-        long arrivedRound) {}
+        long arrivedRound,
+        Pin pin) {
+
+    /** What a worker does with its checkpoint while the model may lack a site. */
+    public enum Pin {
+        NONE,
+        /** It writes one more, and keeps that. */
+        NEXT,
+        /** It keeps the one that it has. */
+        LAST
+    }
+}

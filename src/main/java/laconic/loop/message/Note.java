@@ -9,8 +9,15 @@ import laconic.node.Tally;
  * What a worker tells the hub beside the rounds. {@code level}, {@code timings} and {@code meter} are null without news.
  *
  * @param hands by lane
+ * @param site null for common data, and in most notes
  */
-public record Note(Status status, Map<Integer, Hand.Note> hands, Level level, Calibration.Timings timings, Meter meter)
+public record Note(
+        Status status,
+        Map<Integer, Hand.Note> hands,
+        Level level,
+        Calibration.Timings timings,
+        Meter meter,
+        SiteNote site)
         implements LoopRequest.ToHub<Board> {
 
     /**

@@ -8,6 +8,7 @@ import laconic.loop.message.Board;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
 import laconic.loop.message.ScriptExit;
+import laconic.loop.message.SiteNote;
 import laconic.loop.message.TimeSpent;
 import laconic.math.Ranges;
 import laconic.node.Report;
@@ -37,6 +38,9 @@ public interface Loop {
     Hands hands();
 
     Note.Status status();
+
+    /** Null for common data, and until the sites know each other. */
+    SiteNote site();
 
     /** Why Laconic cannot train this script; null if it can. */
     String refusal();

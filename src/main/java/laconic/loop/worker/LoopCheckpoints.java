@@ -1,6 +1,7 @@
 package laconic.loop.worker;
 
 import java.util.concurrent.CompletableFuture;
+import laconic.loop.message.Board.Pin;
 
 /** Tracks a training loop's checkpoints, and the request for a last one before a stop. Thread-safe. */
 public final class LoopCheckpoints {
@@ -14,6 +15,20 @@ public final class LoopCheckpoints {
     private boolean isBegun;
 
     private Kept newest = new Kept(0, 0);
+
+    private Pin pin = Pin.NONE;
+
+    /** @param ofHub null changes nothing */
+    public synchronized void pin(Pin ofHub) {
+        if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
+            pin = ofHub;
+        }
+    }
+
+    /** Whether the checkpoint on the disk must stay. */
+    public synchronized boolean isPinned() {
+        return pin == Pin.LAST;
+    }
 
     /** Asks for a checkpoint in the first round from this one on. */
     public synchronized CompletableFuture<Kept> request(long round) {
@@ -29,6 +44,10 @@ public final class LoopCheckpoints {
     public synchronized boolean isWanted(long round) {
         boolean wanted = !isBegun && round >= wantedFrom;
         isBegun |= wanted;
+        if (pin == Pin.NEXT) {
+            pin = Pin.LAST;
+            return true;
+        }
         return wanted;
     }
 

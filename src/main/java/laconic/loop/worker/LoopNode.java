@@ -94,6 +94,7 @@ public final class LoopNode extends NodeWrapper {
                             ? null
                             : new LoopRequest.Bulk(file.round(), file.content().arrays())));
         }
+        isStopped |= request instanceof LoopRequest.Abort && loop.site() != null; // The rounds may still go on.
         CompletableFuture<ScriptExit> exit = request instanceof LoopRequest.End it ? end(it) : awaited(loop.abort(""));
         return exit.thenApply(it -> it == null ? null : new LoopRequest.Ended(it, takeNote(null, true)));
     }
@@ -220,8 +221,13 @@ public final class LoopNode extends NodeWrapper {
                 : null;
         isMeterDue = false;
         Note note = new Note(
-                told, hands == null ? Map.of() : hands.takeNotes(), loop.takeLevel(), loop.takeTimings(), meter);
-        return isLast || !note.equals(new Note(before, Map.of(), null, null, null)) ? note : null;
+                told,
+                hands == null ? Map.of() : hands.takeNotes(),
+                loop.takeLevel(),
+                loop.takeTimings(),
+                meter,
+                meter != null || isLast ? loop.site() : null);
+        return isLast || !note.equals(new Note(before, Map.of(), null, null, null, null)) ? note : null;
     }
 
     private void sendNote() {

@@ -115,7 +115,8 @@ public final class SlicedNode implements Node {
         assigned = !returning;
         checkpoints = new ModelCheckpoints(setup, self, disk);
         gradient = new SharedGradient(data, slices, round -> {
-            if (checkpoints.writeIfDue(round, data.wantsCheckpoint(round), workers, out)) {
+            if (!data.isCheckpointPinned()
+                    && checkpoints.writeIfDue(round, data.wantsCheckpoint(round), workers, out)) {
                 data.checkpointed();
             }
         });
@@ -228,7 +229,7 @@ public final class SlicedNode implements Node {
     @Override
     public long keepNewestModel() throws WorkerDisk.Failure {
         boolean hasHandedOver = leaving && !takesPart() && servers.isEmpty();
-        return hasHandedOver ? 0 : checkpoints.writeNewest(workers);
+        return hasHandedOver || data.isCheckpointPinned() ? 0 : checkpoints.writeNewest(workers);
     }
 
     @Override

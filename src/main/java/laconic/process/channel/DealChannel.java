@@ -2,6 +2,7 @@ package laconic.process.channel;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.BufferedReader;
 import java.io.Closeable;
@@ -29,7 +30,7 @@ import laconic.loop.worker.Loop;
  * one. Each request is a line of JSON, which may also have the fields of {@code Lane} in {@code lanes.py}.
  *
  * <pre>
- * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, last_left_out, absent, finished}
+ * draw {lane, floor, limit} → {number, suspect, limit, settled, trained, left_out, by_site, last_left_out, absent, finished}
  * ledger {lane} → the same without a number; settle {lane} → likewise, once the dealer has settled the ended passes
  * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}, leave {lane}
  * site {lane, site, counts, meets, finished}, as {@link Hand.Site}
@@ -90,7 +91,8 @@ public final class DealChannel implements Loop.Hands, Closeable {
                         new Ledger(
                                 request.path("settled").longValue(),
                                 request.path("trained").longValue(),
-                                request.path("left_out").longValue())));
+                                request.path("left_out").longValue(),
+                                sites(request.path("by_site")))));
         hand.onEnded(request.path("ended").longValue(), request.path("asked").longValue());
         if (request.has("site")) {
             Shares shares = new Shares(request.get("site").intValue(), numbers(request.get("counts")));
@@ -151,6 +153,11 @@ public final class DealChannel implements Loop.Hands, Closeable {
                 .put("settled", board.ledger().settled())
                 .put("trained", board.ledger().trained())
                 .put("left_out", board.ledger().leftOut());
+        ArrayNode sites = reply.putArray("by_site");
+        board.ledger()
+                .sites()
+                .forEach(it ->
+                        sites.addArray().add(it.trained()).add(it.skipped()).add(it.absentNanos()));
         board.lastLeftOut().forEach(reply.putArray("last_left_out")::add);
         board.absent().forEach(reply.putArray("absent")::add);
         if (board.finished() != null) {
@@ -159,6 +166,13 @@ public final class DealChannel implements Loop.Hands, Closeable {
                     .add(board.finished().finished());
         }
         return reply + "\n";
+    }
+
+    private static List<Ledger.Site> sites(JsonNode list) {
+        return StreamSupport.stream(list.spliterator(), false)
+                .map(DealChannel::numbers)
+                .map(it -> new Ledger.Site(it.get(0), it.get(1), it.get(2), 0))
+                .toList();
     }
 
     private static List<Long> numbers(JsonNode list) {

@@ -17,6 +17,7 @@ import laconic.node.Validation;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
+import laconic.report.directory.SiteSummary;
 import laconic.report.directory.TopologyFile;
 
 /** Writes {@code report.html} for one run: its key numbers, curves, summary and experiment file. */
@@ -31,6 +32,7 @@ public final class RunReport {
         String body = header(run, loops)
                 + "<main>\n"
                 + warnings(run)
+                + sites(SiteSummary.of(run))
                 + loops.sections()
                 + "<section id=\"explorer\" aria-label=\"Convergence\""
                 + (loops.isEmpty() || isEvaluated(run) ? "" : " hidden") + "></section>\n"
@@ -89,7 +91,7 @@ public final class RunReport {
 
     private static String header(Run run, LoopReport loops) {
         String accuracy = run.hasValues(Column.ACCURACY)
-                ? Tables.tile("Accuracy", NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
+                ? Tables.tile("Accuracy" + ofSite(run), NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
         String choice = StoredText.choiceIn(run.experiment());
         Optional<String> stopReason =
@@ -136,7 +138,7 @@ public final class RunReport {
 
     private static String result(Run run, boolean withoutLoops) {
         boolean peers = run.hasValues(Column.CONSENSUS_DISTANCE);
-        String of = peers ? " of the peers' mean model" : "";
+        String of = peers ? " of the peers' mean model" : ofSite(run);
         String own = "";
         if (peers) {
             double apart = Math.sqrt(run.last(Column.CONSENSUS_DISTANCE));
@@ -149,6 +151,10 @@ public final class RunReport {
                 + (!withoutLoops && !isEvaluated(run)
                         ? ""
                         : Tables.tile("Final loss" + of, NumberText.number(run.last(Column.LOSS), 8)));
+    }
+
+    private static String ofSite(Run run) {
+        return run.summary().containsKey(SiteSummary.FIELD) ? " of one site" : "";
     }
 
     private static boolean isEvaluated(Run run) {
@@ -185,6 +191,23 @@ public final class RunReport {
                 + "</dl>\n</section>\n";
     }
 
+    private static String sites(SiteSummary sites) {
+        if (sites.entries().isEmpty()) {
+            return "";
+        }
+        List<List<String>> cells = sites.cells();
+        StringBuilder html =
+                new StringBuilder("<section id=\"sites\"><h2>Sites</h2>\n<div class=\"scroll\"><table>\n<thead><tr>");
+        cells.get(0).forEach(each -> html.append("<th>%s</th>".formatted(escape(each))));
+        html.append("</tr></thead>\n<tbody>\n");
+        for (List<String> row : cells.subList(1, cells.size())) {
+            html.append("<tr><th scope=\"row\">%s</th>".formatted(escape(row.get(0))));
+            row.stream().skip(1).forEach(each -> html.append("<td>%s</td>".formatted(escape(each))));
+            html.append("</tr>\n");
+        }
+        return html + "</tbody></table></div>\n<p class=\"meta\">" + escape(sites.caption()) + "</p></section>\n";
+    }
+
     private static String warnings(Run run) {
         if (run.warnings().isEmpty()) {
             return "";
@@ -198,7 +221,7 @@ public final class RunReport {
         StringBuilder html =
                 new StringBuilder("<section><h2>Summary</h2>\n<div class=\"scroll\"><table class=\"summary\">\n");
         for (Map.Entry<String, Object> field : run.summary().entrySet()) {
-            if (!field.getKey().equals("warnings")) {
+            if (!List.of("warnings", SiteSummary.FIELD).contains(field.getKey())) {
                 html.append("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n"
                         .formatted(escape(field.getKey()), escape(run.text(field.getKey()))));
             }

@@ -1,0 +1,32 @@
+package laconic.report;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import laconic.node.SiteTable;
+import laconic.report.directory.SiteSummary;
+import org.junit.jupiter.api.Test;
+
+class SiteTableTest {
+
+    private final SiteSummary sites = SiteSummary.of(new SiteTable(List.of(
+            new SiteTable.Site("Oslo", 300L, 75L, 0L, 0.0, Map.of("loss", 1.0, "f1", 0.5)),
+            new SiteTable.Site("Lima", 100L, 18L, 7L, 8.5, Map.of("loss", 2.0)))));
+
+    @Test
+    void theLastLineWeighsTheScoresThatAllSitesHave() {
+        assertThat(sites.lines())
+                .startsWith(
+                        "site  rows  steps  skipped  absent   f1  loss",
+                        "Oslo   300     75        0   never  0.5     1",
+                        "Lima   100     18        7   8.5 s    -     2",
+                        "all    400     93        7       -    -  1.25");
+    }
+
+    @Test
+    void skippedStepsAreAShortfall() {
+        assertThat(new StepCount(100, 100, List.of()).without(sites).shortfall())
+                .containsExactly("Only 93 of 100 steps have reached the model: 7 were skipped while Lima was absent.");
+    }
+}
