@@ -20,6 +20,7 @@ from dealer import Dealer
 from forks import TIMEOUT
 
 from laconic import tensorfile
+from laconic._pace import common_moments
 
 RANGE = 5
 """So small that every model has several ranges, and most parameters are cut."""
@@ -159,6 +160,7 @@ class Run:
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
         self.x, self.dealer, self.tallies, self.sites = None, Dealer(), {}, {}
         self.site_seed = "tests"
+        self.posts = []  # of second moments: the site, the round, and the factors
         self.speeds = [1] * workers
         self.groups = {}  # the processes of the workers that have another number than the run
         self._early = {}  # by worker, the records of a round that it has not reported yet
@@ -343,11 +345,19 @@ class Run:
     def _serve(self, waiting):
         """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last."""
         for worker in sorted(waiting, key=lambda each: (b'"end"' in each.call[1], -each.rank)):
-            reply = self._reply(*worker.call)
+            reply = self._pool(worker, *worker.call) if worker.call[0]["ask"].endswith(" moments") else self._reply(*worker.call)
             if reply is not None:
                 worker.call = None
                 return worker.send({}, reply)
         assert not waiting, f"the workers wait for each other: {[worker.call for worker in waiting]}"
+
+    def _pool(self, worker, call, data):
+        """As `MomentPool` in the Java sources."""
+        if data:
+            self.posts.append((call["site"], call["round"], common_moments.decoded(data)))
+            newest = {site: factors for site, round, factors in self.posts if round < call["round"] or site == call["site"]}
+            worker.moments = common_moments.encoded(np.average([*newest.values()], 0, [call["weights"][site] for site in newest]))
+        return b"" if data else worker.moments
 
     def _reply(self, call, data):
         """None while a worker may still publish what is asked for. All workers get the same reply."""

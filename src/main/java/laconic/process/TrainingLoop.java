@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -284,6 +285,14 @@ public final class TrainingLoop implements Loop {
             case "values" -> peers.values(value);
             case "stop" -> peers.all(new LoopRequest.StopEarly()).thenApply(replies -> null);
             case "mean" -> peers.mean(round, Buffers.Which.AWAITED);
+            case "post moments" -> {
+                List<Long> weights = new ArrayList<>();
+                fields.get("weights").forEach(each -> weights.add(each.longValue()));
+                int site = fields.get("site").intValue();
+                peers.postMoments(new LoopRequest.CommonMoments(worker, site, weights, round), line.bytes());
+                yield CompletableFuture.completedFuture(null);
+            }
+            case "common moments" -> peers.commonMoments(fields.get("wait").booleanValue());
             case "moments" -> peers.call(fields.get("worker").intValue(), new LoopRequest.Moments(line.bytes()));
             default -> peers.call(fields.get("worker").intValue(), new LoopRequest.State(line.bytes()));
         };

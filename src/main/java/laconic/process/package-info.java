@@ -50,6 +50,7 @@
  * {progress, publish: key, brief, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, brief, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}
  * {progress, ask: "moments", worker, bytes}; the other worker's {@link laconic.process.channel.SideChannel} replies
+ * {progress, ask: "post moments", site, weights, round, bytes}, {progress, ask: "common moments", wait}; see {@link laconic.loop.worker.Peers}
  * {progress, departed}; after a {@code steps} that sets {@code depart}: the loop has reported all its steps, and takes no more
  * </pre>
  *

@@ -33,7 +33,9 @@ from laconic._exchange.exchange import Exchange
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
+from laconic._exchange.second_moments import SecondMoments
 from laconic._pace.averages import Averages
+from laconic._pace.common_moments import CommonMoments
 from laconic._pace.lanes import Lanes
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
@@ -121,6 +123,7 @@ class Loop:
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
+        self._common_moments: CommonMoments | None = None
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
@@ -251,6 +254,9 @@ class Loop:
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
+        if self.sites and self.sites.options.share_moments and self.sharing.dealt_to:
+            second = SecondMoments(self.trained, exchange.copies.masters)
+            self._common_moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
@@ -302,6 +308,8 @@ class Loop:
         return self.peers.answer(fields)
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
+        if self._common_moments:
+            self._common_moments.take()
         self._start.publish_update(self.exchange)
         self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
@@ -347,6 +355,8 @@ class Loop:
         self._buffer_rounds.load_for_round()
         if self.sites and not self.sites.absent:
             self.recovery.norms.on_merge(self.position.step)
+        if self._common_moments:
+            self._common_moments.post()
         if request.get("keep"):
             self.recovery.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
@@ -404,6 +414,8 @@ class Loop:
         self.rounds.count_step()
         if self.sites:
             self.sites.steps += 1
+        if self._common_moments:
+            self._common_moments.count_step()
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()

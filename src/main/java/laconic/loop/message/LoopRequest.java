@@ -44,6 +44,11 @@ public sealed interface LoopRequest<R> {
 
     record Mean(Buffers of) implements ToFirst<byte[]> {}
 
+    /** The mean of the sites' second moments. The callee fetches the worker's, because a request is repeated until its reply comes. */
+    record CommonMoments(int worker, int site, List<Long> weights, long round) implements ToFirst<byte[]> {}
+
+    record PostedMoments() implements LoopRequest<byte[]> {}
+
     /** From a worker to a worker's script. */
     sealed interface ToScript<R> extends LoopRequest<R> {}
 

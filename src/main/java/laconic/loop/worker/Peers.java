@@ -21,6 +21,9 @@ public final class Peers {
     private final IntFunction<? extends Loop> local;
     private final KeyedValues<CompletableFuture<byte[]>> gathered = new KeyedValues<>();
     private final Map<Buffers, CompletableFuture<byte[]>> means = new HashMap<>();
+    private final MomentPool pool = new MomentPool();
+    private volatile byte[] postedMoments;
+    private volatile CompletableFuture<byte[]> commonMoments = CompletableFuture.completedFuture(null);
     private volatile RemoteCalls calls;
 
     /** @param local finds a worker's loop on this machine; else it returns null */
@@ -70,12 +73,28 @@ public final class Peers {
     CompletableFuture<?> answer(LoopRequest<?> request) {
         if (request instanceof LoopRequest.ToScript<?> it) {
             return own.answer(it);
+        } else if (request instanceof LoopRequest.PostedMoments) {
+            return CompletableFuture.completedFuture(postedMoments);
+        } else if (request instanceof LoopRequest.CommonMoments it) {
+            return call(it.worker(), new LoopRequest.PostedMoments())
+                    .thenApply(codes -> codes == null ? new byte[0] : pool.exchange(it, codes));
         }
         return request instanceof LoopRequest.Gather it
                 ? gather(it)
                 : request instanceof LoopRequest.Mean mean
                         ? average(mean.of())
                         : CompletableFuture.completedFuture(null);
+    }
+
+    /** Sends this site's second moments to the {@link MomentPool}, while the script trains on. */
+    public void postMoments(LoopRequest.CommonMoments request, byte[] codes) {
+        postedMoments = codes;
+        commonMoments = first(request);
+    }
+
+    /** The answer to the last post. Without {@code waits}, a question mark while the answer is on its way. */
+    public CompletableFuture<byte[]> commonMoments(boolean waits) {
+        return waits || commonMoments.isDone() ? commonMoments : CompletableFuture.completedFuture(new byte[] {'?'});
     }
 
     /** All workers' present values, as a JSON list. */
