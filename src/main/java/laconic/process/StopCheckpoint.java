@@ -49,7 +49,7 @@ final class StopCheckpoint {
 
     private String writeNow(Node node, long timeoutNanos) {
         if (checkpoints.isPinned()) {
-            return "the last checkpoint in which all sites took part stays, so the run repeats the steps since then";
+            return "the last checkpoint in which all sites took part stays; a stopped run continues from there";
         }
         CompletableFuture<LoopCheckpoints.Kept> begun = checkpoints.begun();
         long age = System.nanoTime() - requestedNanos;
