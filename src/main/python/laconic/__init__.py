@@ -145,7 +145,18 @@ def _check_scale(scale_lr: object) -> None:
         raise UsageError(f"scale_lr is {scale_lr!r}: it must be True or False")
 
 
-def prepare(trainer: T, *, pace: Literal["common", "own"] = "common", scale_lr: bool = False) -> T:
+def prepare(
+    trainer: T,
+    *,
+    pace: Literal["common", "own"] = "common",
+    scale_lr: bool = False,
+    data: Literal["common", "own"] = "common",
+    site: str | None = None,
+    weights: Literal["rows", "sites"] | float = "rows",
+    local: Sequence[str] = (),
+    share_moments: bool = True,
+    all_sites: bool = True,
+) -> T:
     """Makes a `Trainer` of Hugging Face or Lightning, or an `Accelerator`, take part in a run::
 
         trainer = laconic.prepare(trainer)             # before trainer.train() or trainer.fit(…)
@@ -158,8 +169,11 @@ def prepare(trainer: T, *, pace: Literal["common", "own"] = "common", scale_lr: 
     pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. Only Hugging
         Face's trainers have it.
     scale_lr: as for `sync`.
+    data, and the further arguments: as for `sync`, only for Hugging Face's trainers. An evaluation during the training gives the
+        mean of all sites' figures, weighted by their rows.
     """
     _check_scale(scale_lr)
+    options = SiteOptions(site, weights, local, share_moments, all_sites).checked(data)
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ in ("Trainer", "Accelerator")}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
     if not kinds & {"transformers.trainer", "accelerate.accelerator"} and not lightning:
@@ -167,16 +181,18 @@ def prepare(trainer: T, *, pace: Literal["common", "own"] = "common", scale_lr: 
             f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, or an Accelerator,"
             " and laconic.sync takes a loop"
         )
-    if _is_own(pace) and "transformers.trainer" not in kinds:
+    own_pace, keyword = _is_own(pace) or options is not None, 'data="own"' if options else 'pace="own"'
+    if own_pace and "transformers.trainer" not in kinds:
         raise UsageError(
-            f'pace="own" cannot move the step counter of {"Lightning" if lightning else "a script with an Accelerator"}: leave it out,'
-            ' or write the loop inside laconic.sync(model, optimizer, pace="own")'
+            f'{keyword} cannot move the step counter of {"Lightning" if lightning else "a script with an Accelerator"}: leave it out,'
+            f" or write the loop inside laconic.sync(model, optimizer, {keyword})"
         )
     if _is_worker():
         from laconic._trainers import versions
         from laconic._trainers.accelerate_loop import AccelerateLoop
         from laconic._trainers.hugging_face import HuggingFaceLoop
         from laconic._trainers.hugging_face_pace import OwnPaceLoop
+        from laconic._trainers.hugging_face_sites import SiteLoop
         from laconic._trainers.lightning_loop import LightningLoop
 
         versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
@@ -184,10 +200,11 @@ def prepare(trainer: T, *, pace: Literal["common", "own"] = "common", scale_lr: 
         if lightning:
             adapter = LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
         elif "transformers.trainer" in kinds:
-            adapter = (OwnPaceLoop if pace == "own" and os.environ.get("LACONIC_WORKERS") != "1" else HuggingFaceLoop)(trainer)
+            is_dealt = own_pace and os.environ.get("LACONIC_WORKERS") != "1"
+            adapter = (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer)
         else:
             adapter = AccelerateLoop(trainer)
-        adapter.scales_rate = scale_lr
+        adapter.scales_rate, adapter.site = scale_lr, options
     return trainer
 
 

@@ -96,6 +96,8 @@ class Dealer:
 class SiteDealer(Dealer):
     """Gives each site its own numbers at once, so a site may lead by any amount."""
 
+    accumulation = 1  # a trainer's
+
     def _serve(self, connection, _):
         shares, following = None, 0
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
@@ -103,7 +105,7 @@ class SiteDealer(Dealer):
                 if request["do"] == "site":
                     shares = Shares(request["site"], request["counts"])
                 elif request["do"] == "draw":
-                    floor = max(following, request["floor"], request["current"] * PASS + request["reached"])
+                    floor = max(following, request["floor"], request["current"] * PASS + request["reached"] // self.accumulation)
                     number = floor - floor % PASS + shares.following(floor % PASS)
                     is_over = 0 <= request["limit"] <= number
                     following = number + (not is_over)

@@ -163,6 +163,7 @@ class Run:
         self.posts = []  # of second moments: the site, the round, and the factors
         self.speeds = [1] * workers
         self.groups = {}  # the processes of the workers that have another number than the run
+        self._stops = False  # whether a trainer has asked all to stop
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
@@ -196,7 +197,7 @@ class Run:
         """Takes so many rounds; fewer if all scripts have left, or one has failed."""
         for _ in range(rounds if not self.errors else 0):
             pending = [worker for rank, worker in sorted(self.workers.items()) if rank not in without]
-            request = {"do": "steps", "round": len(self.rounds), **fields}
+            request = {"do": "steps", "round": len(self.rounds), "stop": self._stops, **fields}
             answers = self._exchange(
                 {
                     each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning, "depart": each.rank in departing}
@@ -369,6 +370,9 @@ class Run:
             return self.workers[call["worker"]].ask_side(data) if call["worker"] in self.workers else b""
         if call["ask"] == "mean":
             return self._mean(call["round"]) if all(rank in self._buffers for rank in busy) else None
+        if call["ask"] == "stop":
+            self._stops = True
+            return b""
         key = call["key"]
         if call["ask"] == "values":
             is_complete = call["round"] < 0 or all((rank, key) in self._values for rank in busy)

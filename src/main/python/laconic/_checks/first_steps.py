@@ -69,7 +69,8 @@ class FirstSteps:
         self._is_compared, inputs, gradient = True, list(map(_digest, self._inputs)), _digest(self._gradient)
         own = {"inputs": inputs, "gradient": gradient, "rates": self._rates, "positions": self._positions}
         for other in self._peers.of_others("first steps", own, wait=False):
-            if other["positions"] != self._positions and len(set(self._rates)) == STEPS and other["rates"] == self._rates:
+            is_site = self._connection.sharing.split == "own"  # Equally large sites may count their own steps.
+            if not is_site and other["positions"] != self._positions and len(set(self._rates)) == STEPS and other["rates"] == self._rates:
                 self._connection.warn_once(SAME_RATES)
             if other["inputs"] == inputs if len(set(inputs)) > 1 else gradient and other["gradient"] == gradient:
                 self._connection.warn_once(SAME_BATCHES)

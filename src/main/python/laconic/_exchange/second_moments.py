@@ -73,7 +73,7 @@ class SecondMoments:
             rows = (factors[each.rows] * bias).view(-1, *[1] * len(shape[1:]))
             columns = factors[shape[0] :].view(shape[1:]) if shape[1:] else factors.new_ones(())
             columns, height = columns / columns.mean().clamp(min=1e-30), max(1, BLOCK // columns.numel())
-            for first, second, some in zip(each.first.split(height), each.second.split(height), rows.split(height)):
+            for first, second, some in zip(*(torch.split(whole, height) for whole in (each.first, each.second, rows))):
                 floor = first.float().square().mul_(bias / first_bias**2).clamp_(min=second.float()).mul_(share)
                 second.copy_(floor.clamp_(min=some * columns))
             self._added[each.parameter] = each.step, (self._factors(each) - own).nan_to_num_(0, 0, 0)
@@ -96,7 +96,8 @@ class SecondMoments:
         downloads = _device.Downloads()  # A fused optimizer counts its steps on the GPU.
 
         def add(p: torch.Tensor, state: Mapping[str, Any], betas: Any, is_counted: bool) -> None:
-            first, second = (torch.atleast_1d(as_real(sharded.local(state[key]).detach())) for key in ("exp_avg", "exp_avg_sq"))
+            first, second = (as_real(sharded.local(state[key]).detach()) for key in ("exp_avg", "exp_avg_sq"))
+            first, second = (first, second) if first.dim() else (first[None], second[None])
             start = sharded.offset(p) // math.prod(p.shape[1:])
             fields = self.places[id(p)], first, second, slice(start, start + len(second)), (float(betas[0]), float(betas[1])), is_counted
             downloads.add(torch.as_tensor(state["step"]), lambda step: found.append(_Moments(*fields, float(step))))

@@ -41,6 +41,8 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
+from laconic._pace.site_rates import SiteRates
+from laconic._pace.site_schedules import SiteSchedules
 from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
 from laconic._recovery import moments, site_state
@@ -124,6 +126,8 @@ class Loop:
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
         self._common_moments: CommonMoments | None = None
+        self._site_schedules: SiteSchedules | None = None
+        self._site_rates: SiteRates | None = None
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
@@ -187,7 +191,7 @@ class Loop:
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
-            timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once), self.averages, connection.warn_once)
+            timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once, self._site_schedules), self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
             lanes.before_suspect = self._accidents.before_suspect
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
@@ -254,9 +258,12 @@ class Loop:
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
-        if self.sites and self.sites.options.share_moments and self.sharing.dealt_to:
+        if self.sites and self.sharing.dealt_to:
             second = SecondMoments(self.trained, exchange.copies.masters)
-            self._common_moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
+            self._site_schedules = SiteSchedules(connection, peers, self.sites, self.status, second.places)
+            self._site_rates = SiteRates(connection, peers, self.sites, self.objects, second.places)
+            if self.sites.options.share_moments:
+                self._common_moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
@@ -352,6 +359,8 @@ class Loop:
         self.recovery.merged_step = self.position.step
         self._start.compare_update()
         self.first_steps.compare()
+        if self._site_rates:
+            self._site_rates.compare(self.position.step)
         self._buffer_rounds.load_for_round()
         if self.sites and not self.sites.absent:
             self.recovery.norms.on_merge(self.position.step)
@@ -421,6 +430,8 @@ class Loop:
                 self.pace.count_step()
         else:
             self.position.step += 1
+        if self._site_rates:
+            self._site_rates.count_step(self.position.step)
         self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
         if self._accidents.has_step_spoiled():
@@ -465,6 +476,9 @@ class Loop:
         if not self.ended:
             if early:
                 self.connection.tell({"early": early})
+            if self._site_rates:
+                self.rounds.merge()
+                self._site_rates.compare(self.position.step, is_last=True)
             if self.pace:
                 self.pace.timeline.finish()
                 self.pace.lanes.leave(has_finished=not self._accidents.is_retired)

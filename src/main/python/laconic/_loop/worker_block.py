@@ -16,6 +16,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._checks import own_counts
 from laconic._checks.step_check import REMEDY
+from laconic._checks.unseen_steps import UnseenSteps
 from laconic._data.shard import length, shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
@@ -46,6 +47,7 @@ class WorkerBlock(Block):
             super().__init__(loop.model, optimizer, own_pace)
         self._loop, self._passes = loop, Passes(loop)
         self._multiples = loop.multiples
+        self._unseen = UnseenSteps(loop.connection, self._counted_optimizer, loop.sites is not None)
         self._epoch_loops = self._step_loops = 0
         self._unfinished = ""  # the place in the last loop over `steps` or `epochs`, unless that is its last iteration
         self._finished_site: str | None = None  # as of the last batch
@@ -180,6 +182,7 @@ class WorkerBlock(Block):
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._check()
+        self._unseen.before_step(optimizer)
         self._loop.rounds.before_step()
         if self._loop.pace and optimizer is self._counted_optimizer:
             self._loop.pace.before_step()
@@ -232,7 +235,9 @@ class WorkerBlock(Block):
         with closing(pace.steps(self._step_loops, stop, place)) as dealt:
             for step in dealt:
                 self._check_sites()
+                self._unseen.before_batch()
                 yield step
+                self._unseen.after_batch()
                 self._catch_up()
         self._check()
         if not state.target:
@@ -324,7 +329,9 @@ class WorkerBlock(Block):
         with self._in_pass(), closing(self._passes.batches(loader, place)) as batches:
             for batch in batches:
                 self._check_sites()
+                self._unseen.before_batch()
                 yield batch
+                self._unseen.after_batch()
         self._check()
 
     def average(self) -> None:

@@ -88,11 +88,12 @@ class Counter:
     called_at: int = 0  # `Clock.batches` at the last call
     in_hand: int = 0  # the calls at that batch
     cycle: int | None = None  # `Clock.cycles` then
+    is_stretched: bool = False  # for a schedule; see `site_schedules`
 
     @staticmethod
     def restored(saved: dict[str, Any]) -> Counter:
         rhythms = {loop: Rhythm(**each) for loop, each in saved["rhythms"].items()}
-        return Counter(saved["base"], rhythms, saved["origin"], saved["calls"])
+        return Counter(saved["base"], rhythms, saved["origin"], saved["calls"], is_stretched=saved.get("is_stretched", False))
 
     def rhythm(self, clock: Clock) -> Rhythm:
         if clock.loop not in self.rhythms:

@@ -8,6 +8,7 @@ from typing import Any, Callable
 from weakref import WeakKeyDictionary
 
 from laconic._pace.counters import Clock, Counter
+from laconic._pace.site_schedules import SiteSchedules
 from laconic._script import schedulers
 from laconic._script.saved_objects import SavedObjects
 
@@ -22,13 +23,14 @@ class _Followed:
     counter: Counter
     seen: tuple[int, int]  # the last result of `_counts`
     is_placed: bool = False  # whether the script sets the count itself, as by `schedule.step(epoch)`
+    is_loaded: bool = False  # whether a stretched schedule may still have another site's count
 
 
 class Schedules:
     """A schedule follows the position while the script steps it in every step. Other schedules stay as the script steps them."""
 
-    def __init__(self, objects: SavedObjects, warn: Callable[[str], None]) -> None:
-        self._objects, self._warn = objects, warn
+    def __init__(self, objects: SavedObjects, warn: Callable[[str], None], sites: SiteSchedules | None = None) -> None:
+        self._objects, self._warn, self._sites = objects, warn, sites
         self._followed: WeakKeyDictionary[Any, _Followed] = WeakKeyDictionary()
         self._restored: dict[str, Counter] = {}  # by name, until the script has made their schedulers
         self._snapshots: deque[schedulers.Snapshot] = deque(maxlen=SNAPSHOTS)
@@ -38,6 +40,8 @@ class Schedules:
     def _on_creation(self, scheduler: Any) -> None:
         self.has_new = True
         self._objects.note_creation(scheduler)
+        if self._sites:
+            self._sites.on_creation()
 
     def __bool__(self) -> bool:
         return bool(self._followed)
@@ -62,6 +66,34 @@ class Schedules:
                     each.counter.stop(clock, schedulers.count(scheduler))
             seen = (counts or {}).get(id(new), _counts(new))
             self._followed[new] = _Followed(Counter(seen[0]), seen)
+
+    def agree(self) -> None:
+        """The run's first pass begins."""
+        named = self._named()
+        for name in self._sites.to_stretch(named) if self._sites else ():
+            self._followed[named[name]].counter.is_stretched = True
+
+    def stretched(self) -> list[str]:
+        return [name for name, each in self._restored.items() if each.is_stretched]
+
+    def tell(self, clock: Clock) -> None:
+        for scheduler, each in self._followed.items():
+            if self._sites and each.counter.rhythm(clock).follows and not each.is_placed:
+                self._sites.tell(scheduler, each.counter.now(clock), each.counter.is_stretched)
+
+    def _target(self, scheduler: Any, clock: Clock, before_step: bool) -> int:
+        each = self._followed[scheduler]
+        count = each.counter.now(clock, before_step)
+        if not self._sites or not each.counter.is_stretched:
+            return count
+        own = self._sites.stretched(count) if each.counter.rhythm(clock).follows else None
+        if own is None:
+            return schedulers.count(scheduler)
+        if each.is_loaded and own < schedulers.count(scheduler):
+            self._snapshots.clear()
+            schedulers.replay(scheduler, {"last_epoch": own})
+        each.is_loaded = False
+        return own
 
     def counts(self) -> Counts:
         """Any thread may call this."""
@@ -110,7 +142,7 @@ class Schedules:
     def move(self, clock: Clock, before_step: bool, may_undo: bool = True) -> None:
         """A repeated step must not move a schedule. So a snapshot undoes the script's call, unless `may_undo` is false."""
         moved = {scheduler: each for scheduler, each in self._followed.items() if not each.is_placed}
-        targets = {scheduler: each.counter.now(clock, before_step) for scheduler, each in moved.items()}
+        targets = {scheduler: self._target(scheduler, clock, before_step) for scheduler in moved}
         for scheduler in targets if before_step else ():
             if getattr(scheduler, "total_steps", None) and moved[scheduler].counter.rhythm(clock).follows:
                 targets[scheduler] = min(targets[scheduler], scheduler.total_steps - 1)
@@ -149,7 +181,7 @@ class Schedules:
             counter = self._restored.get(name) or Counter(schedulers.count(scheduler))
             if clock and not counter.rhythm(clock).follows:
                 counter.set(clock, 0, schedulers.count(scheduler))
-            self._followed[scheduler] = _Followed(counter, _counts(scheduler))
+            self._followed[scheduler] = _Followed(counter, _counts(scheduler), is_loaded=True)
 
 
 def _counts(scheduler: Any) -> tuple[int, int]:

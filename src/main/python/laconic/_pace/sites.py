@@ -60,6 +60,8 @@ class Sites:
         batches, size = own.count(), own.batch_size()
         if batches == 0:
             raise UsageError("this site's loader has no batch: look at its rows, and at the batch size where drop_last is set")
+        if type(getattr(own.inner, "batch_sampler", None)).__name__ == "BatchSplittingSampler":
+            raise UsageError('data="own" needs the exact length of a loader, and BatchMemoryManager only estimates it: give run.shard the loader itself')
         rows = length(own.inner.dataset) if own.inner is not None else None
         steps, size = batches and -(-batches // together), size and size * together * self._connection.sharing.processes
         return Pooled(own, self.enter(rows, steps, size), together)

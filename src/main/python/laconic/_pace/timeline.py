@@ -64,6 +64,8 @@ class Timeline:
                 self._leave(last)
             self.clock, self.first, self.has_stepped = clock, first, False
         self._schedules.find(self.clock or clock, counts)
+        if not last:
+            self._schedules.agree()
         self._schedules.remember()
 
     def _leave(self, last: Clock) -> None:
@@ -153,6 +155,7 @@ class Timeline:
             self._schedules.find(self.clock)
         if self.clock and self._has_batch(self.clock):
             self._schedules.move(self.clock, before_step=True)
+            self._schedules.tell(self.clock)
 
     def _has_batch(self, clock: Clock) -> bool:
         """A wrapper may still hold batches of an ended pass, or the script may finish an accumulation."""
@@ -196,6 +199,9 @@ class Timeline:
             self.clock.batches = self.clock.cycle_began = 0
         self._events.clear()
         self._schedules.restore({name: Counter.restored(each) for name, each in saved["schedules"].items()})
+
+    def stretched(self) -> list[str]:
+        return self._schedules.stretched()
 
     def on_loaded(self) -> None:
         self._schedules.on_loaded(self.clock)

@@ -14,9 +14,10 @@ from torch.optim.optimizer import register_optimizer_step_post_hook, register_op
 
 
 def unwrapped(optimizer: Any) -> Any:
-    """The optimizer inside a wrapper, such as Accelerate's."""
-    while isinstance(getattr(optimizer, "optimizer", None), Optimizer):
-        optimizer = optimizer.optimizer
+    """The optimizer inside a wrapper, such as Accelerate's or that of Opacus."""
+    for name in "optimizer", "original_optimizer":
+        if isinstance(getattr(optimizer, name, None), Optimizer):
+            return unwrapped(getattr(optimizer, name))
     return optimizer
 
 

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import functools
 import warnings
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Callable
 
 import torch
@@ -32,6 +32,12 @@ def saved_count(saved: Mapping[str, Any]) -> int:
 def end(scheduler: Any) -> int | None:
     """The count at which a schedule is over, if it has one."""
     return next((int(vars(scheduler)[key]) for key in ENDS if vars(scheduler).get(key)), None)
+
+
+def lengths(scheduler: Any) -> list[int]:
+    """The numbers of steps in a schedule's settings, and in those of its parts."""
+    values = [vars(scheduler).get(key) or [] for key in LENGTHS] + [lengths(each) for each in getattr(scheduler, "_schedulers", ())]
+    return [int(each) for value in values for each in (value if isinstance(value, Iterable) else [value])]
 
 
 def advance(scheduler: Any, target: int) -> None:

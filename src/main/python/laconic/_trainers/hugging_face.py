@@ -233,7 +233,7 @@ class HuggingFaceLoop(TrainerLoop):
         self.trainer.store_flos()
         counts = self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos, self._targets.mean()])
         tokens, operations, targets = zip(*counts)
-        if warning := self._targets.warning(targets):
+        if warning := self._targets.warning(targets, self.site is not None):
             self.loop.warn(warning)
         self._tokens, state.total_flos = self._totals(tokens, operations)
         state.num_input_tokens_seen = self._tokens

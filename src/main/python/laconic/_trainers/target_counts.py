@@ -25,7 +25,7 @@ class TargetCounts:
     def mean(self) -> float | None:
         return float(self._sum) / self._batches if self._batches >= BATCHES_MIN else None
 
-    def warning(self, means: Sequence[float | None]) -> str | None:
+    def warning(self, means: Sequence[float | None], are_sites: bool = False) -> str | None:
         """At most one warning for all calls. means: those of all workers."""
         known = [each for each in means if each is not None]
         if self._has_warned or not known or max(known) <= RATIO_MAX * min(known):
@@ -33,5 +33,5 @@ class TargetCounts:
         self._has_warned = True
         return (
             f"A step has {min(known):.0f} target tokens in one worker and {max(known):.0f} in another. average_tokens_across_devices"
-            " covers only one worker, so a token weighs more in the worker that has fewer. Shuffle the data, so that all get similar batches."
-        )
+            " covers only one worker, so a token weighs more in the worker that has fewer."
+        ) + " Shuffle the data, so that all get similar batches." * (not are_sites)

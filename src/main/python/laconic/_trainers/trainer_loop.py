@@ -18,6 +18,7 @@ from torch.nn import Parameter
 from laconic import _device
 from laconic._channel import group
 from laconic._data.deal import END
+from laconic._data.site_options import SiteOptions
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded, transfer
 from laconic._exchange.model_file import unwrapped
@@ -39,6 +40,7 @@ class TrainerLoop:
     """Whether a new process of the script can go on from a saved position."""
 
     has_own_pace = scales_rate = False
+    site: SiteOptions | None = None
 
     def __init__(self, trainer: Any) -> None:
         if "LACONIC_RANK" not in os.environ:
@@ -96,7 +98,7 @@ class TrainerLoop:
         if not self._loop:
             if loops.current:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
-            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate)
+            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate, self.site)
             assert self._loop
             self.passes = Passes(self._loop)
         return self._loop

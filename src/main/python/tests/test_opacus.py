@@ -1,0 +1,42 @@
+"""Tests the recipe for Opacus, with the real package."""
+
+from __future__ import annotations
+
+import pytest
+
+SCRIPT = """
+    from opacus import PrivacyEngine
+    from opacus.utils.batch_memory_manager import wrap_data_loader
+    torch.manual_seed(1)
+    labels = torch.arange(1200) % 3
+    inputs = torch.randn(1200, 3) + 5 * torch.eye(3)[labels]
+    rows = labels % 2 == toy.rank()
+    model, engine = nn.Linear(3, 3), PrivacyEngine()
+    private, optimizer, loader = engine.make_private(
+        module=model, optimizer=torch.optim.Adam(model.parameters(), 0.05), noise_multiplier=1.0, max_grad_norm=1.0,
+        data_loader=DataLoader(TensorDataset(inputs[rows], labels[rows]), 50),
+    )
+    schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, 6 * len(loader))
+    with laconic.sync(model, optimizer, data="own", state={"accountant": engine.accountant}) as run:
+        for epoch in run.epochs(6):
+            for x, y in run.shard(loader):
+                optimizer.zero_grad()
+                nn.functional.cross_entropy(private(x), y).backward()
+                optimizer.step()
+                schedule.step()
+    toy.record(accuracy=(model(inputs).argmax(1) == labels).float().mean(), spent=engine.accountant.history)
+"""
+
+
+@pytest.mark.parametrize("resumes", [False, pytest.param(True, marks=pytest.mark.slow)])
+def test_sites_learn_all_classes_and_spend_the_budget_that_each_would_alone(new_run, resumes):
+    run = new_run(SCRIPT).start().train(11)
+    (run.resume() if resumes else run).train().finish()
+    assert run.values("spent") == [[[[1.0, 1 / 16, 96]]], [[[1.0, 1 / 8, 48]]]]
+    assert run.values("accuracy")[0][0] > 0.9 and set(run.model) == {"weight", "bias"} and run.posts and not run.warnings
+
+
+@pytest.mark.slow
+def test_the_batch_memory_manager_is_refused(new_run):
+    script = SCRIPT.replace("shard(loader)", "shard(wrap_data_loader(data_loader=loader, max_batch_size=16, optimizer=optimizer))")
+    assert "BatchMemoryManager" in new_run(script).start().train().errors[0]["error"]

@@ -1,0 +1,56 @@
+"""Tests Hugging Face's trainer with `data="own"`."""
+
+from __future__ import annotations
+
+from itertools import chain
+
+import pytest
+from dealer import SiteDealer
+
+import laconic
+from laconic.errors import UsageError
+
+# An epoch has 6 + 2 steps. Alone, each site would choose another epoch than the second, and so would the plain mean of their losses.
+SCRIPT = """
+    from transformers import EarlyStoppingCallback, Trainer, TrainingArguments
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    LOSSES = [[1.0, 2, 4, 9, 9, 9], [9.0, 4, 1, 9, 9, 9]][toy.rank()]
+    class Model(nn.Module):
+        def __init__(self):
+            super().__init__()
+            torch.manual_seed(1)
+            self.layers = nn.Sequential(nn.Linear(4, 4), nn.Linear(4, 3))
+        def forward(self, labels):
+            if self.training:
+                toy.record(rows=labels, rate=trainer.optimizer.param_groups[0]["lr"])
+                return dict(loss=toy.loss(self.layers, labels))
+            toy.record(evaluated=self.state_dict())
+            return dict(loss=torch.tensor(LOSSES[trainer.state.global_step // 8 - 1]).float())
+    arguments = TrainingArguments(
+        f"out-{toy.rank()}", num_train_epochs=6, per_device_train_batch_size=2, gradient_accumulation_steps=2, learning_rate=0.048,
+        eval_strategy="epoch", save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True
+    )
+    model, rows, held = Model(), [range(24), range(24, 32)][toy.rank()], range([6, 2][toy.rank()])
+    trainer = Trainer(model, arguments, lambda rows: dict(labels=torch.tensor(rows)), list(rows), list(held), callbacks=[EarlyStoppingCallback(2)])
+    laconic.prepare(trainer, data="own", local=["layers.1.*"]).train()
+    toy.record(final=model.state_dict(), losses=[each["eval_loss"] for each in trainer.state.log_history if "eval_loss" in each])
+"""
+
+
+@pytest.mark.parametrize("delay", [-1, pytest.param(0, marks=pytest.mark.slow)])
+def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
+    run = new_run(SCRIPT, delay=delay)
+    run.dealer = SiteDealer()
+    run.dealer.accumulation = 2
+    run.start().train().finish()
+    assert run.values("losses") == [[[3, 2.5, 3.25, 9]]] * 2 and not run.warnings
+    assert sorted(chain(*chain(*run.values("rows")))) == sorted([*range(32)] * 4)
+    assert run.values("final") == [[each[1]] for each in run.values("evaluated")]
+    assert run.values("rate")[1][2::2] == pytest.approx([0.001 * (48 - step) for step in range(6, 32, 4)])
+    assert {each.get("validation_loss") for each in run.statuses[1]} == {None, 9, 4, 1}
+
+
+@pytest.mark.parametrize(("name", "module"), [("Trainer", "lightning.pytorch.trainer.trainer"), ("Accelerator", "accelerate.accelerator")])
+def test_other_trainers_refuse_the_keyword(name, module):
+    with pytest.raises(UsageError, match='data="own" cannot move'):
+        laconic.prepare(type(name, (), {"__module__": module})(), data="own")
