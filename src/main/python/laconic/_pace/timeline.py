@@ -155,7 +155,6 @@ class Timeline:
             self._schedules.find(self.clock)
         if self.clock and self._has_batch(self.clock):
             self._schedules.move(self.clock, before_step=True)
-            self._schedules.tell(self.clock)
 
     def _has_batch(self, clock: Clock) -> bool:
         """A wrapper may still hold batches of an ended pass, or the script may finish an accumulation."""
@@ -173,6 +172,7 @@ class Timeline:
             )
             return
         self._steps.note(1, clock, is_in_step=True)
+        self._schedules.tell(clock)
         self._reach(self._steps.now(clock) if self.first is None else self.step_at(clock.index) + clock.is_open)
         if any(each.rhythm(clock).is_irregular for each in [*self._schedules.counters, *[self._steps] * (self.first is None)]):
             self._warn(

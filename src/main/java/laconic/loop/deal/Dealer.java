@@ -103,7 +103,9 @@ public final class Dealer {
         if (hasStepped || note.count() == 0) {
             countEffectiveWorkers(nanos);
         }
-        long undrawn = lowest(seats.values().stream().map(each -> each.held), note.floor());
+        // A site at a meeting draws nothing, and another site may come there only after the end of its pass.
+        Stream<Seat> drawing = seats.values().stream().filter(each -> !each.meets());
+        long undrawn = lowest(drawing.map(each -> each.held), note.floor());
         long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
         List<Long> known =
                 List.copyOf(limits.tailMap(Numbers.pass(note.floor())).values());

@@ -62,6 +62,11 @@ final class Seat {
         return !isLost && !note.hasLeft();
     }
 
+    /** Whether this is a site that waits at a meeting. */
+    boolean meets() {
+        return note.site() != null && note.site().meets();
+    }
+
     boolean isSilent(long nanos) {
         return nanos - heardNanos > Math.max(SILENT_NANOS, GAPS * gapNanos);
     }

@@ -62,7 +62,7 @@ final class Sites {
             return seat != null || isAbsent(owner);
         }
         // A site that waits at a meeting draws nothing until the others have come there, too.
-        boolean isAwaited = seat.note.site().meets() && asker.starves() && number < asker.end();
+        boolean isAwaited = seat.meets() && asker.starves() && number < asker.end();
         if (isNew && !isAwaited && seat.held.size() >= Math.max(2, seat.wanted())) {
             return false;
         }
