@@ -389,7 +389,7 @@ class Recovery:
         return is_due and self._state.target is not None
 
     def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool], stored: SavedState | None = None, topic: str = "moments") -> bool:
-        """Restores another worker's state. Returns whether one had a state, or the others have finished.
+        """Restores another worker's state. Returns whether one had a state, or the others have finished. A peer that has begun anew has none.
 
         own: this worker's states, if their optimizer moments are recent enough to keep. stored: a new process's own saved state.
         """
@@ -399,7 +399,7 @@ class Recovery:
         for peer in self._peers.others:
             saved = self._peers.fetch(peer, topic, own is None)
             finished |= bool(saved and "left" in saved)
-            if not saved or "left" in saved:
+            if not saved or "left" in saved or stored and checkpoint.position_of(saved).step == 0 < checkpoint.position_of(stored).step:
                 continue
             saved.update(checkpoint.WITHOUT_RANK)
             if not is_ahead(checkpoint.position_of(saved)):
