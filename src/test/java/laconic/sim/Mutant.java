@@ -31,7 +31,7 @@ enum Mutant {
             "loop/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
     HAND_HOLDS_WHAT_IT_HAS_DRAWN("loop/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
     HAND_TAKES_AN_OLD_BOARD("loop/deal/Hand.java", " || board.count != sent.count", ""),
-    HAND_LEAVES_A_PASS_AT_ONCE("loop/deal/Hand.java", "if (undrawn >= end &&", "if (sent != null &&"),
+    HAND_LEAVES_A_PASS_AT_ONCE("loop/deal/Hand.java", "if (board.undrawn >= end &&", "if (sent != null &&"),
     NO_ACK(
             "node/server/WorkerLink.java",
             "incarnation, round, coins, applied, offers",
@@ -53,8 +53,8 @@ enum Mutant {
     DOWNLINK_OF_A_NEWER_INCARNATION_TAKEN("node/server/WorkerNode.java", "|| downlink.incarnation() > incarnation", ""),
     STALE_DOWNLINK_TAKEN("node/server/WorkerNode.java", " || downlink.round() < Math.max(round, caughtUp)", ""),
     COIN_NOT_READ("node/server/WorkerNode.java", "streams.setCoins(downlink.coins());", ""),
-    LOCALS_NOT_ROLLED_BACK("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(true);"),
-    LOCALS_NEVER_SAVED("node/server/WorkerNode.java", "local.settle(counts);", "local.settle(false);"),
+    LOCALS_NOT_ROLLED_BACK("node/server/WorkerNode.java", "local.settle(counts)", "local.settle(true)"),
+    LOCALS_NEVER_SAVED("node/server/WorkerNode.java", "local.settle(counts)", "local.settle(false)"),
     FOLD_AT_ONCE(
             new Change(
                     "replica/Proposal.java",
@@ -223,7 +223,7 @@ enum Mutant {
     SUSPENDED_EDGE_KEEPS_ITS_WEIGHT(
             "node/gossip/TickingEdge.java", "return suspended ? 0 : weight(tick);", "return weight(tick);"),
     SUSPENDED_EDGE_STILL_TAKES(
-            "node/gossip/PeerNode.java", " || edge.suspended()) {\n            return;", ") {\n            return;"),
+            "node/gossip/PeerNode.java", " || edge.suspended) {\n            return;", ") {\n            return;"),
     SUSPENDED_EDGE_WAITED_FOR(
             "node/gossip/TickingEdge.java", "received <= tick && !suspended && ", "received <= tick && "),
     LOST_NOT_REPORTED("node/gossip/PeerNode.java", "grant.lost().get(edge.neighbour)", "false"),
@@ -246,7 +246,7 @@ enum Mutant {
             return "an older copy is a checkpoint too: it costs a step more and breaks nothing";
         }
     },
-    COPY_TAKEN_FOR_HELD("node/gossip/PeerRecovery.java", "edge.begin(held, best", "edge.begin(!edge.suspended(), best"),
+    COPY_TAKEN_FOR_HELD("node/gossip/PeerRecovery.java", "edge.begin(held, best", "edge.begin(!edge.suspended, best"),
     RECALLED_COPY_NOT_SHOWN("node/gossip/PeerRecovery.java", "        half.restore(own.now());\n", ""),
     OPENING_WITH_THE_CURRENT_STATE("node/gossip/TickingEdge.java", "if (opening == null) {", "if (true) {"),
     OPENING_FOR_HELD_COPIES(
@@ -272,7 +272,7 @@ enum Mutant {
     EARLIER_ASK_TAKEN("node/gossip/AsynchronousPeerNode.java", "ask.number() > requestNumber", "true"),
     ENDED_WITH_AN_EXCHANGE_OPEN(
             "node/gossip/AsynchronousPeerNode.java",
-            " && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended())",
+            " && Arrays.stream(edges).noneMatch(edge -> edge.isWaiting() && !edge.suspended)",
             ""),
     ENDED_BEFORE_BOTH_ENDS_HAVE_TAKEN_AS_MANY(
             "node/gossip/AsynchronousCoordinatorNode.java",
