@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Races Laconic against Flower on four sites with different classes. docs/guide/measurements.md has the result.
+# Races Laconic against Flower on four sites with different classes.
 #
 # usage: flower.sh DATA OUT [OPTIONS]     --help lists the options. It needs Linux, root, and a LACONIC_PYTHON with PyTorch, safetensors, flwr and matplotlib.
 set -euo pipefail
