@@ -42,7 +42,7 @@ public final class AggregationConfig {
             return experiment;
         }
         Settings chosen = ownPace
-                ? method.settings().with(KEY, Rule.SPLIT, "the script has pace=\"own\"")
+                ? method.settings().with(KEY, Rule.SPLIT, "the script has pace=\"own\" or data=\"own\"")
                 : method.settings().with(KEY, null, null);
         return experiment.with(experiment.settings().with(ExperimentKeys.METHOD, method.with(chosen), null));
     }

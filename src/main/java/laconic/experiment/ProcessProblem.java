@@ -80,7 +80,7 @@ public final class ProcessProblem {
             Kind.flag(),
             "whether the loop exchanges its parameters as float64; set by the script and precision.wire");
 
-    static final Key<Boolean> OWN_DATA =
+    public static final Key<Boolean> OWN_DATA =
             Key.optional("own-data", Kind.flag(), "whether the loop has data=\"own\"; set by the script");
 
     static final Entry<Problems.Builder> ENTRY = new Entry<>(

@@ -168,7 +168,7 @@ public final class Recipe {
 
     /** The split rule if the experiment asks for it, and else the method's mean. */
     Aggregation aggregation(Aggregation mean) {
-        return splits() ? Aggregation.split(new SplitRule(layers, range())) : mean;
+        return splits() ? Aggregation.split(new SplitRule(layers, range(), script.hasOwnData())) : mean;
     }
 
     private boolean splits() {

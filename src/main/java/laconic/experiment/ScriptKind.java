@@ -7,5 +7,11 @@ import laconic.loop.choice.RoundSettings;
  *
  * @param loop whether the script has a training loop
  * @param automatic chooses the compressors; null if the experiment gives them
+ * @param hasOwnData whether the loop has {@code data="own"}
  */
-public record ScriptKind(boolean loop, RoundSettings automatic) {}
+public record ScriptKind(boolean loop, RoundSettings automatic, boolean hasOwnData) {
+
+    public ScriptKind(boolean loop, RoundSettings automatic) {
+        this(loop, automatic, false);
+    }
+}

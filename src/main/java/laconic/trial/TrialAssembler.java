@@ -142,7 +142,10 @@ final class TrialAssembler {
                 experiment.participation().fraction(),
                 experiment.asynchronous(),
                 experiment.settings().get(ExperimentKeys.LOCAL),
-                new ScriptKind(loop, automatic));
+                new ScriptKind(
+                        loop,
+                        automatic,
+                        loop && Boolean.TRUE.equals(made.settings().get(ProcessProblem.OWN_DATA))));
         if (experiment.fragments() != 0 || experiment.isAutomatic()) {
             recipe.sendIn(
                     LocalConfig.rounds(experiment).fragments(problem.dimension(), automatic), experiment.roundsModel());

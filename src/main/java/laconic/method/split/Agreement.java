@@ -49,6 +49,11 @@ final class Agreement {
         return count;
     }
 
+    /** Σ‖u_i‖² / ‖Σu_i‖², which is 1 for unrelated updates, and larger for opposed ones. */
+    double cancellation() {
+        return ofSum == 0 ? 1 : energies() / ofSum;
+    }
+
     /** The mean cosine of two updates, weighted by their lengths; 0 without two updates. */
     double cosine() {
         double pairs = lengths() * lengths() - energies();

@@ -9,9 +9,20 @@ final class Factors {
      */
     private static final double COSINE_MAX = 0.25;
 
+    /** Sites have overshot if their flat parts are at most this {@link #unrelated}. */
+    private static final double OVERSHOT = 0.2;
+
+    private static final double EXTRAPOLATION_MAX = 3;
+
     private final Agreement whole;
     private final double workers;
     private final double outerRate;
+
+    /**
+     * Above 1 if the updates of sites with data of their own cancel each other. Each site soon fits its own rows, and its gradients shrink. So
+     * their sum is too short, and gets a larger factor, as in FedExP (2301.09604).
+     */
+    private final double extrapolation;
 
     /** The factor of a mean. A slow worker that goes as far as a fast one has reached the bottom, too, and counts fully. */
     private final double mean;
@@ -24,11 +35,13 @@ final class Factors {
      * @param workers the effective workers among the senders
      * @param allWorkers those of the whole round
      */
-    Factors(Agreement whole, double workers, double allWorkers) {
+    Factors(Agreement whole, double workers, double allWorkers, boolean hasOwnData) {
         this.whole = whole;
         this.workers = workers;
         outerRate = SplitRule.outerRate(workers);
-        mean = 1 / Math.max(workers, whole.workersByLength());
+        double cancellation = hasOwnData ? Math.max(1, whole.cancellation()) : 1;
+        extrapolation = Math.min(EXTRAPOLATION_MAX, cancellation * cancellation);
+        mean = 1 / Math.max(workers, whole.workersByLength() / extrapolation);
         presence = Math.min(1, whole.movers() / allWorkers);
     }
 
@@ -42,8 +55,17 @@ final class Factors {
 
     /** The most that any row's flat part gets, from the agreement on the tile's flat parts. */
     double flatMax(Agreement flat) {
-        double unrelated = Math.min(1, Math.max(0, 1 - flat.cosine() / (COSINE_MAX * workers * mean)));
-        return outerRate * (mean + (1 - mean) * unrelated * unrelated);
+        double unrelated = unrelated(flat);
+        return outerRate * (mean + (extrapolation - mean) * unrelated * unrelated);
+    }
+
+    boolean hasOvershot(Agreement flat) {
+        return unrelated(flat) <= OVERSHOT;
+    }
+
+    /** From 1 for flat parts that do not agree, to 0. */
+    private double unrelated(Agreement flat) {
+        return Math.min(1, Math.max(0, 1 - flat.cosine() / (COSINE_MAX * workers * mean)));
     }
 
     /** Lowers a factor until a change that all workers have made arrives once. */

@@ -26,15 +26,27 @@ public final class SplitRule {
      *
      * @param rows the whole rows; empty if the layer is not split
      * @param rank the rows of its sketch
-     * @param sketch the index at which its sketch begins
+     * @param sketch the index at which its sketch begins. With own data its {@link Caution} follows the sketch
      */
-    private record Piece(Span span, Span rows, int columns, int rank, int sketch) {}
+    private record Piece(Span span, Span rows, int columns, int rank, int sketch) {
+
+        Caution caution(double[] state, Span tile) {
+            return new Caution(state, sketch + rank * columns, (double) tile.length() / rows.length());
+        }
+    }
 
     private final List<Piece> pieces = new ArrayList<>();
     private final int sketchLength;
+    private final boolean hasOwnData;
 
     /** @param layers of the whole model, whose coordinates {@code range} counts */
     public SplitRule(List<Layer> layers, Span range) {
+        this(layers, range, false);
+    }
+
+    /** @param hasOwnData whether the workers are sites with data of their own */
+    public SplitRule(List<Layer> layers, Span range, boolean hasOwnData) {
+        this.hasOwnData = hasOwnData;
         int length = 0;
         for (Layer layer : layers) {
             Span span = Span.all(layer.size()).shifted(layer.offset()).and(range);
@@ -48,7 +60,7 @@ public final class SplitRule {
                         layer.cols(),
                         rank,
                         length));
-                length += rank * layer.cols();
+                length += rank * layer.cols() + (hasOwnData && rank > 0 ? 1 : 0);
             }
         }
         sketchLength = length;
@@ -70,7 +82,7 @@ public final class SplitRule {
      * @param effectiveWorkers all workers' steps in a second, divided by those of the fastest; NaN if all take equally many steps
      */
     public void addTo(List<Payload> messages, double effectiveWorkers, double[] sketches, double[] v, double rate) {
-        Updates all = new Updates(messages, effectiveWorkers, Kernels.of(v.length));
+        Updates all = new Updates(messages, effectiveWorkers, hasOwnData, Kernels.of(v.length));
         Span sent = all.span();
         for (Piece piece : pieces) {
             Span span = piece.span.and(sent);
@@ -84,7 +96,7 @@ public final class SplitRule {
             // The sum of two updates overshoots in fewer directions.
             int rank = senders == 2 ? Kernels.RANK : piece.rank;
             Directions directions = new Directions(sketches, piece.sketch, rank, piece.columns, all.kernels());
-            new Tile(all.of(rows), rows, directions).addTo(v, rate);
+            new Tile(all.of(rows), rows, directions).addTo(v, rate, hasOwnData ? piece.caution(sketches, rows) : null);
             addUnsplit(all, new Span(rows.to(), span.to()), v, rate);
         }
     }

@@ -40,13 +40,14 @@ final class Tile {
         blockRows = Math.max(4, Updates.BLOCK / columns);
     }
 
-    void addTo(double[] v, double rate) {
+    /** @param caution null unless the workers are sites with data of their own */
+    void addTo(double[] v, double rate, Caution caution) {
         learn();
         Agreement whole = new Agreement(updates.count());
         Agreement flat = new Agreement(updates.count());
         measure(whole, flat);
         Factors factors = updates.factors(whole);
-        double flatMax = factors.flatMax(flat);
+        double flatMax = factors.flatMax(flat) * (caution == null ? 1 : caution.after(factors.hasOvershot(flat)));
         ParallelPasses.each(
                 rows, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / columns / blockRows), (from, to) -> {
                     for (int first = from; first < to; first += blockRows) {

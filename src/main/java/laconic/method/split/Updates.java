@@ -44,18 +44,21 @@ final class Updates {
 
     private final List<Update> updates;
     private final double effectiveWorkers;
+    private final boolean hasOwnData;
     private final Kernels kernels;
 
-    Updates(List<Payload> messages, double effectiveWorkers, Kernels kernels) {
+    Updates(List<Payload> messages, double effectiveWorkers, boolean hasOwnData, Kernels kernels) {
         updates = messages.stream().map(Update::of).toList();
         this.effectiveWorkers =
                 Double.isNaN(effectiveWorkers) ? messages.size() : Math.min(effectiveWorkers, messages.size());
+        this.hasOwnData = hasOwnData;
         this.kernels = kernels;
     }
 
     private Updates(Updates all, Span span) {
         updates = all.updates.stream().filter(each -> each.covers(span)).toList();
         effectiveWorkers = all.effectiveWorkers;
+        hasOwnData = all.hasOwnData;
         kernels = all.kernels;
     }
 
@@ -75,7 +78,7 @@ final class Updates {
 
     /** The factors for entries on which these updates have this agreement. */
     Factors factors(Agreement agreement) {
-        return new Factors(agreement, Math.min(effectiveWorkers, count()), effectiveWorkers);
+        return new Factors(agreement, Math.min(effectiveWorkers, count()), effectiveWorkers, hasOwnData);
     }
 
     Kernels kernels() {

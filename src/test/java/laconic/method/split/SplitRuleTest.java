@@ -110,6 +110,32 @@ class SplitRuleTest {
         }
     }
 
+    /** The factor on the sum of four sites' updates, which are unrelated but for a multiple of their mean. */
+    private double factorOfSites(double multiple) {
+        List<double[]> updates =
+                IntStream.range(0, 4).mapToObj(site -> normal(200 * 800)).toList();
+        double[] sum = new double[200 * 800];
+        updates.forEach(each -> Vectors.add(each, sum));
+        updates.forEach(each -> Vectors.axpy(multiple / 4, sum, each));
+        double[] result = combined(4, updates.stream().map(SplitRuleTest::sent).toList());
+        return Math.sqrt(Vectors.squaredNorm(result) / Vectors.squaredNorm(sum)) / (1 + multiple);
+    }
+
+    @Test
+    void opposedSitesGoThreeTimesAsFarAndAnOvershootIsRemembered() {
+        takeMatrix(200, 800);
+        double common = factorOfSites(-0.5);
+        rule = new SplitRule(List.of(new Layer("weight", 0, 200, 800)), Span.all(200 * 800), true);
+        sketch = new double[rule.sketchLength()];
+
+        assertThat(factorOfSites(-0.5) / common).isCloseTo(3, within(0.1));
+        assertThat(factorOfSites(0) / common).isCloseTo(1, within(0.05));
+        assertThat(factorOfSites(2)).isCloseTo(0.25, within(0.01));
+        assertThat(factorOfSites(0) / common).isCloseTo(0.52, within(0.05));
+        IntStream.range(0, 14).forEach(turn -> factorOfSites(0));
+        assertThat(factorOfSites(0) / common).isCloseTo(1, within(0.05));
+    }
+
     /** The second matrix is sampled, and takes several threads. */
     @ParameterizedTest
     @CsvSource({"300, 515", "1100, 1030"})
