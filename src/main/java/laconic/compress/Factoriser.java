@@ -24,11 +24,18 @@ final class Factoriser {
     /** A direction is only rounding noise if the earlier ones leave less than this share of its energy. */
     private static final double NOISE = 1e-20;
 
+    /** What a kernel writes for {@link Kernels#PROJECTED} directions. */
+    private static final int SUMS = (PROJECTED + 1) * LANES;
+
     private final double[] x;
     private final int first;
     private final Tiling.Tile tile;
     private final int rows;
     private final int columns;
+
+    /** The rank, rounded up to whole calls of the kernel. */
+    private final int padded;
+
     private final Kernels kernels;
     private final RowKernels rowKernels;
 
@@ -39,6 +46,7 @@ final class Factoriser {
         first = offset + tile.matrix().offset();
         rows = tile.matrix().rows();
         columns = tile.matrix().columns();
+        padded = (tile.rank() + PROJECTED - 1) / PROJECTED * PROJECTED;
         kernels = Kernels.of(x.length);
         rowKernels = RowKernels.of(x.length);
     }
@@ -60,13 +68,13 @@ final class Factoriser {
     }
 
     private double[] powerStep(Draw draw) {
-        double[] random = new double[PROJECTED * columns];
+        double[] random = new double[padded * columns];
         draw.uniforms(1, tile.rank() * columns, random);
         for (int j = 0; j < tile.rank() * columns; j++) {
             random[j] -= 0.5;
         }
-        double[] right = new double[PROJECTED * columns];
-        double[] sums = new double[(PROJECTED + 1) * LANES];
+        double[] right = new double[padded * columns];
+        double[] sums = new double[padded / PROJECTED * SUMS];
         double[][] weights = new double[tile.rank()][RowKernels.ROWS];
         int gap = Math.max(1, rows / Math.max(SAMPLE_ROWS, SAMPLE / columns));
         for (int row = (int) (gap * draw.uniform(0)); row < rows; row += RowKernels.ROWS * gap) {
@@ -106,7 +114,7 @@ final class Factoriser {
     private double[] projections(double[] right) {
         double[] left = new double[tile.rank() * rows];
         ParallelPasses.each(rows, Math.max(1, ParallelPasses.LENGTH / columns), (from, to) -> {
-            double[] sums = new double[(PROJECTED + 1) * LANES];
+            double[] sums = new double[padded / PROJECTED * SUMS];
             for (int row = from; row < to; row++) {
                 project(right, x, first + row * columns, sums);
                 for (int k = 0; k < tile.rank(); k++) {
@@ -132,7 +140,7 @@ final class Factoriser {
 
     /** The inner products of direction k with the directions up to itself. */
     private double[] products(double[] right, int k) {
-        double[] sums = new double[(PROJECTED + 1) * LANES];
+        double[] sums = new double[padded / PROJECTED * SUMS];
         project(right, right, k * columns, sums);
         double[] products = new double[k + 1];
         Arrays.setAll(products, other -> total(sums, other));
@@ -141,10 +149,13 @@ final class Factoriser {
 
     private void project(double[] directions, double[] row, int from, double[] sums) {
         Arrays.fill(sums, 0);
-        kernels.project(directions, 0, columns, row, from, columns, sums, 0);
+        for (int k = 0; k < padded; k += PROJECTED) {
+            kernels.project(directions, k * columns, columns, row, from, columns, sums, k / PROJECTED * SUMS);
+        }
     }
 
     private static double total(double[] sums, int k) {
-        return sums[k * LANES] + sums[k * LANES + 1] + sums[k * LANES + 2] + sums[k * LANES + 3];
+        int at = k / PROJECTED * SUMS + k % PROJECTED * LANES;
+        return sums[at] + sums[at + 1] + sums[at + 2] + sums[at + 3];
     }
 }

@@ -34,7 +34,7 @@ record LowRankPart(List<Product> products, RowKernels kernels) implements Ranged
 
     private void add(Product product, double[] v, int at, double rate, int from, int to) {
         Tiling.Matrix tile = product.tile;
-        double[] weights = new double[RowKernels.ROWS];
+        double[] weights = new double[product.rank];
         int row = (from - tile.offset()) / tile.columns();
         int column = (from - tile.offset()) % tile.columns();
         for (int done = 0; done < to - from; row++, column = 0) {

@@ -13,10 +13,13 @@ import laconic.math.Span;
  */
 public record Tiling(int rank, List<Matrix> matrices) {
 
-    public static final int RANK_MAX = 4;
+    public static final int RANK_MAX = 8;
 
-    /** The bits that a tile's directions may cost for each entry. */
-    private static final double BITS = 1.0 / 3;
+    /** The kernels take so many directions in one pass. */
+    public static final int RANK_OF_ONE_PASS = 4;
+
+    /** The bits that a tile's directions may cost for each entry, and for each unit of {@link #rank}. */
+    private static final double BITS = 1.0 / 12;
 
     /** The same for a single direction, which gives most of the gain. */
     private static final double BITS_OF_FIRST = 1.25;
@@ -84,7 +87,7 @@ public record Tiling(int rank, List<Matrix> matrices) {
                 Matrix matrix = new Matrix(rows.from() - sent.from(), rows.length() / layer.columns, layer.columns);
                 double bits = (double) matrix.bits() / rows.length();
                 if (bits <= BITS_OF_FIRST) {
-                    tiles.add(new Tile(matrix, (int) Math.max(1, Math.min(rank, BITS / bits))));
+                    tiles.add(new Tile(matrix, (int) Math.max(1, Math.min(rank, rank * BITS / bits))));
                 }
             }
         }

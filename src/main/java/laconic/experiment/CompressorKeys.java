@@ -51,7 +51,7 @@ final class CompressorKeys {
     static final Key<Long> TILE_RANK = Key.of(
             "rank",
             Kind.whole(1, Tiling.RANK_MAX),
-            (long) Tiling.RANK_MAX,
+            (long) Tiling.RANK_OF_ONE_PASS,
             "highest rank; a message with few rows of a matrix takes less");
     static final Key<List<Long>> BLOCKS =
             Key.optional("blocks", blocks(), "sizes of separately compressed blocks; a single number repeats");

@@ -20,20 +20,20 @@ public class RowKernels {
     /** Adds some rows to {@code count} entries of v. Row k begins at {@code at + k · stride}, and has the factor {@code weights[k]}. */
     public final void add(
             double[] matrix, int at, int stride, int rows, double[] weights, int count, double[] v, int to) {
-        if (rows == ROWS) {
-            addFour(matrix, at, stride, weights, count, v, to);
-            return;
+        int k = 0;
+        for (; k + ROWS <= rows; k += ROWS) {
+            addFour(matrix, at + k * stride, stride, weights, k, count, v, to);
         }
-        for (int k = 0; k < rows; k++) {
+        for (; k < rows; k++) {
             addOne(matrix, at + k * stride, weights[k], count, v, to);
         }
     }
 
-    void addFour(double[] matrix, int at, int stride, double[] weights, int count, double[] v, int to) {
-        double w0 = weights[0];
-        double w1 = weights[1];
-        double w2 = weights[2];
-        double w3 = weights[3];
+    void addFour(double[] matrix, int at, int stride, double[] weights, int first, int count, double[] v, int to) {
+        double w0 = weights[first];
+        double w1 = weights[first + 1];
+        double w2 = weights[first + 2];
+        double w3 = weights[first + 3];
         for (int j = 0; j < count; j++) {
             v[to + j] += w0 * matrix[at + j]
                     + w1 * matrix[at + stride + j]

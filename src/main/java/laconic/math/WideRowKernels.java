@@ -12,12 +12,12 @@ final class WideRowKernels extends RowKernels {
     private static final int N = DOUBLES.length();
 
     @Override
-    void addFour(double[] matrix, int at, int stride, double[] weights, int count, double[] v, int to) {
+    void addFour(double[] matrix, int at, int stride, double[] weights, int first, int count, double[] v, int to) {
         int whole = count - count % N;
-        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[0]);
-        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[1]);
-        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[2]);
-        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[3]);
+        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[first]);
+        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[first + 1]);
+        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[first + 2]);
+        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[first + 3]);
         for (int j = 0; j < whole; j += N) {
             w0.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j))
                     .add(w1.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j)))
@@ -27,7 +27,7 @@ final class WideRowKernels extends RowKernels {
                     .intoArray(v, to + j);
         }
         if (whole < count) {
-            super.addFour(matrix, at + whole, stride, weights, count - whole, v, to + whole);
+            super.addFour(matrix, at + whole, stride, weights, first, count - whole, v, to + whole);
         }
     }
 

@@ -87,7 +87,7 @@ public class LowRankSignsTest {
 
     /** Signs leave 1 − 2/π of Gaussian noise. The drift has ten times the noise's energy. The larger matrix learns from a sample. */
     @ParameterizedTest
-    @CsvSource({"200, 301, 3", "700, 768, 3", "16, 784, 1"})
+    @CsvSource({"200, 301, 3", "700, 768, 3", "16, 784, 1", "200, 301, 6"})
     void aDriftOfLowRankLeavesLittleMoreErrorThanTheNoiseAlone(int rows, int columns, int rank) throws DecodeException {
         double[] x = noise(rows * columns);
         for (int k = 0; k < rank; k++) {
@@ -95,9 +95,10 @@ public class LowRankSignsTest {
             double[] right = noise(columns);
             Arrays.setAll(x, j -> x[j] + Math.sqrt(10.0 / rank) * left[j / columns] * right[j % columns]);
         }
+        Tiling tiling = new Tiling(rank < 4 ? 4 : 8, List.of(new Matrix(0, rows, columns)));
         double ofNoise = 1 - 2 / Math.PI;
 
-        assertThat(meanSquaredError(sent(compressor(1, new Matrix(0, rows, columns)), x), x))
+        assertThat(meanSquaredError(sent(new LowRankSigns(tiling, new BlockSigns(1)), x), x))
                 .isBetween(0.9 * ofNoise, 1.5 * ofNoise);
         assertThat(meanSquaredError(sent(new BlockSigns(1), x), x)).isGreaterThan(7 * ofNoise);
     }

@@ -55,7 +55,7 @@ class WideKernelsTest {
     }
 
     private static void compareRows(SplittableRandom random, int count, int from, boolean odd) {
-        int rows = random.nextInt(1, RowKernels.ROWS + 1);
+        int rows = random.nextInt(1, 2 * RowKernels.ROWS + 1);
         double[] matrix = vector(random, rows * (count + 1), odd);
         double[] weights = vector(random, rows, false);
         double[] plain = vector(random, from + count, odd);

@@ -150,7 +150,8 @@ public final class KernelBench {
             case "block-signs" -> whole(group, new BlockSigns(1, true));
             case "low-rank" -> {
                 int columns = Math.min(COLUMNS, (int) Math.sqrt(d));
-                Tiling tiling = new Tiling(Tiling.RANK_MAX, List.of(new Tiling.Matrix(0, d / columns, columns)));
+                Tiling tiling =
+                        new Tiling(Tiling.RANK_OF_ONE_PASS, List.of(new Tiling.Matrix(0, d / columns, columns)));
                 whole(group, new LowRankSigns(tiling, new BlockSigns(1, true)));
             }
             case "levels" -> entropy(group, new int[] {-1, 0, 1}, 1.2);

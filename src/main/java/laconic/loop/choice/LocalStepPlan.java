@@ -2,7 +2,6 @@ package laconic.loop.choice;
 
 import java.util.List;
 import laconic.compress.Fragments;
-import laconic.compress.Tiling;
 import laconic.node.slice.SliceLayout;
 import laconic.objective.Layer;
 
@@ -48,9 +47,7 @@ public record LocalStepPlan(
     }
 
     private UplinkFactors factors(List<Layer> layers, boolean ownData) {
-        return ownData
-                ? new UplinkFactors(UplinkFactors.tiling(Tiling.RANK_MAX, layers), slices.bounds(dimension(layers)))
-                : UplinkFactors.NONE;
+        return ownData ? UplinkFactors.of(layers, slices.bounds(dimension(layers))) : UplinkFactors.NONE;
     }
 
     private static int dimension(List<Layer> layers) {

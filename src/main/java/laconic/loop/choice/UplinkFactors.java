@@ -19,6 +19,14 @@ public record UplinkFactors(Tiling tiling, int[] bounds) {
     /** The most rounds of a turn from which the cost is estimated. */
     private static final int SAMPLE = 16;
 
+    /** From so many parameters on, the processor's time for a higher rank would lengthen the turn. */
+    private static final int LARGE = 1 << 22;
+
+    static UplinkFactors of(List<Layer> layers, int[] bounds) {
+        int rank = bounds[bounds.length - 1] < LARGE ? Tiling.RANK_MAX : Tiling.RANK_OF_ONE_PASS;
+        return new UplinkFactors(tiling(rank, layers), bounds);
+    }
+
     /** The tiling of a model with these layers. */
     public static Tiling tiling(int rank, List<Layer> layers) {
         return Tiling.of(
