@@ -50,6 +50,16 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
     assert {each.get("validation_loss") for each in run.statuses[1]} == {None, 9, 4, 1}
 
 
+@pytest.mark.slow
+def test_a_restarted_site_has_the_local_tensors_of_the_best_checkpoint(new_run):
+    run = new_run(SCRIPT, delay=0).start()
+    while sum("evaluated" in each for round in run.rounds for each in round.get(1, ())) < 3:
+        run.train(1)
+    run.train(1, keep=True).train(1).await_kept(len(run.rounds) - 2).kill(1)
+    run.start(1, returning=True).prepare_return(1).train().finish()
+    assert run.values("final") == [[each[1]] for each in run.values("evaluated")]
+
+
 @pytest.mark.parametrize(("name", "module"), [("Trainer", "lightning.pytorch.trainer.trainer"), ("Accelerator", "accelerate.accelerator")])
 def test_other_trainers_refuse_the_keyword(name, module):
     with pytest.raises(UsageError, match='data="own" cannot move'):

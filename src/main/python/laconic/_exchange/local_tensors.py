@@ -27,7 +27,8 @@ class LocalTensors:
         for name, tensor in self.tensors().items():
             if sharded.is_sharded(tensor):
                 raise UsageError(f"the local tensor {name} is sharded: leave it out of fully_shard, or out of local=")
-        self._initial = {name: _device.to_host(each.detach(), copy=True) for name, each in self.tensors().items()}
+        self._initial = self.copies()
+        self.at_best: dict[str, dict[str, torch.Tensor]] = {}  # the copies of a trainer's best checkpoint, under its step
 
     def _places(self) -> Iterator[tuple[str, dict[str, Any], str]]:
         """Each name, container and key. A module may replace or add a buffer."""
@@ -38,6 +39,9 @@ class LocalTensors:
     def tensors(self) -> dict[str, torch.Tensor]:
         found = {name: container[key] for name, container, key in self._places() if any(fnmatchcase(name, each) for each in self.patterns)}
         return {name: each for name, each in found.items() if each is not None}
+
+    def copies(self) -> dict[str, torch.Tensor]:
+        return {name: _device.to_host(each.detach(), copy=True) for name, each in self.tensors().items()}
 
     def ids(self) -> set[int]:
         return set(map(id, self.tensors().values()))

@@ -132,6 +132,7 @@ class Recovery:
             "places": sorted(self._objects.places.known),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
             "local": buffers.local.saved(),
+            "local_at_best": buffers.local.at_best,
             "worker": self._connection.sharing.worker,
             "frozen_norms": buffers.has_frozen_statistics,
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
@@ -466,6 +467,7 @@ class Recovery:
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.local.restore(saved.get("local", {}))
+        self._buffers.local.at_best = saved.get("local_at_best") or self._buffers.local.at_best
         self._buffers.restore(saved.get("buffers", {}))
         self.norms.restore(saved.get("frozen_norms", False))
         self.resumption.load()

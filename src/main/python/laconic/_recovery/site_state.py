@@ -11,7 +11,7 @@ from torch.optim import Optimizer
 from laconic._recovery.checkpoint import SavedState
 from laconic._script.saved_objects import SavedObjects
 
-KEPT: SavedState = {"local": {}, "copies": None}
+KEPT: SavedState = {"local": {}, "local_at_best": {}, "copies": None}
 """The entries that a site keeps besides its moments and objects, with the values that a peer gets."""
 
 OF_GROUP = "params", "param_names"

@@ -62,7 +62,14 @@ class BestCheckpoint:
             if holder.worker == worker:
                 return True
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
-                self.keep(wanted, lambda: {**fetched, **own})
+                self.keep(wanted, lambda: {**fetched, **self._local_tensors(wanted), **own})
                 return True
         owner.loop.warn(f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}.")
         return False
+
+    def _local_tensors(self, step: int) -> dict[str, torch.Tensor]:
+        """A peer's copy lacks them."""
+        loop = self._owner.loop
+        if loop.local.patterns and str(step) not in loop.local.at_best:
+            loop.warn(f"Worker {loop.sharing.worker} has no local tensors of step {step}, so the best checkpoint gets its last ones.")
+        return loop.local.at_best.get(str(step), {})

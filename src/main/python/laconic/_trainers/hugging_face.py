@@ -265,6 +265,7 @@ class HuggingFaceLoop(TrainerLoop):
             state.best_model_checkpoint = state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
             weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
             self._best.keep(state.global_step, lambda: weights)
+            self.loop.local.at_best = {str(state.global_step): self.loop.local.copies()}
 
     def _folder_of(self, step: int | None) -> str:
         return os.path.join(self.trainer.args.output_dir, f"checkpoint-{step}")
