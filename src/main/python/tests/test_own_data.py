@@ -53,6 +53,11 @@ def test_an_epoch_has_every_row_of_every_site_once(new_run, settings):
     assert run.values("event") == [[True] * 4] * 3 and run.values("validated") == [[5, 5]] * 3
 
 
+def test_the_first_rounds_have_two_steps_of_a_site(new_run):
+    run = sites(new_run, delay=-1, local_steps=6).train().finish()
+    assert max(each.get("steps", 0) for each in run.statuses[0]) == 2
+
+
 def test_with_fixed_settings_a_small_site_spreads_its_steps_over_the_rounds(new_run):
     run = sites(new_run).train().finish()
     assert [at for at, each in enumerate(run.rounds) if any("rows" in one for one in each.get(2, ()))] == [1, 4, 7, 10]

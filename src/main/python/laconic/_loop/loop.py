@@ -33,16 +33,13 @@ from laconic._exchange.exchange import Exchange
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
-from laconic._exchange.second_moments import SecondMoments
 from laconic._pace.averages import Averages
-from laconic._pace.common_moments import CommonMoments
 from laconic._pace.lanes import Lanes
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
-from laconic._pace.site_rates import SiteRates
-from laconic._pace.site_schedules import SiteSchedules
+from laconic._pace.site_optimizers import SiteOptimizers
 from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
 from laconic._recovery import moments, site_state
@@ -56,7 +53,7 @@ from laconic._rounds.level import Level
 from laconic._rounds.logged_metrics import LoggedMetrics
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
-from laconic._rounds.rounds import Events, Numbers, Rounds
+from laconic._rounds.rounds import WARM_UP_ROUNDS, Events, Numbers, Rounds
 from laconic._rounds.status import Status
 from laconic._rounds.worker_state import Phase
 from laconic._script import optimizers
@@ -125,9 +122,7 @@ class Loop:
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
-        self._common_moments: CommonMoments | None = None
-        self._site_schedules: SiteSchedules | None = None
-        self._site_rates: SiteRates | None = None
+        self._site_optimizers: SiteOptimizers | None = None  # if there are several sites
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
@@ -191,7 +186,8 @@ class Loop:
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
-            timeline = Timeline(self.position, Schedules(self.objects, connection.warn_once, self._site_schedules), self.averages, connection.warn_once)
+            schedules = Schedules(self.objects, connection.warn_once, self._site_optimizers.schedules if self._site_optimizers else None)
+            timeline = Timeline(self.position, schedules, self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
             lanes.before_suspect = self._accidents.before_suspect
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
@@ -259,11 +255,8 @@ class Loop:
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
         if self.sites and self.sharing.dealt_to:
-            second = SecondMoments(self.trained, exchange.copies.masters)
-            self._site_schedules = SiteSchedules(connection, peers, self.sites, self.status, second.places)
-            self._site_rates = SiteRates(connection, peers, self.sites, self.objects, second.places)
-            if self.sites.options.share_moments:
-                self._common_moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
+            rounds.warm_up_rounds = WARM_UP_ROUNDS
+            self._site_optimizers = SiteOptimizers(connection, peers, rounds, self.sites, self.status, self.objects, exchange)
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
@@ -315,8 +308,8 @@ class Loop:
         return self.peers.answer(fields)
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
-        if self._common_moments:
-            self._common_moments.take()
+        if self._site_optimizers:
+            self._site_optimizers.before_report()
         self._start.publish_update(self.exchange)
         self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
@@ -359,13 +352,11 @@ class Loop:
         self.recovery.merged_step = self.position.step
         self._start.compare_update()
         self.first_steps.compare()
-        if self._site_rates:
-            self._site_rates.compare(self.position.step)
         self._buffer_rounds.load_for_round()
         if self.sites and not self.sites.absent:
             self.recovery.norms.on_merge(self.position.step)
-        if self._common_moments:
-            self._common_moments.post()
+        if self._site_optimizers:
+            self._site_optimizers.on_merge(self.position.step)
         if request.get("keep"):
             self.recovery.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
@@ -423,15 +414,13 @@ class Loop:
         self.rounds.count_step()
         if self.sites:
             self.sites.steps += 1
-        if self._common_moments:
-            self._common_moments.count_step()
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()
         else:
             self.position.step += 1
-        if self._site_rates:
-            self._site_rates.count_step(self.position.step)
+        if self._site_optimizers:
+            self._site_optimizers.count_step(self.position.step)
         self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
         if self._accidents.has_step_spoiled():
@@ -476,9 +465,8 @@ class Loop:
         if not self.ended:
             if early:
                 self.connection.tell({"early": early})
-            if self._site_rates:
-                self.rounds.merge()
-                self._site_rates.compare(self.position.step, is_last=True)
+            if self._site_optimizers:
+                self._site_optimizers.on_end(self.position.step)
             if self.pace:
                 self.pace.timeline.finish()
                 self.pace.lanes.leave(has_finished=not self._accidents.is_retired)

@@ -26,6 +26,12 @@ AUTO = -1
 AHEAD_SECONDS = 60
 """With `pace="own"` a loop waits for a late answer only after this time. A round lasts at least the slowest worker's step."""
 
+WARM_UP_ROUNDS, WARM_UP_STEPS = 32, 2
+"""A run's first rounds are slow, and carry little. Sites with data of their own would drift apart, so they take only so many steps in each."""
+
+WARM_UP_WAIT_SECONDS = 1
+"""Such a site then takes another step, because the round may need a site that waits for this one's batches."""
+
 Numbers = dict[str, float]
 
 
@@ -50,6 +56,7 @@ class Rounds:
         self._connection, self._exchange, self._events, self.level = connection, exchange, events, level
         self.steps = self.taken = 0  # of the open round: the steps requested, and the steps taken
         self.delay = 0
+        self.warm_up_rounds = 0
         self.fragments = 1
         self.unsent = 0  # the fragments that still have to report the steps of earlier rounds
         self.ahead = False  # whether the loop has reported a round, and not merged its answer
@@ -111,6 +118,8 @@ class Rounds:
             keeps_level = self.delay == AUTO and not self._connection.sharing.dealt_to
             if keeps_level and self.ahead and self.taken == self.steps and not self.level.is_ahead:
                 self._wait_budget.wait(self._connection.channel.has_line)
+            if self._warms_up and self.ahead and self.taken >= WARM_UP_STEPS:
+                self._connection.channel.has_line(WARM_UP_WAIT_SECONDS)
             self.merge(wait=self.delay != AUTO or self._is_far_ahead())
             if not self.ahead and self.taken >= self.steps:
                 self._report()
@@ -119,6 +128,10 @@ class Rounds:
             self._wait_for_slowest()
         self._events.exchanged()
         self._wait_budget.begin_step()
+
+    @property
+    def _warms_up(self) -> bool:
+        return self.delay == AUTO and 0 <= self._connection.round < self.warm_up_rounds
 
     def _is_far_ahead(self) -> bool:
         if self.taken < AHEAD_ROUNDS * self.steps + AHEAD_STEPS:
@@ -226,6 +239,8 @@ class Rounds:
     def _open(self, request: Request, merges: bool, observer: OnPiece | None = None) -> None:
         self._request, self.ahead = request, False
         self.steps, self.delay = request["count"], request["delay"]
+        if self._warms_up:
+            self.steps = min(self.steps, WARM_UP_STEPS)
         self.level.learn(request)
         if self.fragments != request["fragments"]:  # The new fragments need a whole turn.
             self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
