@@ -114,6 +114,7 @@ final class FirstMachine {
         try {
             MemberConfig beside = settings.workerBesideServer();
             own = ClusterMember.start(beside, Version.text(), workers);
+            own.rejoinInBackground();
             notices.accept("this machine has joined as the first member" + hub.pageRemark());
             workers.reportFetches(notices);
             hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));

@@ -305,6 +305,25 @@ public final class ClusterMember {
         return failure == null ? 0 : failure.exitCode();
     }
 
+    /** For a member whose owner has other work than {@link #await}. */
+    public void rejoinInBackground() {
+        Thread thread = new Thread(this::rejoinAfterRemovals, "laconic-rejoin");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    private void rejoinAfterRemovals() {
+        membership.end().join();
+        while (!leaving && !dismissal.isDone() && wasRemoved()) {
+            rejoin();
+            membership.end().join();
+        }
+    }
+
+    private boolean wasRemoved() {
+        return membership.strayed() || membership.reason() instanceof CoordinatedShutdown.ClusterDowningReason$;
+    }
+
     private synchronized void rejoin() {
         if (leaving || !membership.end().isDone()) {
             return;
@@ -315,7 +334,7 @@ public final class ClusterMember {
             dismissal.complete(new Control.Dismiss( // unless it has come
                     ClusterException.NOT_FINISHED,
                     "this member has missed the end of the run; the first machine has the run's exit code"));
-        } else if (membership.strayed() || reason instanceof CoordinatedShutdown.ClusterDowningReason$) {
+        } else if (wasRemoved()) {
             LOG.warn(
                     "{}; joining again. Any workers and scripts here have ended, and start anew",
                     membership.strayed()

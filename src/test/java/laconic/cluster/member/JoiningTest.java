@@ -2,6 +2,7 @@ package laconic.cluster.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import akka.actor.Address;
 import akka.actor.typed.ActorSystem;
@@ -10,13 +11,16 @@ import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Behaviors;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
+import akka.cluster.Member;
 import akka.cluster.typed.Subscribe;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import laconic.Ports;
 import laconic.cluster.client.ClusterRuns;
@@ -182,6 +186,35 @@ class JoiningTest {
             assertThat(worker.await()).as("the exit code of laconic node").isZero();
             assertThat(worker.dismissal()).isCompletedWithValueMatching(dismiss -> dismiss.exitCode() == 3);
         } finally {
+            server.terminate();
+        }
+    }
+
+    /** On an overloaded machine the others may remove the first machine's own worker. */
+    @Test
+    @Tag("long")
+    void aRemovedMemberThatNobodyAwaitsJoinsAgain() throws Exception {
+        int port = Ports.reserve();
+        String seed = "127.0.0.1:" + port;
+        ActorSystem<Void> server = ActorSystems.create(
+                Behaviors.empty(),
+                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)));
+        Cluster cluster = Cluster.get(Adapter.toClassic(server));
+        ClusterMember worker = start(MemberConfig.Role.WORKER, "127.0.0.1", 0, seed, ConfigFactory.empty());
+        try {
+            worker.rejoinInBackground();
+            Set<Member> seen = new HashSet<>();
+            cluster.state().getMembers().forEach(seen::add);
+
+            cluster.down(new Address("akka", server.name(), "127.0.0.1", worker.port()));
+
+            await().atMost(TIMEOUT).untilAsserted(() -> {
+                cluster.state().getMembers().forEach(seen::add);
+                assertThat(seen).hasSize(3);
+            });
+        } finally {
+            worker.leave();
+            worker.await();
             server.terminate();
         }
     }
