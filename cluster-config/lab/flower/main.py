@@ -89,7 +89,7 @@ class Race:
         tuned = max(SERVER_RATES, key=lambda rate: _best(self.flower(LOCAL_STEPS[1], rate))[2])
         found = {}
         for name, rate in ("FedAvg", 0), ("FedAdam", DEFAULT_RATE), (f"FedAdam with the server rate {tuned:g}", tuned):
-            steps = max(LOCAL_STEPS, key=lambda each, rate=rate: _best(self.flower(each, rate))[2])
+            _, steps = max((_best(self.flower(each, rate))[2], each) for each in LOCAL_STEPS)
             found[f"Flower, {name}, {steps} steps a round"] = self.flower(steps, rate)
         return found
 

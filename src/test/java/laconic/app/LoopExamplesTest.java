@@ -54,6 +54,20 @@ class LoopExamplesTest {
         assertThat(Files.readString(directory.resolve("rounds.csv"))).contains("perplexity", "lr", "letters_per_s");
     }
 
+    /** One site alone could not exceed 0.25. */
+    @Tag("long")
+    @Test
+    void fourSitesLearnAllClasses() throws Exception {
+        PythonScripts.assumePython("torch");
+
+        Cli ran = Cli.run("run", "--out", directory.resolve("run"), SCRIPTS.resolveSibling("sites/train.py"));
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
+        assertThat(ran.out() + ran.err())
+                .containsPattern("all eight classes 0\\.[789]")
+                .containsPattern("west +1600 +300 ");
+    }
+
     @Tag("long")
     @Test
     void trainsTheAdapterAndSavesIt() throws Exception {
