@@ -79,7 +79,7 @@ public final class SplitRule {
     /**
      * Adds {@code rate} times the combined updates to v, and updates the sketches.
      *
-     * @param effectiveWorkers all workers' steps in a second, divided by those of the fastest; NaN if all take equally many steps
+     * @param effectiveWorkers all workers' steps in a second, divided by those of the fastest; NaN without a dealer
      */
     public void addTo(List<Payload> messages, double effectiveWorkers, double[] sketches, double[] v, double rate) {
         Updates all = new Updates(messages, effectiveWorkers, hasOwnData, Kernels.of(v.length));

@@ -43,14 +43,17 @@ final class Updates {
     }
 
     private final List<Update> updates;
+    /** NaN for sites without a dealer, whose shares of the steps the server does not know. */
     private final double effectiveWorkers;
+
     private final boolean hasOwnData;
     private final Kernels kernels;
 
     Updates(List<Payload> messages, double effectiveWorkers, boolean hasOwnData, Kernels kernels) {
         updates = messages.stream().map(Update::of).toList();
-        this.effectiveWorkers =
-                Double.isNaN(effectiveWorkers) ? messages.size() : Math.min(effectiveWorkers, messages.size());
+        this.effectiveWorkers = Double.isNaN(effectiveWorkers) && !hasOwnData
+                ? messages.size()
+                : Math.min(effectiveWorkers, messages.size());
         this.hasOwnData = hasOwnData;
         this.kernels = kernels;
     }
@@ -78,7 +81,8 @@ final class Updates {
 
     /** The factors for entries on which these updates have this agreement. */
     Factors factors(Agreement agreement) {
-        return new Factors(agreement, Math.min(effectiveWorkers, count()), effectiveWorkers, hasOwnData);
+        double workers = Double.isNaN(effectiveWorkers) ? agreement.workersByLength() : effectiveWorkers;
+        return new Factors(agreement, Math.min(workers, count()), workers, hasOwnData);
     }
 
     Kernels kernels() {

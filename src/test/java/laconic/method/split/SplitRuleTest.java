@@ -136,6 +136,16 @@ class SplitRuleTest {
         assertThat(factorOfSites(0) / common).isCloseTo(1, within(0.05));
     }
 
+    @Test
+    void withoutADealerTinySitesDoNotShortenALargeSitesUpdate() {
+        rule = new SplitRule(LAYERS, RANGE, true);
+        sketch = new double[rule.sketchLength()];
+        double[] large = normal(LENGTH);
+        Payload tiny = sent(vector(LENGTH, j -> 1e-6 * random.nextGaussian()));
+
+        assertThat(combined(Double.NaN, List.of(sent(large), tiny, tiny))).containsExactly(large, within(1e-3));
+    }
+
     /** The second matrix is sampled, and takes several threads. */
     @ParameterizedTest
     @CsvSource({"300, 515", "1100, 1030"})
