@@ -12,6 +12,9 @@ final class Factors {
     /** Sites have overshot if their flat parts are at most this {@link #unrelated}. */
     private static final double OVERSHOT = 0.2;
 
+    /** Uplinks with a low-rank part have smaller errors than signs, so even alike sites can go this much further. */
+    private static final double EXTRAPOLATION_MIN = 1.2;
+
     private static final double EXTRAPOLATION_MAX = 3;
 
     private final Agreement whole;
@@ -19,7 +22,7 @@ final class Factors {
     private final double outerRate;
 
     /**
-     * Above 1 if the updates of sites with data of their own cancel each other. Each site soon fits its own rows, and its gradients shrink. So
+     * Large if the updates of sites with data of their own cancel each other. Each site soon fits its own rows, and its gradients shrink. So
      * their sum is too short, and gets a larger factor, as in FedExP (2301.09604).
      */
     private final double extrapolation;
@@ -39,8 +42,9 @@ final class Factors {
         this.whole = whole;
         this.workers = workers;
         outerRate = SplitRule.outerRate(workers);
-        double cancellation = hasOwnData ? Math.max(1, whole.cancellation()) : 1;
-        extrapolation = Math.min(EXTRAPOLATION_MAX, cancellation * cancellation);
+        double cancellation = hasOwnData ? whole.cancellation() : 1;
+        extrapolation = Math.max(
+                hasOwnData ? EXTRAPOLATION_MIN : 1, Math.min(EXTRAPOLATION_MAX, cancellation * cancellation));
         mean = 1 / Math.max(workers, whole.workersByLength() / extrapolation);
         presence = Math.min(1, whole.movers() / allWorkers);
     }

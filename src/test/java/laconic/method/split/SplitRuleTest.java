@@ -129,11 +129,11 @@ class SplitRuleTest {
         sketch = new double[rule.sketchLength()];
 
         assertThat(factorOfSites(-0.5) / common).isCloseTo(3, within(0.1));
-        assertThat(factorOfSites(0) / common).isCloseTo(1, within(0.05));
+        assertThat(factorOfSites(0) / common).isCloseTo(1.15, within(0.1));
         assertThat(factorOfSites(2)).isCloseTo(0.25, within(0.01));
-        assertThat(factorOfSites(0) / common).isCloseTo(0.52, within(0.05));
+        assertThat(factorOfSites(0) / common).isCloseTo(0.62, within(0.05));
         IntStream.range(0, 14).forEach(turn -> factorOfSites(0));
-        assertThat(factorOfSites(0) / common).isCloseTo(1, within(0.05));
+        assertThat(factorOfSites(0) / common).isCloseTo(1.15, within(0.1));
     }
 
     @Test
