@@ -149,8 +149,9 @@ final class Factoriser {
 
     private void project(double[] directions, double[] row, int from, double[] sums) {
         Arrays.fill(sums, 0);
+        int stride = tile.rank() == 1 ? 0 : columns; // The padding would fill the processor's cache.
         for (int k = 0; k < padded; k += PROJECTED) {
-            kernels.project(directions, k * columns, columns, row, from, columns, sums, k / PROJECTED * SUMS);
+            kernels.project(directions, k * columns, stride, row, from, columns, sums, k / PROJECTED * SUMS);
         }
     }
 

@@ -22,8 +22,12 @@ public record UplinkFactors(Tiling tiling, int[] bounds) {
     /** From so many parameters on, the processor's time for a higher rank would lengthen the turn. */
     private static final int LARGE = 1 << 22;
 
+    /** From so many on, the processor sets the turn. Four directions would add over a third to the first machine's work. */
+    private static final int HUGE = 1 << 26;
+
     static UplinkFactors of(List<Layer> layers, int[] bounds) {
-        int rank = bounds[bounds.length - 1] < LARGE ? Tiling.RANK_MAX : Tiling.RANK_OF_ONE_PASS;
+        int size = bounds[bounds.length - 1];
+        int rank = size < LARGE ? Tiling.RANK_MAX : size < HUGE ? Tiling.RANK_OF_ONE_PASS : 1;
         return new UplinkFactors(tiling(rank, layers), bounds);
     }
 

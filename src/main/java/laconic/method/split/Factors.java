@@ -43,8 +43,8 @@ final class Factors {
         this.workers = workers;
         outerRate = SplitRule.outerRate(workers);
         double cancellation = hasOwnData ? whole.cancellation() : 1;
-        extrapolation = Math.max(
-                hasOwnData ? EXTRAPOLATION_MIN : 1, Math.min(EXTRAPOLATION_MAX, cancellation * cancellation));
+        extrapolation =
+                Math.max(hasOwnData ? EXTRAPOLATION_MIN : 1, Math.min(EXTRAPOLATION_MAX, cancellation * cancellation));
         mean = 1 / Math.max(workers, whole.workersByLength() / extrapolation);
         presence = Math.min(1, whole.movers() / allWorkers);
     }

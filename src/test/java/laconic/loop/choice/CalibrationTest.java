@@ -445,10 +445,10 @@ class CalibrationTest {
         train(60);
 
         assertThat(machines.get(1).turns(round)).isEqualTo(21);
-        assertThat(machines.get(1).uplinkRank()).isEqualTo(4);
+        assertThat(machines.get(1).uplinkRank()).isEqualTo(1);
         assertThat(plan.automatic(layers, false).uplinkRank()).isZero();
         assertThat(announced.get(0))
-                .contains("up { type = low-rank-signs, rank = 4, bits = 1 }", "down { type = block-signs, bits = 1 }");
+                .contains("up { type = low-rank-signs, rank = 1, bits = 1 }", "down { type = block-signs, bits = 1 }");
     }
 
     @Test
