@@ -1,6 +1,7 @@
 """Tests sites with data of their own, by token."""
 
 import json
+import re
 import sys
 from pathlib import Path
 
@@ -29,8 +30,9 @@ def test_groups_keep_their_heads_through_a_kill_and_with_another_first_machine(t
         job.inject([again(1), steps(4)])
         check_end()
 
+        (run,) = re.findall(r"--continue --from (\w+)", job.first.printed())
         job.first, job.words[-1] = job.machines[1], "5"
-        job.first_words = ["--invite", f"{switch.address(1)}:{PORT}", "--continue", *job.words]
+        job.first_words = ["--invite", f"{switch.address(1)}:{PORT}", "--continue", "--from", run, *job.words]
         job.inject([again(1, 0)])
         check_end()
         assert "the head is trained" in job.machines[0].printed()
