@@ -141,7 +141,10 @@ final class FirstMachine {
                     && !state.isResumed()) {
                 startOtherScripts(hub, hubs.firstMembers(), placed, ready);
             }
-            asked.options(List.of()).whyNotAutomatic(ready.join()).ifPresent(notices);
+            asked.options(List.of())
+                    .whyNotAutomatic(ready.join())
+                    .filter(why -> site == null) // A run with a token has said so before its token.
+                    .ifPresent(notices);
             if (!state.isResumed()) {
                 measured.join();
             }

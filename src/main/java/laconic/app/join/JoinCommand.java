@@ -159,10 +159,11 @@ public final class JoinCommand extends Subcommand {
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         try (JoinState state = open(meant)) {
             Invitation invitation = state.invitation();
-            try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms())) {
+            try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms(experiment.overrides()))) {
                 settings = new JoinMembers(first);
                 workers.in(first);
                 if (members.max() > 1) {
+                    asked().options(List.of()).changeOfChoice().ifPresent(notices);
                     out().println("On each other machine, run:");
                     out().println("  " + asked().commandOfOthers(invitation.token(place.invite)));
                     out().flush();
@@ -188,12 +189,24 @@ public final class JoinCommand extends Subcommand {
                 throw new BadInputException(
                         "--members " + typed + " differs from the first machine's " + members + "; leave it out");
             }
+            takeSettings(first);
             settings = new JoinMembers(joined);
             Experiment checked = asked().read();
             prepareWorkers(checked, settings.worker());
             check.require(first);
             workers.in(joined);
             return hostWorkers(checked, token.address(), joined.refusal());
+        }
+    }
+
+    /** This machine's own overrides come last, so that the check finds those that contradict the first machine's. */
+    private void takeSettings(TrainingDescription first) {
+        List<String> all = new ArrayList<>(SharedSettings.checked(first.overrides()));
+        all.removeAll(experiment.overrides());
+        if (!all.isEmpty()) {
+            notices.accept("settings from the first machine: " + String.join("; ", all));
+            all.addAll(experiment.overrides());
+            experiment = ExperimentOptions.of(experiment.typed(), all);
         }
     }
 

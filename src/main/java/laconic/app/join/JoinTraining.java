@@ -31,7 +31,21 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
     }
 
     String commandOfOthers(Token token) {
-        return ("laconic join --token " + token.text() + " " + training(experiment.typed())).strip();
+        return ("laconic join --token " + token.text() + " " + ofOthers().training(experiment.typed())).strip();
+    }
+
+    /** What the other machines type. A machine checks its command before it connects, so that command must be complete in itself. */
+    private JoinTraining ofOthers() {
+        List<String> own = new ArrayList<>(experiment.overrides());
+        own.removeIf(SharedSettings::isShared);
+        JoinTraining others =
+                new JoinTraining(ExperimentOptions.of(experiment.typed(), own), arguments, allowDifferent, members);
+        try {
+            others.read();
+            return others;
+        } catch (BadInputException e) {
+            return this;
+        }
     }
 
     String project() {

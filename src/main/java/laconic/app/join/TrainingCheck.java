@@ -56,8 +56,8 @@ final class TrainingCheck implements Program.Survey {
     }
 
     /** What the first machine tells a machine with a token. */
-    String terms() {
-        return own.text();
+    String terms(List<String> overrides) {
+        return own.withOverrides(SharedSettings.among(overrides)).text();
     }
 
     /** In a run with a token, each machine may name its own number of processes. */

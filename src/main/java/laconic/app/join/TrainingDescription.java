@@ -24,9 +24,14 @@ import laconic.process.Script;
  *
  * @param sources the script, then the files that it imports; empty without a script's file
  * @param settings the rest of the experiment, by key
+ * @param overrides the {@link SharedSettings}; only the first machine of a run with a token sends any
  */
 record TrainingDescription(
-        MemberRange members, List<SourceFile> sources, List<String> arguments, Map<String, String> settings) {
+        MemberRange members,
+        List<SourceFile> sources,
+        List<String> arguments,
+        Map<String, String> settings,
+        List<String> overrides) {
 
     /** The keys that are not compared. The experiment's name is among them, because it follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
@@ -40,14 +45,19 @@ record TrainingDescription(
     private static final ObjectMapper JSON =
             new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
 
+    TrainingDescription {
+        overrides = overrides == null ? List.of() : overrides; // Earlier releases send none.
+    }
+
     /** @param script the experiment's on this machine; null for none */
     static TrainingDescription of(MemberRange members, Experiment experiment, Script script) {
         Map<String, String> settings = new TreeMap<>(Experiment.values(experiment.text()));
         settings.keySet().removeAll(LEFT_OUT);
         settings.replaceAll((key, value) -> PATHS.matcher(key).matches() ? value.replaceFirst(".*/", "") : value);
         return script == null
-                ? new TrainingDescription(members, List.of(), List.of(), settings)
-                : new TrainingDescription(members, SourceFile.withImports(script.file()), script.arguments(), settings);
+                ? new TrainingDescription(members, List.of(), List.of(), settings, List.of())
+                : new TrainingDescription(
+                        members, SourceFile.withImports(script.file()), script.arguments(), settings, List.of());
     }
 
     static TrainingDescription parse(String text) {
@@ -72,7 +82,11 @@ record TrainingDescription(
     TrainingDescription withGroupSize(int processes) {
         Map<String, String> changed = new LinkedHashMap<>(settings);
         changed.put(GROUP, Integer.toString(processes));
-        return new TrainingDescription(members, sources, arguments, changed);
+        return new TrainingDescription(members, sources, arguments, changed, overrides);
+    }
+
+    TrainingDescription withOverrides(List<String> shared) {
+        return new TrainingDescription(members, sources, arguments, settings, shared);
     }
 
     /** Whether both have a script, with the same content. */

@@ -38,6 +38,9 @@ public final class ExperimentOptions {
 
     private static final String CHOOSES_METHOD = "\\s*method(\\.type)?\\s*=.*";
 
+    /** Matches an override that fixes one of the automatic settings, and leaves the others automatic. */
+    private static final String FIXES_CHOICE = "\\s*(method|slices?|fragments|precision)\\b.*";
+
     private static final String AUTOMATIC = "\\s*local\\b.*steps\\s*[=:]\\s*\"?auto.*";
 
     @Parameters(
@@ -157,9 +160,25 @@ public final class ExperimentOptions {
      * @param answered the experiment with the script's first answer
      */
     public Optional<String> whyNotAutomatic(Experiment answered) {
-        if (!answered.hasLoop() || answered.isAutomatic() || !named() || !isScript(file)) {
+        return answered.hasLoop() && !answered.isAutomatic() && named() && isScript(file)
+                ? whyNotAutomatic()
+                : Optional.empty();
+    }
+
+    /** For a run on several machines, before the script has started: how the overrides change the automatic choice. */
+    public Optional<String> changeOfChoice() {
+        if (!named() || !isScript(file)) {
             return Optional.empty();
         }
+        boolean isAutomatic = readForCluster().isAutomatic();
+        String keys = keys(isAutomatic ? FIXES_CHOICE : CHOOSES_METHOD);
+        if (keys.isEmpty()) {
+            return isAutomatic ? Optional.empty() : whyNotAutomatic();
+        }
+        return Optional.of("--set " + keys + " replaces " + (isAutomatic ? "a part of " : "") + "the automatic choice");
+    }
+
+    private Optional<String> whyNotAutomatic() {
         if (leavesSettingsOpen()) {
             try {
                 read(true);

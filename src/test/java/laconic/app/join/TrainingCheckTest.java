@@ -58,8 +58,8 @@ class TrainingCheckTest {
     }
 
     private void assertRefused(String difference, String... overrides) {
-        assertThatThrownBy(() ->
-                        member("second/train.py", false, overrides).require(TrainingDescription.parse(server.terms())))
+        assertThatThrownBy(() -> member("second/train.py", false, overrides)
+                        .require(TrainingDescription.parse(server.terms(List.of()))))
                 .isInstanceOf(BadInputException.class)
                 .hasMessage(difference
                         + "; all machines must run the same training, unless this one has --allow-different");
@@ -139,7 +139,7 @@ class TrainingCheckTest {
         write("second/other.py", "pass\n");
         TrainingCheck member = member("second/other.py", true, "problem.arguments=[mine]");
 
-        member.require(TrainingDescription.parse(server.terms()));
+        member.require(TrainingDescription.parse(server.terms(List.of())));
 
         assertThat(member.answer(server.question())).contains("in line 1; with --allow-different");
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/other.py"));
