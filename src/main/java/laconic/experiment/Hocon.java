@@ -35,6 +35,8 @@ public final class Hocon {
     private static final Pattern TOKEN =
             Pattern.compile("\"\"\"[\\s\\S]*?\"\"\"|\"(?:[^\"\\\\\n]|\\\\.)*+\"|#.*|//.*|[{}\\[\\].,=:\n]");
 
+    private static final Pattern REFERENCE = Pattern.compile("\\$|(?<![\\w-])include(?![\\w-])");
+
     /** The deepest nesting of sections; the parser needs memory for each level. Experiments have six. */
     private static final int DEPTH_MAX = 100;
 
@@ -63,6 +65,12 @@ public final class Hocon {
 
     static ConfigObject parse(String text, String source, List<String> overrides) {
         return resolved(() -> parsed(() -> ConfigFactory.parseString(text, options(source)), source, text), overrides);
+    }
+
+    /** Whether a text has no include and no substitution, and so reads nothing of this machine. That holds for an experiment's own text. */
+    public static boolean isSelfContained(String text) {
+        return !text.contains("\"\"\"")
+                && !REFERENCE.matcher(TOKEN.matcher(text).replaceAll(" ")).find();
     }
 
     public static ConfigValue value(String text, String source) {

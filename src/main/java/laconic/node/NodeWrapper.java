@@ -107,6 +107,14 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
         return node.keepModel(rounds, out);
     }
 
+    /** The outermost node of a class among a node and those that it wraps; null for none. */
+    public static <T> T find(Node outer, Class<T> kind) {
+        if (kind.isInstance(outer)) {
+            return kind.cast(outer);
+        }
+        return outer instanceof NodeWrapper wrapper ? find(wrapper.node, kind) : null;
+    }
+
     @Override
     public void limitServers(IntPredicate mayServe) {
         node.limitServers(mayServe);

@@ -12,6 +12,8 @@ import laconic.node.WorkerDisk;
  * the continued run moves no model. Otherwise this worker writes the model that it holds, and needs no other machine.
  */
 final class StopCheckpoint {
+    private static final String PINNED =
+            "the last checkpoint in which all sites took part stays; a stopped run continues from there";
 
     private final LoopCheckpoints checkpoints;
     private final LongFunction<CompletableFuture<Void>> saveState;
@@ -41,6 +43,12 @@ final class StopCheckpoint {
         return result;
     }
 
+    /** A sentence on what the last request has kept so far; empty for nothing. */
+    String ofRequest() {
+        CompletableFuture<?> begun = checkpoints.begun();
+        return checkpoints.isPinned() ? PINNED : begun != null && begun.isDone() ? written() : "";
+    }
+
     /** Completes when the script may be ended. Later calls of {@link #write} write nothing. */
     synchronized CompletableFuture<?> close() {
         result = result == null ? CompletableFuture.completedFuture(null) : result;
@@ -49,7 +57,7 @@ final class StopCheckpoint {
 
     private String writeNow(Node node, long timeoutNanos) {
         if (checkpoints.isPinned()) {
-            return "the last checkpoint in which all sites took part stays; a stopped run continues from there";
+            return PINNED;
         }
         CompletableFuture<LoopCheckpoints.Kept> begun = checkpoints.begun();
         long age = System.nanoTime() - requestedNanos;

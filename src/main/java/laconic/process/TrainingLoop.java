@@ -219,6 +219,14 @@ public final class TrainingLoop implements Loop {
         }
     }
 
+    @Override
+    public CompletableFuture<String> checkpointAll() {
+        return hasTrained() && !published.away
+                ? CompletableFuture.runAsync(this::requestCheckpoints, LoopProcesses.THREADS)
+                        .thenApply(done -> stop.ofRequest())
+                : CompletableFuture.completedFuture(null);
+    }
+
     /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
     public CompletableFuture<String> checkpoint() {
         // Only the automatic settings take a departed worker out of the rounds. Otherwise all workers would wait for

@@ -128,6 +128,15 @@ public record RunRecord(Path folder) {
         return get("follows-script-text").equals("true");
     }
 
+    /** False in the run directory of a command with {@code --no-training}. */
+    public boolean firstTrains() {
+        return !get("no-training").equals("true");
+    }
+
+    public void markNoTraining() {
+        write(Map.of("no-training", "true"));
+    }
+
     public void describe(Command command, String experiment) {
         write(Map.of(
                 "members", command.members,

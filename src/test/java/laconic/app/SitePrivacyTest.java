@@ -91,6 +91,10 @@ class SitePrivacyTest {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("terminal").toFile());
         program.environment().put("LACONIC_STATE", folder.resolve("state").toString());
+        if (command.contains("--no-training")) {
+            program.environment()
+                    .put("LACONIC_PYTHON", folder.resolve("no-python").toString());
+        }
         machines.add(program.start());
     }
 
@@ -109,20 +113,37 @@ class SitePrivacyTest {
         return marks;
     }
 
-    @Test
-    void noMarkReachesAnotherMachineThroughRestarts() throws Exception {
+    /** Runs the first machine with these options, and the other sites with its token. */
+    private void train(String first, String options, String... others) throws Exception {
         PythonScripts.assumePython("torch");
         String address;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             address = "127.0.0.1:" + free.getLocalPort();
         }
-        join("north", "--invite", address, "--members", "2", "train.py");
-        await().atMost(TIMEOUT).until(() -> terminal("north").matches("(?s).*--token \\S+ train.py.*"));
-        join("south", "--token", terminal("north").split("--token ")[1].split(" ")[0], "train.py");
+        join(first, ("--invite " + address + " " + options + " train.py").split(" "));
+        await().atMost(TIMEOUT).until(() -> terminal(first).matches("(?s).*--token \\S+ train.py.*"));
+        for (String site : others) {
+            join(site, "--token", terminal(first).split("--token ")[1].split(" ")[0], "train.py");
+        }
         for (Process machine : machines) {
             boolean hasEnded = machine.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(hasEnded).as(terminal("north") + terminal("south")).isTrue();
+            assertThat(hasEnded).as(terminal(first) + terminal("south")).isTrue();
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aFirstMachineWithoutPythonGetsTheModelAndNoMark() throws Exception {
+        train("rented", "--no-training --members 2 --out run", "north", "south");
+
+        assertThat(machines).as(terminal("rented")).allMatch(each -> each.exitValue() == 0);
+        assertThat(directory.resolve("rented/run/model.safetensors")).isNotEmptyFile();
+        assertThat(marksIn("rented")).isEmpty();
+    }
+
+    @Test
+    void noMarkReachesAnotherMachineThroughRestarts() throws Exception {
+        train("north", "--members 2", "south");
 
         for (String site : List.of("north", "south")) {
             assertThat(terminal(site)).contains("in start;", "in output;", "in error;", "in rows;", "in end;");

@@ -108,6 +108,9 @@ final class MainJob {
     /** By round, the numbers of fragments that the machines have used. */
     final TreeMap<Long, Set<Integer>> fragments = new TreeMap<>();
 
+    long wantedCheckpoint = -1;
+
+    private final boolean firstTrains;
     private final SplittableRandom random;
     private final Fate fate;
     private final int victim;
@@ -120,7 +123,7 @@ final class MainJob {
     private final List<Object> told = new ArrayList<>();
     private final Map<StandInLoop, Long> begunAt = new HashMap<>();
     private final TreeMap<Long, double[]> checkpoints = new TreeMap<>();
-    private long wantedCheckpoint = -1;
+    private Report.ModelFile modelAtStop;
     private long keptAtOnce = Long.MAX_VALUE;
     private long now;
 
@@ -129,12 +132,18 @@ final class MainJob {
     }
 
     MainJob(long seed, boolean hasOwnData) {
+        this(seed, hasOwnData, true);
+    }
+
+    /** @param firstTrains false if the hub has a machine of its own */
+    MainJob(long seed, boolean hasOwnData, boolean firstTrains) {
+        this.firstTrains = firstTrains;
         random = new SplittableRandom(seed);
         fate = Fate.values()[(int) (seed % Fate.values().length)];
         n = random.nextInt(2, 5);
         steps = 2 * random.nextInt(60, 200);
         stepNanos = random.longs(n, SECOND / 10, SECOND / 2).toArray();
-        victim = random.nextInt(1, n);
+        victim = random.nextInt(firstTrains ? 1 : 0, n);
         sites = hasOwnData ? new SiteChecks(n, steps, random) : null;
         double seconds = hasOwnData
                 ? sites.seconds(stepNanos)
@@ -144,7 +153,7 @@ final class MainJob {
                                 .sum();
         at = 1 + random.nextDouble(seconds + 3);
         int[] shares = IntStream.range(0, n)
-                .map(worker -> worker == 0 || random.nextInt(3) == 0 ? 1 : 0)
+                .map(worker -> worker == 0 || !firstTrains || random.nextInt(3) == 0 ? 1 : 0)
                 .toArray();
         text = String.format(
                 Locale.ROOT,
@@ -167,8 +176,8 @@ final class MainJob {
     }
 
     private String faults() {
-        Stream<String> first = Stream.of("server", "worker-0");
-        Stream<String> others = IntStream.range(1, n).mapToObj(worker -> "worker-" + worker);
+        Stream<String> first = firstTrains ? Stream.of("server", "worker-0") : Stream.of("server");
+        Stream<String> others = IntStream.range(firstTrains ? 1 : 0, n).mapToObj(worker -> "worker-" + worker);
         if (fate == Fate.OUTAGE && random.nextBoolean()) {
             return "partition = [{ nodes = [worker-" + victim + "], " + times(at, true) + " }]";
         }
@@ -179,7 +188,7 @@ final class MainJob {
                         Stream.of("worker-" + victim + ", " + times(at + NOTICE_SECONDS, random.nextBoolean()));
                     case STOP -> Stream.concat(first, others).map(node -> node + ", " + times(at + 6, true));
                     case KILLS ->
-                        others.limit(victim)
+                        others.limit(Math.max(1, victim))
                                 .map(node -> node + ", " + times(at + random.nextDouble(2), random.nextInt(4) > 0));
                     case OUTAGE -> first.map(node -> node + ", " + times(at, true));
                 };
@@ -243,7 +252,8 @@ final class MainJob {
                 new double[0]);
         Calibration calibration =
                 new Calibration(ServerRule.SPLIT, layout, StandInLoop.DIMENSION, UplinkFactors.NONE, process);
-        return new Machine(new LoopHub(slices, plan, 1, process, false, calibration, spools), null, false);
+        return new Machine(
+                new LoopHub(slices, plan, 1, process, false, calibration, spools), null, !firstTrains && now == 0);
     }
 
     private Node worker(int number, long process, boolean returning) {
@@ -316,13 +326,17 @@ final class MainJob {
         @Override
         public void onStart(Outbox out) {
             super.onStart(out);
-            out.wakeAfter(0, SCRIPT);
+            out.wakeAfter(loop == null && getsSignal ? (long) (at * SECOND) : 0, SCRIPT);
         }
 
         @Override
         public void onTimer(Timer timer, Outbox out) {
             if (timer.equals(SCRIPT) && loop != null) {
                 on(out, this::runScript);
+            } else if (timer.equals(SCRIPT) && getsSignal && fate == Fate.STOP && node instanceof LoopHub hub) {
+                on(out, () -> hub.checkpointAll()
+                        .thenCompose(said -> hub.newestModel())
+                        .thenAccept(file -> modelAtStop = file));
             }
             super.onTimer(timer, out);
         }
@@ -335,7 +349,7 @@ final class MainJob {
                     stopAtOnce();
                     return;
                 }
-                if (fate == Fate.STOP && loop.worker == 0) {
+                if (fate == Fate.STOP && loop.worker == 0 && firstTrains) {
                     wantedCheckpoint = loop.round + 2;
                     loop.peers().all(new LoopRequest.Checkpoint(wantedCheckpoint));
                 }
@@ -409,6 +423,11 @@ final class MainJob {
         } catch (RuntimeException | AssertionError e) {
             return fate + ": " + e;
         }
+    }
+
+    /** Whether a hub without a worker has fetched a model at a stop that is no older than the requested checkpoint. */
+    boolean hasModelOfStop() {
+        return modelAtStop != null && wantedCheckpoint > 0 && modelAtStop.round() >= wantedCheckpoint;
     }
 
     private void checkEnd(Report.ModelFile file) {

@@ -16,4 +16,16 @@ class MainJobTest {
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thatHoldsIfTheFirstMachineTrainsNothing(boolean hasOwnData) {
+        boolean hasFetchedModel = false;
+        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData, false);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+            hasFetchedModel |= job.hasModelOfStop();
+        }
+        assertThat(hasFetchedModel).isTrue();
+    }
 }

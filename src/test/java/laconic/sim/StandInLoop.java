@@ -359,6 +359,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public CompletableFuture<String> checkpointAll() {
+        if (!hasTrained()) {
+            return completedFuture(null);
+        }
+        job.wantedCheckpoint = round + 2;
+        return peers.all(new LoopRequest.Checkpoint(job.wantedCheckpoint)).thenApply(Object::toString);
+    }
+
+    @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
         job.saved.put(

@@ -29,8 +29,11 @@ import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.loop.hub.LoopHub;
 import laconic.method.GossipMethod;
 import laconic.metrics.RunOutline;
+import laconic.node.Node;
+import laconic.node.NodeWrapper;
 import laconic.node.Report;
 import laconic.node.ScriptQuestion;
 import laconic.node.StoredText;
@@ -81,6 +84,8 @@ public final class ClusterProgram implements Program.Assembler {
     private volatile int membersMax;
     /** The program of this process's workers; null except in the server of {@code laconic join}. */
     private volatile ClusterProgram ownWorkers;
+    /** Null except in the server of a first machine that trains nothing. */
+    private volatile RemoteScripts remote;
     /** Null except in the server of {@code laconic join}. */
     private volatile PlannedReturn lastStop;
     /** Null except in a member of {@code laconic join} that hosts workers. */
@@ -155,6 +160,17 @@ public final class ClusterProgram implements Program.Assembler {
         workers.besideServer = true;
         membersMax = members;
         return this;
+    }
+
+    void withoutOwnWorkers(RemoteScripts others) {
+        remote = others;
+    }
+
+    @Override
+    public void onHub(Node hub) {
+        if (remote != null) {
+            remote.reachThrough(NodeWrapper.find(hub, LoopHub.class));
+        }
     }
 
     @Override
@@ -260,7 +276,7 @@ public final class ClusterProgram implements Program.Assembler {
     @Override
     public synchronized Report.ModelFile newestModel() {
         if (ownWorkers != null) {
-            return ownWorkers.newestModel();
+            return remote == null ? ownWorkers.newestModel() : remote.newestModel();
         }
         if (interrupted == null) {
             interrupted = Optional.ofNullable(hosted.get()).map(Training::newestModel);

@@ -54,6 +54,9 @@ final class FirstMachine {
     private final TrainingCheck check;
     private final FirstSite site;
     private final Consumer<String> notices;
+    /** Null if this machine trains. */
+    private final RemoteScripts remote;
+
     private RunRecord record;
 
     /** The run's state before this command, which a refusal puts back. */
@@ -78,10 +81,11 @@ final class FirstMachine {
             check.onToken();
         }
         notices = ProgressLine.notices(false, command.err());
+        remote = command.trains() ? null : new RemoteScripts(notices);
     }
 
     /**
-     * Runs the server and this process's workers.
+     * Runs the server, and this process's workers if it has any.
      *
      * @param choosesSlices whether the slices follow the machines that are there, and with a token their links
      */
@@ -93,16 +97,21 @@ final class FirstMachine {
         record = state.folder().record();
         before = record.state();
         record.begin(workers.first());
+        boolean asksOthers = remote != null && checked.needsScript() && !state.isResumed();
         // The script starts while the cluster forms.
-        CompletableFuture<Experiment> complete =
-                CompletableFuture.supplyAsync(() -> completed(checked, state), SCRIPT_THREAD);
+        CompletableFuture<Experiment> complete = asksOthers
+                ? new CompletableFuture<>()
+                : CompletableFuture.supplyAsync(() -> completed(checked, state), SCRIPT_THREAD);
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
                 .ofJoin(members.max(), workers, new PlannedReturn(before.returnsAfter()));
-        if (site != null) { // A continued run may place its workers before this machine's member has its port.
+        if (remote != null) {
+            hubs.withoutOwnWorkers(remote);
+            site.onlyRelay();
+        } else if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));
         }
-        if (site != null && choosesSlices) {
+        if (site != null && choosesSlices && remote == null) {
             hubs.seat(new ServingMachines(record.folder().resolve("machines"), site::addressOf));
         }
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
@@ -112,13 +121,17 @@ final class FirstMachine {
         ClusterMember own = null;
         int code = ExitCodes.UNFINISHED;
         try {
-            MemberConfig beside = settings.workerBesideServer();
-            own = ClusterMember.start(beside, Version.text(), workers);
-            own.rejoinInBackground();
-            notices.accept("this machine has joined as the first member" + hub.pageRemark());
-            workers.reportFetches(notices);
-            hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
-            if ((choosesSlices || members.grows()) && !state.isResumed()) {
+            if (remote == null) {
+                MemberConfig beside = settings.workerBesideServer();
+                own = ClusterMember.start(beside, Version.text(), workers);
+                own.rejoinInBackground();
+                notices.accept("this machine has joined as the first member" + hub.pageRemark());
+                workers.reportFetches(notices);
+                hubs.assignFirstWorkers(List.of(beside.host() + ":" + own.port()));
+            } else {
+                notices.accept("this machine trains nothing, and relays between the others" + hub.pageRemark());
+            }
+            if ((choosesSlices || members.grows() || asksOthers) && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
             }
             // A failed script needs no shares, and a served model has no slices.
@@ -131,10 +144,13 @@ final class FirstMachine {
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers())
                     : checked;
-            CompletableFuture<Experiment> ready = placed == checked
-                    ? complete
-                    : complete.thenApplyAsync(
-                            first -> first.isAutomatic() ? completedWithShares(placed, state) : first, SCRIPT_THREAD);
+            CompletableFuture<Experiment> ready = asksOthers
+                    ? completedByOther(hub, hubs.firstMembers().get(0), placed)
+                    : placed == checked
+                            ? complete
+                            : complete.thenApplyAsync(
+                                    first -> first.isAutomatic() ? completedWithShares(placed, state) : first,
+                                    SCRIPT_THREAD);
             if (placed.needsScript()
                     && placed.localSteps() > 0
                     && placed.workers() == members.max()
@@ -231,10 +247,29 @@ final class FirstMachine {
 
     private Experiment completedWithShares(Experiment placed, JoinState state) {
         if (site != null) {
-            notices.accept("the workers serve the model in the shares "
-                    + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
+            tellShares(placed);
         }
         return completed(placed, state);
+    }
+
+    private void tellShares(Experiment placed) {
+        notices.accept("the workers serve the model in the shares "
+                + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
+    }
+
+    /** As {@link #completed}, with the script of the member that will host worker 0. */
+    private CompletableFuture<Experiment> completedByOther(ClusterMember hub, String member, Experiment placed) {
+        notices.accept("waiting for the script's first answer from " + Roster.readable(member));
+        return hub.resolveOn(member, question(placed, null))
+                .thenApplyAsync(
+                        answer -> {
+                            Experiment answered = RemoteScripts.answered(placed, answer);
+                            if (answered.slices() > 1 && JoinTraining.leavesSharesOpen(asked.read())) {
+                                tellShares(answered);
+                            }
+                            return answered;
+                        },
+                        SCRIPT_THREAD);
     }
 
     /** Starts the other members' scripts as soon as all have joined and so know their workers, unless this machine's is ready first. */
@@ -311,12 +346,12 @@ final class FirstMachine {
         if (!isStopped) {
             isStopped = true;
             workers.loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
-            Optional<String> cost = workers.checkpoint().join();
+            Optional<String> cost = remote == null ? workers.checkpoint().join() : remote.checkpoint();
             cost.ifPresent(notices);
             stopCost = cost.map(each -> "; " + each).orElse("");
             record.enter(RunRecord.State.ofStop(stopCost));
             workers.recordStop(stopCost);
         }
-        return workers.newestModel();
+        return remote == null ? workers.newestModel() : remote.newestModel();
     }
 }

@@ -108,6 +108,10 @@ public final class JoinCommand extends Subcommand {
                             ? "--continue contradicts --new; give one of them"
                             : "--continue needs --invite HOST:PORT, the address of this machine");
         }
+        if (takesOver && !trains()) {
+            throw new BadInputException(
+                    "--continue contradicts --no-training: only a machine that trains has a checkpoint");
+        }
         if (from != null && !takesOver) {
             throw new BadInputException("--from " + from + " needs --continue");
         }
@@ -117,6 +121,10 @@ public final class JoinCommand extends Subcommand {
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
         return token != null ? joinWith(token) : place.invite != null ? invite() : joinByAddress();
+    }
+
+    boolean trains() {
+        return !place.trainsNothing;
     }
 
     JoinTraining asked() {
@@ -155,14 +163,22 @@ public final class JoinCommand extends Subcommand {
     private int invite() throws Exception {
         RunChoice.Meant meant = choice().decide(asked());
         members = meant.asked().members();
+        if (meant.resumed() != null && meant.resumed().record().firstTrains() != trains()) {
+            throw new BadInputException(
+                    "the run in " + meant.resumed().path() + " has begun " + (trains() ? "with" : "without")
+                            + " --no-training; continue it in the same way, or begin another with --new");
+        }
         Experiment given = asked().read();
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         try (JoinState state = open(meant)) {
+            if (!trains()) {
+                state.folder().record().markNoTraining();
+            }
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms(experiment.overrides()))) {
                 settings = new JoinMembers(first);
                 workers.in(first);
-                if (members.max() > 1) {
+                if (members.max() > 1 || !trains()) {
                     asked().options(List.of()).changeOfChoice().ifPresent(notices);
                     out().println("On each other machine, run:");
                     out().println("  " + asked().commandOfOthers(invitation.token(place.invite)));

@@ -38,6 +38,13 @@ final class JoinPlace {
     Integer listen;
 
     @Option(
+            names = "--no-training",
+            description =
+                    "With --invite: this machine only leads the run and relays. It needs the script's files, but no data and no Python."
+                            + " --members counts the other machines.")
+    boolean trainsNothing;
+
+    @Option(
             names = "--server",
             paramLabel = "HOST:PORT",
             description =
@@ -64,6 +71,9 @@ final class JoinPlace {
                 || ways == 0 && System.getenv().getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
             throw new BadInputException(
                     "join needs exactly one of --invite HOST:PORT (the first machine), --token TOKEN (the others) and --server HOST:PORT");
+        }
+        if (trainsNothing && invite == null) {
+            throw new BadInputException("--no-training is for the first machine, and needs --invite HOST:PORT");
         }
         if (server == null && (tls != null || plaintext)) {
             throw new BadInputException((plaintext ? "--plaintext" : "--tls")

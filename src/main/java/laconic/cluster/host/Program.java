@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import laconic.cluster.rules.Seating;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
+import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
 
@@ -51,6 +52,9 @@ public record Program(
             return List.of();
         }
 
+        /** For a server: its run has this hub, which is not started yet. */
+        default void onHub(Node hub) {}
+
         /** For a server: which slots suit which members. */
         default Seating seating() {
             return Seating.ANY;
@@ -66,7 +70,7 @@ public record Program(
             return 0;
         }
 
-        /** For a server that gives up a run: the newest model of a training loop in its process; null for none. May take a minute. */
+        /** For a server that gives up a run: the newest model of a training loop; null for none. May take a minute. */
         default Report.ModelFile newestModel() {
             return null;
         }

@@ -2,6 +2,7 @@ package laconic.cluster.member;
 
 import akka.actor.CoordinatedShutdown;
 import akka.actor.typed.ActorRef;
+import akka.actor.typed.Props;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -277,6 +278,21 @@ public final class ClusterMember {
                             experiment.apply(worker), membership.system().ignoreRef()));
         }
         return true;
+    }
+
+    /** Has a member, host:port, resolve an experiment. The result is a {@link ClusterException} if the member declines or is lost. */
+    public CompletableFuture<String> resolveOn(String member, String experiment) {
+        CompletableFuture<String> answer = new CompletableFuture<>();
+        List<ActorRef<Commands.Member>> found = membership.workerMembers(List.of(member));
+        ActorRef<Commands.Member> asked = found.stream()
+                .filter(each -> Addresses.name(each).equals(member))
+                .findFirst()
+                .orElse(null);
+        if (asked == null) {
+            return CompletableFuture.failedFuture(ResolveActor.lost(member));
+        }
+        membership.system().systemActorOf(ResolveActor.create(asked, experiment, answer), "resolve", Props.empty());
+        return answer;
     }
 
     /** Whether this member is in a cluster that has a server. */

@@ -178,6 +178,7 @@ final class PersistentRun implements NodeActor.StateStore {
         }
         hub = program.factory().start(program.n(), term(), term() > 0);
         hub.limitServers(assembler.seating()::mayServe);
+        assembler.onHub(hub);
         List<Row> rows = reports.stream()
                 .filter(report -> report instanceof Report.Evaluated)
                 .map(report -> ((Report.Evaluated) report).row())

@@ -42,6 +42,7 @@ public final class FirstSite extends Site {
 
     private final Set<String> experiments = new HashSet<>();
     private volatile Directory directory = Directory.EMPTY;
+    private volatile boolean onlyRelays;
     /** Null until the links are measured. */
     private CompletableFuture<Void> measurement;
 
@@ -59,6 +60,11 @@ public final class FirstSite extends Site {
         Listener listener = listener(port);
         this.port = listener.port();
         listener.start(threads());
+    }
+
+    /** This site will serve no slice. So the others do, also without an open port. Call it before the links are measured. */
+    public void onlyRelay() {
+        onlyRelays = true;
     }
 
     public int port() {
@@ -203,12 +209,13 @@ public final class FirstSite extends Site {
                 .mapToDouble(link -> link.filler().roundTrip())
                 .max()
                 .orElse(Double.POSITIVE_INFINITY);
-        return rates.of(site, name(), Set.copyOf(links().keySet()), roundTrip);
+        Set<String> joined = Set.copyOf(links().keySet());
+        return onlyRelays ? rates.relayed(site, joined, roundTrip) : rates.of(site, name(), joined, roundTrip);
     }
 
     /**
      * The bits a second of these members' links. A member that cannot be dialled has 0. If only this site can be dialled, the call does
-     * not wait for a measurement, and may give 0 for all.
+     * not wait for a measurement, and may give 0 for all. If this site only relays, every member has its rate.
      *
      * @param members as host:port
      */
@@ -217,12 +224,14 @@ public final class FirstSite extends Site {
         synchronized (this) {
             known = new TreeMap<>(addresses);
         }
-        if (known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
+        if (onlyRelays
+                || known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
             measureLinks().join();
         }
         return members.stream()
                 .map(member -> member.substring(0, member.lastIndexOf(':')))
-                .map(site -> site.equals(name())
+                .map(site -> onlyRelays
+                                || site.equals(name())
                                 || known.containsKey(site)
                                         && !known.get(site).join().isEmpty()
                         ? rates.rate(site)

@@ -2,6 +2,7 @@ package laconic.cluster.site;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -79,6 +80,26 @@ final class LinkRates {
                 downlink,
                 joined.contains(site) && rate(site) > 0 ? uplink(site) : Double.NaN,
                 roundTrip);
+    }
+
+    /**
+     * As {@link #of}, if the first site only relays. The joined sites' uplinks then carry the answers, and a message crosses two links. A
+     * site's link is shared by its messages to all other sites.
+     */
+    MeasuredLinks relayed(String site, Set<String> joined, double roundTrip) {
+        List<String> measured = joined.stream().filter(each -> rate(each) > 0).toList();
+        double answers = Math.min(
+                measured.stream().mapToDouble(this::uplink).max().orElse(Double.NaN),
+                measured.stream().mapToDouble(this::downlink).min().orElse(Double.NaN));
+        double slowest = measured.stream()
+                .mapToDouble(this::uplink)
+                .filter(uplink -> !MeasuredLinks.isSlow(uplink, answers))
+                .reduce(answers, Math::min);
+        return new MeasuredLinks(
+                measured.size() == joined.size() ? slowest / Math.max(1, joined.size() - 1) : Double.NaN,
+                answers,
+                measured.contains(site) ? uplink(site) : Double.NaN,
+                2 * roundTrip);
     }
 
     static byte[] bytes(MeasuredLinks links) {

@@ -58,13 +58,14 @@ public final class LoopHub extends NodeWrapper {
     private long modelRound;
     private long lowTurnoutRounds;
     private Report.RoundClosed firstLowTurnout;
-    private Report.Finished end;
+    private volatile boolean hasStarted;
+    private volatile Report.Finished end;
 
     /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
     private Report.ModelFile unchanged;
 
     /** Whether the run's model file is that of the pinned checkpoint; null without a pin. */
-    private CompletableFuture<Boolean> pinnedFile;
+    private volatile CompletableFuture<Boolean> pinnedFile;
 
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
@@ -155,6 +156,7 @@ public final class LoopHub extends NodeWrapper {
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
+        hasStarted = true;
         out.alarm(REPORT).run();
         super.onStart(out);
     }
@@ -275,6 +277,30 @@ public final class LoopHub extends NodeWrapper {
             }
             endScripts(new LoopRequest.Abort());
         });
+    }
+
+    /** Before a stop: the first worker's result of {@link LoopRequest.CheckpointAll}; null for none. Any thread may call this. */
+    public CompletableFuture<String> checkpointAll() {
+        return checkpointAll(0);
+    }
+
+    private CompletableFuture<String> checkpointAll(int worker) {
+        return worker == plan.n() || !isRunning()
+                ? CompletableFuture.completedFuture(null)
+                : calls.call(worker, new LoopRequest.CheckpointAll())
+                        .thenCompose(said ->
+                                said == null ? checkpointAll(worker + 1) : CompletableFuture.completedFuture(said));
+    }
+
+    /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
+    public CompletableFuture<Report.ModelFile> newestModel() {
+        return isRunning() && pinnedFile == null
+                ? export(0, new LoopRequest.Export(0, 0))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private boolean isRunning() {
+        return hasStarted && end == null;
     }
 
     /** Requests a model file from each worker in turn. The result is null if none has one. */

@@ -31,6 +31,9 @@ public sealed interface LoopRequest<R> {
     /** Ends the script of a run without a result. */
     record Abort() implements OfHub<Ended> {}
 
+    /** Before a stop: has the worker ask all for a {@link Checkpoint}. The result is that of {@link laconic.loop.worker.Loop#checkpointAll}. */
+    record CheckpointAll() implements OfHub<String> {}
+
     record Ended(ScriptExit exit, Note last) {}
 
     /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */

@@ -1,6 +1,7 @@
 package laconic.app.join;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -64,6 +65,20 @@ class ScriptQuestionTest {
 
         assertThat(StoredText.question(question.text())).isEqualTo(question);
         assertThat(parsed(question.text()).isAutomatic()).isTrue();
+    }
+
+    @Test
+    void anotherMachinesAnswerCannotChangeTheCommandOrReadThisMachine() throws IOException {
+        Experiment asked = options("").read(ExperimentOptions.scriptArguments(List.of("include", "${RANK}")));
+
+        assertThat(RemoteScripts.answered(asked, asked.text() + "problem.layers = [\"w 1x2\"]")
+                        .needsScript())
+                .isFalse();
+        for (String line :
+                List.of("problem.script = other.py", "problem.arguments = []", "include \"more\"", "name = ${?MINE}")) {
+            assertThatThrownBy(() -> RemoteScripts.answered(asked, asked.text() + line))
+                    .hasMessageContaining("worker 0 has answered with");
+        }
     }
 
     @Test

@@ -32,6 +32,19 @@ class LinkRatesTest {
     }
 
     @Test
+    void throughARelayAnUplinkIsSlowOnlyBesideAFasterOne() {
+        link("home", 4, 50);
+        link("office", 5, 40);
+        link("phone", 1, 30);
+        Set<String> all = Set.of("home", "office", "phone");
+
+        assertThat(rates.relayed("home", all, 0.02)).isEqualTo(new MeasuredLinks(2, 5, 4, 0.04));
+        assertThat(all)
+                .filteredOn(site -> rates.relayed(site, all, 0.02).hasSlowUplink())
+                .containsExactly("phone");
+    }
+
+    @Test
     void aSiteThatHasLeftDoesNotCount() {
         link("office", 15, 100);
         link("phone", 3, 4);

@@ -1,0 +1,85 @@
+package laconic.app.join;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.experiment.Hocon;
+import laconic.loop.hub.LoopHub;
+import laconic.node.Report;
+
+/** What a first machine with {@code --no-training} takes from the other machines' scripts, in place of its own. */
+final class RemoteScripts {
+    private static final long CHECKPOINT_SECONDS = 300;
+    private static final long MODEL_SECONDS = 60;
+    /** The keys that say what the machines start and read. */
+    private static final List<String> COMMAND = List.of(
+            "problem.type",
+            "problem.script",
+            "problem.arguments",
+            "problem.processes-per-worker",
+            "workers",
+            "topology.edges");
+
+    private final Consumer<String> notices;
+    /** Null until the server has made the run, and without a training loop. */
+    private volatile LoopHub hub;
+    /** Null until it is requested. */
+    private Optional<Report.ModelFile> model;
+
+    RemoteScripts(Consumer<String> notices) {
+        this.notices = notices;
+    }
+
+    /** Reads a script's first answer. All machines will run that experiment, so it must have the first machine's command. */
+    static Experiment answered(Experiment asked, String answer) {
+        if (!Hocon.isSelfContained(answer)) {
+            throw new BadInputException(
+                    "the machine of worker 0 has answered with an include or a substitution; only plain values are allowed");
+        }
+        Experiment answered = Experiment.parse(answer, "the script's answer", Path.of(""), List.of());
+        Map<String, String> before = Experiment.values(asked.text());
+        Map<String, String> after = Experiment.values(answered.text());
+        for (String key : COMMAND) {
+            if (!Objects.equals(before.get(key), after.get(key))) {
+                throw new BadInputException("the machine of worker 0 has answered with another " + key
+                        + "; only the first machine's command may set that key");
+            }
+        }
+        return answered;
+    }
+
+    void reachThrough(LoopHub ofRun) {
+        hub = ofRun;
+    }
+
+    /** As {@link LoopHub#checkpointAll}. */
+    Optional<String> checkpoint() {
+        return ask(LoopHub::checkpointAll, CHECKPOINT_SECONDS, "the workers' checkpoint")
+                .filter(said -> !said.isEmpty());
+    }
+
+    /** As {@link LoopHub#newestModel}, requested only once. */
+    synchronized Report.ModelFile newestModel() {
+        if (model == null) {
+            model = ask(LoopHub::newestModel, MODEL_SECONDS, "the newest model");
+        }
+        return model.orElse(null);
+    }
+
+    private <T> Optional<T> ask(Function<LoopHub, CompletableFuture<T>> request, long seconds, String what) {
+        return Optional.ofNullable(hub).map(request).map(answer -> answer.orTimeout(seconds, TimeUnit.SECONDS)
+                .exceptionally(late -> {
+                    notices.accept("this machine has waited in vain for " + what + ", for up to " + seconds + " s");
+                    return null;
+                })
+                .join());
+    }
+}
