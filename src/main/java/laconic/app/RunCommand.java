@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.ParticipationOption;
 import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
 import laconic.experiment.BadInputException;
@@ -26,6 +27,9 @@ final class RunCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private ParticipationOption participation;
 
     @Mixin
     private OutputOptions output;
@@ -64,6 +68,7 @@ final class RunCommand extends Subcommand {
         if (example) {
             takeExample();
         }
+        experiment = participation.applyTo(experiment);
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();
         if (!arguments.isEmpty()) {

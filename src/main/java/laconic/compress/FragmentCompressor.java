@@ -1,14 +1,24 @@
 package laconic.compress;
 
+import java.util.function.IntFunction;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import laconic.math.Draw;
 import laconic.math.Span;
 
 /**
  * Compresses one span of a vector in each round, and reads no other coordinate. {@link Fragments} makes it. A round with an empty span has
  * a payload of no bytes.
+ *
+ * @param sends for a worker, the rounds in which its {@link #member} has a span
  */
-public record FragmentCompressor(LongFunction<Span> span, LongFunction<Compressor> inner) implements Compressor {
+public record FragmentCompressor(
+        LongFunction<Span> span, LongFunction<Compressor> inner, IntFunction<LongPredicate> sends)
+        implements Compressor {
+
+    public FragmentCompressor(LongFunction<Span> span, LongFunction<Compressor> inner) {
+        this(span, inner, worker -> round -> true);
+    }
 
     @Override
     public Encoder encoder(int dimension, Wire wire) {
@@ -34,6 +44,9 @@ public record FragmentCompressor(LongFunction<Span> span, LongFunction<Compresso
 
     @Override
     public Compressor member(int node, int n) {
-        return new FragmentCompressor(span, round -> inner.apply(round).member(node, n));
+        LongPredicate isSender = sends.apply(node);
+        return new FragmentCompressor(
+                round -> isSender.test(round) ? span.apply(round) : Span.EMPTY,
+                round -> inner.apply(round).member(node, n));
     }
 }

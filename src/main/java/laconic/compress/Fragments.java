@@ -15,8 +15,14 @@ import laconic.math.Span;
  * @param bounds slice s has the coordinates from bounds[s] to bounds[s + 1], exclusive; one server has one slice
  * @param count R in each round. It must give a round the same number at every call
  * @param turns k in each round, with the same rule
+ * @param senders the other workers' uplinks are empty
  */
-public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns) {
+public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns, Senders senders) {
+
+    /** Fragments that all workers send. */
+    public Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns) {
+        this(bounds, count, turns, Senders.ALL);
+    }
 
     /** Fragments that carry the whole model in every turn. */
     public Fragments(int[] bounds, LongToIntFunction count) {
@@ -28,8 +34,12 @@ public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction
         return new Fragments(bounds, count);
     }
 
-    /** The rounds after which every coordinate has been carried once, with the settings of this round. */
+    /** The rounds after which a worker has sent every coordinate, with the settings of this round. */
     public int period(long round) {
+        return pieces(round) * senders.turns();
+    }
+
+    private int pieces(long round) {
         return count.applyAsInt(round) * turns.applyAsInt(round);
     }
 
@@ -74,6 +84,7 @@ public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction
                     Span part = span(slice, round).and(range);
                     return part.isEmpty() ? part : part.shifted(-range.from());
                 },
-                inner);
+                inner,
+                worker -> round -> senders.includes(worker, round, pieces(round)));
     }
 }

@@ -53,7 +53,9 @@ final class AutomaticSettings {
         long workers = WorkerRange.number(root, ExperimentKeys.WORKERS, 1);
         if (workers == 1) { // A count of 1 may also mean an invalid key; parsing reports that later.
             return parsed(ALONE)
-                    .withFallback(file.withoutPath("fragments").withoutPath("precision.model"))
+                    .withFallback(file.withoutPath("fragments")
+                            .withoutPath("precision.model")
+                            .withoutPath("participation.senders"))
                     .root();
         }
         for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {

@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import laconic.coding.Sha256;
+import laconic.compress.Senders;
 import laconic.compress.Wire;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
@@ -102,6 +103,7 @@ public final class Experiment {
     private void checkParts() {
         LocalConfig.check(settings);
         AggregationConfig.check(settings);
+        ParticipationConfig.checkSenders(settings);
         Settings evaluate = settings.get(ExperimentKeys.EVALUATE);
         if (!hasScript() && evaluate.get(ExperimentKeys.SEND_MODEL) != null) {
             throw evaluate.place(ExperimentKeys.SEND_MODEL)
@@ -374,6 +376,11 @@ public final class Experiment {
 
     public ParticipationConfig participation() {
         return participation;
+    }
+
+    public Senders senders() {
+        Double share = settings.get(ExperimentKeys.PARTICIPATION).get(ParticipationConfig.SENDERS);
+        return share == null ? Senders.ALL : Senders.of(share, workers());
     }
 
     public NetworkConfig network() {

@@ -61,6 +61,11 @@ public final class LocalConfig {
         return experiment.get(ExperimentKeys.METHOD).settings().getOr(RESIDUAL_IN_MODEL, false);
     }
 
+    /** Whether a worker can skip a fragment, and send that progress in a later turn. */
+    public static boolean keepsUnsent(Settings experiment) {
+        return experiment.get(ExperimentKeys.FRAGMENTS) != null && hasResidualInModel(experiment);
+    }
+
     public static LocalStepPlan rounds(Experiment experiment) {
         return new LocalStepPlan(
                 experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
@@ -68,7 +73,8 @@ public final class LocalConfig {
                 hasResidualInModel(experiment.settings()),
                 experiment.fragments(),
                 experiment.sliceLayout(),
-                AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin()));
+                AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin()),
+                experiment.senders());
     }
 
     /** Refuses settings that need a script with a training loop. */

@@ -54,7 +54,12 @@ public record ParticipationConfig(double fraction, Rule rule, double quorum, Dea
             "unreachable workers: stand-in uses the server's last state of them; leave excludes them from "
                     + "the mean until they return");
 
-    static final List<Key<?>> KEYS = List.of(FRACTION, SAMPLING, QUORUM, DEADLINE, LOST);
+    static final Key<Double> SENDERS = Key.optional(
+            "senders",
+            Kind.share(),
+            "share of workers that send in a round, in rotation; the others train on, and send their progress later; by default all");
+
+    static final List<Key<?>> KEYS = List.of(FRACTION, SENDERS, SAMPLING, QUORUM, DEADLINE, LOST);
 
     static ParticipationConfig of(Settings s) {
         if (s.get(QUORUM) == 1 && !s.get(DEADLINE).equals(Deadline.NONE)) {
@@ -63,6 +68,18 @@ public record ParticipationConfig(double fraction, Rule rule, double quorum, Dea
                             + " below 1");
         }
         return new ParticipationConfig(s.get(FRACTION), s.get(SAMPLING), s.get(QUORUM), s.get(DEADLINE), s.get(LOST));
+    }
+
+    static void checkSenders(Settings experiment) {
+        Settings section = experiment.get(ExperimentKeys.PARTICIPATION);
+        if (section.get(SENDERS) != null && !LocalConfig.keepsUnsent(experiment)) {
+            throw section.place(SENDERS)
+                    .refuse(
+                            "needs the automatic settings, or fragments with method.residual-in-model = true; otherwise take fraction");
+        }
+        if (section.get(SENDERS) != null && section.get(FRACTION) < 1) {
+            throw section.place(SENDERS).refuse("contradicts fraction; give one of them");
+        }
     }
 
     public Participation of(int n, Randomness randomness) {

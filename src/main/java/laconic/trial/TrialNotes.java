@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import laconic.compress.Compressor;
+import laconic.compress.Senders;
 import laconic.compress.Sparsifier;
 import laconic.experiment.AggregationConfig;
 import laconic.experiment.Decimal;
@@ -46,6 +47,11 @@ final class TrialNotes {
         if (script != null && script.description().ownPace() && AggregationConfig.isLeftOut(experiment)) {
             notes.add(
                     "aggregation = mean (the method's default; with method.aggregation = split the workers' steps add up)");
+        }
+        Senders senders = experiment.senders();
+        if (!senders.equals(Senders.ALL)) {
+            notes.add("senders = " + senders.count() + " of " + senders.workers()
+                    + " workers in each round (they rotate, and all train)");
         }
         String mode = experiment.settings().notes().get(ExperimentKeys.MODE.name());
         if (mode != null) {

@@ -17,6 +17,7 @@ import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.Payload;
+import laconic.compress.Senders;
 import laconic.experiment.Experiment;
 import laconic.loop.choice.LocalStepPlan;
 import laconic.loop.choice.ServerRule;
@@ -165,8 +166,14 @@ class LoopVectorTest {
 
     private void run(int seed) {
         int slices = 1 + seed % 3;
-        LocalStepPlan plan =
-                new LocalStepPlan(1, 1, true, 1 + seed % 4, SliceLayout.equal(slices, WORKERS), ServerRule.SPLIT);
+        LocalStepPlan plan = new LocalStepPlan(
+                1,
+                1,
+                true,
+                1 + seed % 4,
+                SliceLayout.equal(slices, WORKERS),
+                ServerRule.SPLIT,
+                seed % 4 == 0 ? Senders.of(0.5, WORKERS) : Senders.ALL);
         String text = """
                 seed = %d, workers = %d, range = %d, fragments = %d, %s
                 problem { type = quadratic, dimension = %d, strong-convexity = 0.1 }, optimum = none

@@ -20,6 +20,7 @@ import laconic.coding.Chunks;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.Identity;
+import laconic.compress.Senders;
 import laconic.compress.Wire;
 import laconic.experiment.Experiment;
 import laconic.loop.choice.Calibration;
@@ -123,6 +124,7 @@ final class MainJob {
     private final List<Object> told = new ArrayList<>();
     private final Map<StandInLoop, Long> begunAt = new HashMap<>();
     private final TreeMap<Long, double[]> checkpoints = new TreeMap<>();
+    private Senders senders = Senders.ALL;
     private Report.ModelFile modelAtStop;
     private long keptAtOnce = Long.MAX_VALUE;
     private long now;
@@ -175,6 +177,11 @@ final class MainJob {
                 n, new SeededRandomness(seed, n), Wire.FLOAT32, RetryBounds.fixed(RETRY_NANOS), Plan.Lost.LEAVE);
     }
 
+    MainJob withParticipation(double share) {
+        senders = Senders.of(share, n);
+        return this;
+    }
+
     private String faults() {
         Stream<String> first = firstTrains ? Stream.of("server", "worker-0") : Stream.of("server");
         Stream<String> others = IntStream.range(firstTrains ? 1 : 0, n).mapToObj(worker -> "worker-" + worker);
@@ -203,7 +210,8 @@ final class MainJob {
     private ServerMethod method(RoundSettings settings, int[] bounds, Span span) {
         Aggregation sum = (ends, up) -> (t, responders) -> (v, rate) -> Arrays.stream(responders.workers())
                 .forEach(i -> ends.up(up, i).newest().addTo(v, rate));
-        Compressor up = new Fragments(bounds, settings::fragments).compressor(span, round -> new Identity());
+        Compressor up = new Fragments(bounds, settings::fragments, round -> 1, senders)
+                .compressor(span, round -> new Identity());
         Compressor down = new Fragments(bounds, round -> 1).compressor(span, round -> new Identity());
         return new DoubleSqueeze(n, new double[span.length()], new Optimiser.Sgd(t -> 1, 0, false), up, down)
                 .with(DoubleSqueeze.Residual.IN_LOOP)

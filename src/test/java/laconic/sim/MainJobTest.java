@@ -28,4 +28,13 @@ class MainJobTest {
         }
         assertThat(hasFetchedModel).isTrue();
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thatHoldsIfHalfOfTheWorkersSend(boolean hasOwnData) {
+        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData).withParticipation(0.5);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
 }

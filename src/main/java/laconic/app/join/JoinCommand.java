@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.ParticipationOption;
 import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
@@ -39,6 +40,9 @@ public final class JoinCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private ParticipationOption participation;
 
     @Parameters(index = "1..*", paramLabel = "ARGUMENT", description = "Arguments of the script.")
     private List<String> arguments = new ArrayList<>();
@@ -101,6 +105,7 @@ public final class JoinCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         place.check();
+        experiment = participation.applyTo(experiment);
         Token token = place.token();
         if (takesOver && (place.invite == null || anew)) {
             throw new BadInputException(

@@ -2,6 +2,7 @@ package laconic.loop.choice;
 
 import java.util.List;
 import laconic.compress.Fragments;
+import laconic.compress.Senders;
 import laconic.node.slice.SliceLayout;
 import laconic.objective.Layer;
 
@@ -16,7 +17,13 @@ import laconic.objective.Layer;
  * @param rule of the automatic settings, which name it to the user
  */
 public record LocalStepPlan(
-        int steps, int delay, boolean residualInModel, int fragments, SliceLayout slices, ServerRule rule) {
+        int steps,
+        int delay,
+        boolean residualInModel,
+        int fragments,
+        SliceLayout slices,
+        ServerRule rule,
+        Senders senders) {
 
     /** Marks a number that the run chooses itself. */
     public static final int AUTO = -1;
@@ -62,7 +69,7 @@ public record LocalStepPlan(
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
     public Fragments fragments(int dimension, RoundSettings automatic) {
         return automatic == null
-                ? new Fragments(slices.bounds(dimension), round -> Math.max(1, fragments))
-                : new Fragments(slices.bounds(dimension), automatic::fragments, automatic::turns);
+                ? new Fragments(slices.bounds(dimension), round -> Math.max(1, fragments), round -> 1, senders)
+                : new Fragments(slices.bounds(dimension), automatic::fragments, automatic::turns, senders);
     }
 }

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Identity;
+import laconic.compress.Senders;
 import laconic.node.MeasuredLinks;
 import laconic.node.RunEvent;
 import laconic.node.slice.SliceLayout;
@@ -436,7 +437,8 @@ class CalibrationTest {
                 true,
                 LocalStepPlan.AUTO,
                 SliceLayout.equal(2, 2),
-                ServerRule.SPLIT);
+                ServerRule.SPLIT,
+                Senders.ALL);
         machines.replaceAll(each -> (SettingsSchedule) plan.automatic(layers, true));
         hub = plan.calibration(layers, true, 0);
         expectLink(rate);
