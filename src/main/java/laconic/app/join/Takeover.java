@@ -22,6 +22,8 @@ import laconic.store.WorkerFolders;
  */
 record Takeover(KeptRun run) {
 
+    private static final String SENDERS = "participation.senders";
+
     /** @param typed null for the machines of the run so far, without a lost first machine */
     MemberRange members(MemberRange typed) {
         MemberRange members = MemberRange.parse(run.record().command().members());
@@ -42,7 +44,7 @@ record Takeover(KeptRun run) {
                 + (members.max() == 1 ? " machine" : " machines") + ", which --members can change";
     }
 
-    /** The run's experiment, with this command's quorum, script and arguments. */
+    /** The run's experiment, with this command's quorum, senders, script and arguments. */
     private Experiment adaptedTo(Experiment typed) {
         List<String> overrides = new ArrayList<>();
         overrides.add("workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"));
@@ -51,6 +53,7 @@ record Takeover(KeptRun run) {
             String lost = rules.lost().name().toLowerCase(Locale.ROOT).replace('_', '-');
             overrides.add("participation.quorum=" + Decimal.exact(rules.quorum()));
             overrides.add("participation.lost=" + lost);
+            overrides.add(SENDERS + "=" + Experiment.values(typed.text()).getOrDefault(SENDERS, "null"));
         }
         if (typed.hasScript()) {
             overrides.add(ExperimentOptions.scriptArguments(
