@@ -37,12 +37,12 @@ tests:
               summary: A run takes no steps.
               description: The training loops of the run at s:9551 have taken no step for ten minutes.
 
-  - name: a lost worker is reported after a minute, and until it is back
+  - name: a lost worker is reported after ten seconds, and until it is back
     interval: 15s
     input_series:
-      - { series: 'laconic_workers_lost{job="laconic", instance="s:9551"}', values: "0x8 1x2 0x8 2x20 0x20" }
+      - { series: 'laconic_workers_lost{job="laconic", instance="s:9551"}', values: "0x8 1 0x10 2x20 0x20" }
     alert_rule_test:
-      - { eval_time: 3m, alertname: LaconicWorkerLost }
+      - { eval_time: 135s, alertname: LaconicWorkerLost }
       - eval_time: 7m
         alertname: LaconicWorkerLost
         exp_alerts:

@@ -28,7 +28,7 @@ groups:
 
       - alert: LaconicWorkerLost
         expr: laconic_workers_lost > 0
-        for: 1m
+        for: 10s
         labels: { severity: warning }
         annotations:
           summary: A worker is lost.

@@ -1,8 +1,8 @@
-# A first scrape configuration: one server and four workers on this machine, on the ports of cluster-config/.
+# Scrapes a run with --metrics 9551 on this machine. The first machine has the figures of all machines.
 # Start with: prometheus --config.file=dashboards/prometheus.yml
 global:
   scrape_interval: 5s
-  evaluation_interval: 15s
+  evaluation_interval: 5s
 
 rule_files:
   - alerts.yml
@@ -12,6 +12,6 @@ scrape_configs:
   - job_name: laconic
     # metrics_path is /metrics; / is a page for people, /alive and /ready are for the orchestrator.
     static_configs:
-      - targets: ["127.0.0.1:9551", "127.0.0.1:9561", "127.0.0.1:9562", "127.0.0.1:9563", "127.0.0.1:9564"]
+      - targets: ["127.0.0.1:9551"]
         # The dashboards let people choose one of several clusters by this label.
         labels: { cluster: here }

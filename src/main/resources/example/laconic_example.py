@@ -1,5 +1,8 @@
 """A small network learns which of three numbers is the largest. It makes its own data, so it needs no download."""
 
+import sys
+import time
+
 import laconic
 
 try:
@@ -9,6 +12,7 @@ except ModuleNotFoundError:
     raise SystemExit("this example needs PyTorch: pip install torch") from None
 
 EPOCHS = 5
+STEP_SECONDS = float(sys.argv[1]) if sys.argv[1:] else 0  # An argument makes the steps as slow as those of a large model.
 
 device = "cuda" if torch.cuda.is_available() else "cpu"
 torch.manual_seed(1)
@@ -26,6 +30,7 @@ with laconic.sync(model, optimizer, pace="own") as run:
             optimizer.zero_grad()
             loss = torch.nn.functional.cross_entropy(model(x.to(device)), y.to(device))
             loss.backward()
+            time.sleep(STEP_SECONDS)
             optimizer.step()
             schedule.step()
             laconic.log(loss=loss)

@@ -16,6 +16,8 @@
 s/\b1\.\.100\b/1..3/
 s/rounds = 2000/rounds = 200/
 s/stop.rounds = 1000/stop.rounds = 20/
+s/(laconic_example\.py) 0\.35/\1/
+s/at = ([27])0s, back = ([49])0s/at = \100s, back = \200s/
 s/workers=8/workers=2/
 s/sweep mine\.conf/& --set stop.rounds=100/
 s/run .*lossy-link\.conf/& --set stop.rounds=20/

@@ -7,10 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.FaultsOption;
+import laconic.app.training.MetricsOption;
 import laconic.app.training.ParticipationOption;
 import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
+import laconic.cluster.site.HostPort;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import picocli.CommandLine;
@@ -30,6 +34,12 @@ final class RunCommand extends Subcommand {
 
     @Mixin
     private ParticipationOption participation;
+
+    @Mixin
+    private FaultsOption faults;
+
+    @Mixin
+    private MetricsOption metrics;
 
     @Mixin
     private OutputOptions output;
@@ -69,6 +79,7 @@ final class RunCommand extends Subcommand {
             takeExample();
         }
         experiment = participation.applyTo(experiment);
+        experiment = faults.addTo(experiment, () -> experiment.read().workers());
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();
         if (!arguments.isEmpty()) {
@@ -79,7 +90,15 @@ final class RunCommand extends Subcommand {
             List<String> given = arguments.subList(arguments.get(0).equals("--") ? 1 : 0, arguments.size());
             checked = experiment.readForActors(ExperimentOptions.scriptArguments(given));
         }
-        return new Training(checked, output.folder(checked.name()), output, this).run();
+        HostPort address = metrics.freeAddress();
+        try (LocalMetrics served = address == null ? null : new LocalMetrics(address)) {
+            Training training = new Training(checked, output.folder(checked.name()), output, this);
+            if (served != null) {
+                ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
+                training.watchWith(served::follow);
+            }
+            return training.run();
+        }
     }
 
     private void takeExample() {

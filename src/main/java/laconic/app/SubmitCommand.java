@@ -65,7 +65,7 @@ final class SubmitCommand extends Subcommand {
                     "--detach and --out are both given, but --detach writes nothing here; laconic runs"
                             + " takes --out when it follows the run");
         }
-        Experiment checked = experiment.readForCluster();
+        Experiment checked = ExperimentOptions.refusingCrashes(experiment.readForCluster());
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");

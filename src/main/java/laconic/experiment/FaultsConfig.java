@@ -1,12 +1,14 @@
 package laconic.experiment;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import laconic.node.Fault;
 import laconic.node.Odds;
 
 /**
@@ -212,6 +214,7 @@ public record FaultsConfig(
     private static List<Integer> numbers(Settings s, int workers) {
         return s.get(NODES).stream()
                 .map(name -> number(name, s.place(NODES), workers))
+                .distinct()
                 .toList();
     }
 
@@ -288,6 +291,16 @@ public record FaultsConfig(
 
     private static String span(long at, long back) {
         return ", " + assignment(AT, at) + (back < Long.MAX_VALUE ? ", " + assignment(BACK, back) : "");
+    }
+
+    /** The crashes, partitions and pauses, by their start. */
+    public List<Fault> timed() {
+        List<Fault> all = new ArrayList<>();
+        crashes.forEach(it -> all.add(new Fault(Fault.Kind.CRASH, List.of(it.worker), it.atNanos, it.backNanos)));
+        partitions.forEach(it -> all.add(new Fault(Fault.Kind.PARTITION, it.workers, it.atNanos, it.backNanos)));
+        pauses.forEach(it -> all.add(new Fault(Fault.Kind.PAUSE, List.of(it.worker), it.atNanos, it.backNanos)));
+        all.sort(Comparator.comparingLong(Fault::atNanos));
+        return all;
     }
 
     /** The number of server crashes. */

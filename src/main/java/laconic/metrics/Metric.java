@@ -87,7 +87,7 @@ public enum Metric {
     PAYLOAD(
             "payload",
             "bytes",
-            "Encoded payloads without message headers, once per receiver",
+            "Encoded payloads without message headers, once per receiver. With slices a lower bound between evaluations",
             "direction = up, down, gossip"),
     RESYNC_PAYLOAD("resync.payload", "bytes", "Part of the payloads that was repair"),
     THEORY_PAYLOAD("theory.payload", "bytes", "The same payloads as the method's paper counts them"),
@@ -134,6 +134,24 @@ public enum Metric {
             "",
             "Share of the time in which a training loop's messages are under way; absent in gossip",
             Metric.NODE),
+    NODE_STEPS("node.steps", "", "Optimizer steps that a training loop has reported", Metric.NODE),
+    NODE_TRAFFIC(
+            "node.traffic",
+            "bytes",
+            "Payloads between a training loop's worker and the other nodes, with retries",
+            Metric.NODE,
+            "direction = sent, received"),
+    NODE_MEMORY(
+            "node.memory",
+            "bytes",
+            "Resident memory of the JVM and the scripts on a training loop's machine; Linux only",
+            Metric.NODE),
+    SCRIPT_TURN("script.turn.steps", "", "Steps in which a worker sends every parameter once"),
+    SCRIPT_BITS("script.bit.width", "", "Bits for each sent parameter; absent without the automatic settings"),
+    SCRIPT_DONE(
+            "script.done.share",
+            "",
+            "Share of the training that is done; absent if the script does not say its length"),
     SCRIPT_STEP(
             "script.step",
             "",

@@ -44,6 +44,10 @@ public final class RunMetrics implements Consumer<Report> {
             ofRun = count;
         }
 
+        void atLeast(long count) {
+            now(Math.max(ofRun, count));
+        }
+
         void runEnds() {
             ofRun = 0;
         }
@@ -97,6 +101,8 @@ public final class RunMetrics implements Consumer<Report> {
     private double denseBits;
     private long joins;
     private long closedAt;
+    /** The rounds that the hub has reported. The training loops may know of more. */
+    private long reportedRounds;
 
     /**
      * @param nanos a clock
@@ -138,6 +144,9 @@ public final class RunMetrics implements Consumer<Report> {
         Metric.EPOCH.gauge(registry, () -> Math.max(0, row.count(Column.EPOCH)));
         Metric.INCARNATION.gauge(registry, () -> incarnation);
         Metric.SCRIPT_STEP.gauge(registry, () -> loops.position(Field.STEP));
+        Metric.SCRIPT_TURN.gauge(registry, () -> loops.turn());
+        Metric.SCRIPT_BITS.gauge(registry, () -> loops.max(Field.ENTRY_BITS));
+        Metric.SCRIPT_DONE.gauge(registry, () -> loops.position(Field.DONE));
         Metric.SCRIPT_EPOCH.gauge(registry, () -> loops.position(Field.EPOCH));
         Metric.SCRIPT_LOSS.gauge(registry, () -> loops.mean(Field.TRAIN_LOSS));
         Metric.SCRIPT_LEFT.gauge(registry, () -> active ? recent.secondsLeft() : Double.NaN);
@@ -200,6 +209,7 @@ public final class RunMetrics implements Consumer<Report> {
         responseRate = Double.NaN;
         compressionRatio = Double.NaN;
         incarnation = 0;
+        reportedRounds = 0;
         denseBits = 0;
         joins = 0;
         for (NodeState node : nodes) {
@@ -247,8 +257,35 @@ public final class RunMetrics implements Consumer<Report> {
                 Metric.NODE_STEP.gauge(registry, ofLoop(node, Field.STEP_S), number);
                 Metric.NODE_SHARE.gauge(registry, ofLoop(node, Field.STEP_SHARE), number);
                 Metric.NODE_LINK.gauge(registry, ofLoop(node, Field.LINK_BUSY_SHARE), number);
+                Metric.NODE_MEMORY.gauge(registry, ofLoop(node, Field.MEMORY_BYTES), number);
             }
         }
+        LoopProgress news = LoopProgress.in(report);
+        news.lines().stream().filter(line -> line.worker() < nodesMax).forEach(this::countWork);
+        if (news.max(Field.ROUND) > rounds.ofRun) { // The hub of slices reports rounds only at an evaluation.
+            countRounds((long) news.max(Field.ROUND));
+            for (LoopProgress.Line line : news.lines()) {
+                long uplinks = bits(line, Field.UPLINK_MBIT_PER_S);
+                up.atLeast(up.ofRun + uplinks);
+                down.atLeast(down.ofRun + bits(line, Field.SENT_MBIT_PER_S) - uplinks);
+            }
+        }
+    }
+
+    private void countWork(LoopProgress.Line line) {
+        String number = Integer.toString(line.worker());
+        Metric.NODE_STEPS.counter(registry, number).increment(Math.rint(line.steps()));
+        Metric.NODE_TRAFFIC
+                .counter(registry, number, "sent")
+                .increment((double) bits(line, Field.SENT_MBIT_PER_S) / BITS);
+        Metric.NODE_TRAFFIC
+                .counter(registry, number, "received")
+                .increment((double) bits(line, Field.RECEIVED_MBIT_PER_S) / BITS);
+    }
+
+    /** The bits of a line's window; 0 if the rate is unknown. */
+    private static long bits(LoopProgress.Line line, Field rate) {
+        return Math.round(1e6 * line.get(rate) * line.get(Field.WINDOW_S));
     }
 
     private Supplier<Number> ofLoop(int node, Field field) {
@@ -266,21 +303,27 @@ public final class RunMetrics implements Consumer<Report> {
         }
     }
 
+    private void countRounds(long closed) {
+        long now = nanos.getAsLong();
+        long more = closed - rounds.ofRun;
+        for (long k = 0; k < more; k++) {
+            round.record((now - closedAt) / more, TimeUnit.NANOSECONDS);
+        }
+        closedAt = now;
+        rounds.atLeast(closed);
+    }
+
     /** A run of peers or of slices reports several rounds at once. */
     private void closed(Report.RoundClosed closed) {
         active();
-        long now = nanos.getAsLong();
-        long closedRounds = closed.round() + 1 - rounds.ofRun;
-        for (long k = 0; k < closedRounds; k++) {
-            round.record((now - closedAt) / closedRounds, TimeUnit.NANOSECONDS);
-        }
-        closedAt = now;
-        rounds.now(closed.round() + 1);
+        long closedRounds = closed.round() + 1 - reportedRounds;
+        reportedRounds = closed.round() + 1;
+        countRounds(reportedRounds);
         newestRound = closed.round();
         participants = closed.participants();
         responders = closed.responders().length;
-        up.now(closed.upBits());
-        down.now(closed.downBits());
+        up.atLeast(closed.upBits());
+        down.atLeast(closed.downBits());
         gossip.now(closed.gossipBits());
         if (participants > 0) {
             double share = Math.min(1, (double) responders / participants);
@@ -303,9 +346,9 @@ public final class RunMetrics implements Consumer<Report> {
         active();
         row = at;
         resync.now(at.resyncBits());
-        theory.now(Math.max(theory.ofRun, (long) at.theoryBits()));
-        wire.now(Math.max(wire.ofRun, BITS * at.count(Column.WIRE_BYTES)));
-        repeated.now(Math.max(repeated.ofRun, at.resyncs() - joins));
+        theory.atLeast((long) at.theoryBits());
+        wire.atLeast(BITS * at.count(Column.WIRE_BYTES));
+        repeated.atLeast(at.resyncs() - joins);
     }
 
     /** A worker reports why it drops its replicas before it joins again. */
@@ -326,6 +369,7 @@ public final class RunMetrics implements Consumer<Report> {
 
     private void finished(Report.Finished finished) {
         active = false;
+        reportedRounds = 0;
         count(finished);
         totals.forEach(Total::runEnds);
     }

@@ -10,8 +10,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -36,6 +38,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
             Field.WINDOW_S.ordinal() + 1,
             Field.ROUND_TRIP_S.ordinal() + 1,
             Field.STEP_SHARE.ordinal() + 1,
+            Field.TURN_STEPS.ordinal() + 1,
             Field.values().length);
 
     /** The number of lines retained for each worker. */
@@ -85,7 +88,16 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         /** The worker's share of all workers' steps. Only a run whose workers train at their own pace has it. */
         STEP_SHARE,
         /** The steps in which the worker has sent every parameter once, from the rounds that really happened. */
-        TURN_STEPS;
+        TURN_STEPS,
+        /** The part of {@link #SENT_MBIT_PER_S} that is the worker's own uplinks. */
+        UPLINK_MBIT_PER_S,
+        RECEIVED_MBIT_PER_S,
+        /** The round of the worker's newest message. This and the following are current values. */
+        ROUND,
+        /** The bits for each entry of a fragment, as the automatic settings have chosen them. */
+        ENTRY_BITS,
+        /** The resident memory of the worker's JVM and its scripts. */
+        MEMORY_BYTES;
 
         /** The name in the header, and in JSON. */
         public String key() {
@@ -130,7 +142,8 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
 
         private String cell(Field field) {
             double value = get(field);
-            MathContext digits = field.compareTo(Field.DONE) <= 0 ? new MathContext(9) : new MathContext(5);
+            MathContext digits =
+                    field.compareTo(Field.DONE) <= 0 || field == Field.ROUND ? new MathContext(9) : new MathContext(5);
             return Double.isNaN(value)
                     ? ""
                     : new BigDecimal(value, digits).stripTrailingZeros().toPlainString();
@@ -190,6 +203,16 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         return lines.stream().collect(Collectors.groupingBy(Line::worker, TreeMap::new, Collectors.toList()));
     }
 
+    /** A figure of each report's lines, by the report's time; without unknown values. */
+    public NavigableMap<Double, Double> overTime(ToDoubleFunction<LoopProgress> figure) {
+        NavigableMap<Double, Double> values = new TreeMap<>();
+        lines.stream()
+                .collect(Collectors.groupingBy(line -> line.get(Field.TIME_S)))
+                .forEach((time, report) -> values.put(time, figure.applyAsDouble(new LoopProgress(report))));
+        values.values().removeIf(value -> value.isNaN());
+        return values;
+    }
+
     /** One line for each worker: its latest position and round trip, and its means over time. */
     public LoopProgress merged() {
         return new LoopProgress(
@@ -206,7 +229,9 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         double newest = stepped.values().stream().reduce(0.0, Math::max);
         for (Line line : now.lines) {
             if (isDealt() && line.isStillAfter(newest - stepped.getOrDefault(line.worker(), 0.0))) {
-                line.values.keySet().retainAll(List.of(Field.WORKER, Field.STEP, Field.ROUND_TRIP_S));
+                line.values
+                        .keySet()
+                        .retainAll(List.of(Field.WORKER, Field.STEP, Field.ROUND_TRIP_S, Field.MEMORY_BYTES));
             }
         }
         return now;
@@ -238,7 +263,9 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
                 }
                 sum += weight * line.get(field);
                 weights += weight;
-                boolean latest = field.compareTo(Field.TRAIN_LOSS) <= 0 || field == Field.ROUND_TRIP_S;
+                boolean latest = field.compareTo(Field.TRAIN_LOSS) <= 0
+                        || field == Field.ROUND_TRIP_S
+                        || field.compareTo(Field.ROUND) >= 0;
                 all.set(field, latest ? line.get(field) : sum / weights);
             }
         }

@@ -37,7 +37,8 @@ public sealed interface RunEvent
     record Untrained(long lost, long leftOut) implements RunEvent {}
 
     /** A line for the terminal and the log. */
-    sealed interface News extends RunEvent permits Remark, Chosen, PaceSetter, SlowUplink, Devices {}
+    sealed interface News extends RunEvent
+            permits Remark, Chosen, PaceSetter, SlowUplink, Devices, Fault, Fault.Healed {}
 
     /** A sentence on a worker's script, such as the step at which it goes on. */
     record Remark(String text) implements News {}

@@ -55,7 +55,7 @@ public final class MachineResources {
                 .orElse(Long.MAX_VALUE);
     }
 
-    private static Stream<String> lines(Path file) {
+    static Stream<String> lines(Path file) {
         try {
             return Files.readAllLines(file).stream();
         } catch (IOException e) {

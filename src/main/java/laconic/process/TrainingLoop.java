@@ -378,7 +378,8 @@ public final class TrainingLoop implements Loop {
     public TimeSpent takeTimeSpent() {
         return unreported
                 .getAndSet(TimeSpent.NONE)
-                .plus(new TimeSpent(0, 0, 0, 0, PublishedState.figures(position(), true)));
+                .plus(new TimeSpent(0, 0, 0, 0, PublishedState.figures(position(), true)))
+                .plus(TimeSpent.of(TimeSpent.Figure.MEMORY, ResidentMemory.bytes()));
     }
 
     /** A script at its own pace trains on while the rounds wait. */

@@ -16,8 +16,8 @@ final class Absences {
     /** The kind of the mark of a worker that was not there at the start, as {@code workers-min} allows. */
     static final String VACANT = "worker_vacant";
 
-    private static final Set<String> LOST = Set.of("worker_lost", "peer_lost");
-    private static final Set<String> RETURNED = Set.of("worker_returned", "peer_returned");
+    static final Set<String> LOST = Set.of("worker_lost", "peer_lost");
+    static final Set<String> RETURNED = Set.of("worker_returned", "peer_returned");
 
     /** The newest mark of each node that has ever been absent. */
     private final Map<Integer, IncidentMark> newest = new HashMap<>();
@@ -26,6 +26,11 @@ final class Absences {
 
     Absences(Collection<IncidentMark> marks) {
         marks.forEach(this::add);
+    }
+
+    /** Whether a node is lost or has returned. */
+    static boolean isChange(IncidentMark mark) {
+        return LOST.contains(mark.kind()) || RETURNED.contains(mark.kind());
     }
 
     private void add(IncidentMark mark) {

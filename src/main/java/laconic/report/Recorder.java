@@ -34,6 +34,7 @@ import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
 import laconic.report.directory.Warning;
+import laconic.report.page.RunReport;
 import laconic.trial.Trial;
 
 /**
@@ -73,6 +74,7 @@ public final class Recorder implements Consumer<Report> {
     private final SavedModels models;
     private final ScriptRecord script;
     private boolean closed;
+    private boolean isSimulated;
 
     /** Null unless a training loop is continued. */
     private EarlierFiles earlier;
@@ -156,8 +158,10 @@ public final class Recorder implements Consumer<Report> {
             // vacancy.
             boolean hasHappened = trial.slices() != null && trial.experiment().hasLoop() && !trial.runsScripts();
             IncidentMark.read(incidents).stream()
-                    .filter(mark ->
-                            mark.round() < round || hasHappened || mark.kind().equals(Absences.VACANT))
+                    .filter(mark -> mark.round() < round
+                            || Double.isNaN(mark.round())
+                            || hasHappened
+                            || mark.kind().equals(Absences.VACANT))
                     .forEach(recorder.marks::add);
             IncidentMark.write(incidents, recorder.marks); // Later incidents may not happen again.
         }
@@ -223,8 +227,12 @@ public final class Recorder implements Consumer<Report> {
                 log(incident);
             } else if (report instanceof Report.Script printed) {
                 script.take(printed);
+                List<IncidentMark> ofFault = IncidentMark.of(printed.event());
+                for (IncidentMark each : ofFault) {
+                    mark(each);
+                }
                 if (printed.event() instanceof RunEvent.News news) {
-                    log("round " + printed.round() + ": " + news.text());
+                    log((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + news.text());
                 }
             } else if (report instanceof Report.Finished end) {
                 finished = end;
@@ -236,7 +244,22 @@ public final class Recorder implements Consumer<Report> {
 
     /** Marks the experiment's injected faults on the curves. */
     public synchronized void markInjectedFaults() {
+        isSimulated = true;
         marks.addAll(IncidentMark.of(trial.experiment().faults()));
+    }
+
+    private void mark(IncidentMark mark) throws IOException {
+        if (marks.size() < MARKS_MAX && marks.add(mark)) {
+            IncidentMark.append(directory.resolve(INCIDENTS), mark);
+        }
+    }
+
+    /** For a training loop in real time: each injected fault with its cost. Valid once this recorder is closed. */
+    public synchronized List<String> faultCosts() throws IOException {
+        return trial.experiment().hasLoop() && !isSimulated
+                ? new FaultSummary(marks, RunDirectory.progress(directory))
+                        .costs(trial.experiment().faults(), last)
+                : List.of();
     }
 
     private void log(Report.Incident incident) throws IOException {
@@ -249,8 +272,11 @@ public final class Recorder implements Consumer<Report> {
         IncidentMark mark = vacant
                 ? new IncidentMark(incident.round(), Double.NaN, Absences.VACANT, incident.node())
                 : incident.isEndOfLoop() ? null : IncidentMark.of(incident);
-        if (mark != null && marks.size() < MARKS_MAX && marks.add(mark)) {
-            IncidentMark.append(directory.resolve(INCIDENTS), mark);
+        if (mark != null) { // A training loop's curves are over time.
+            mark(
+                    trial.experiment().hasLoop() && !isSimulated && !vacant && Absences.isChange(mark)
+                            ? mark.at(incident.nanos())
+                            : mark);
         }
         if (vacant) {
             log(at(incident.nanos()) + "worker " + incident.node() + " has not come yet");
@@ -396,10 +422,11 @@ public final class Recorder implements Consumer<Report> {
             steps.addTo(summary);
         }
         summary.put("rows_trained", setbacks.rowsTrained());
+        summary.put(RunReport.FAULTS, faultCosts());
         summary.put("suffered", setbacks.suffered());
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
-        laconic.report.page.RunReport.write(
+        RunReport.write(
                 RunDirectory.read(directory),
                 RunDirectory.progress(directory),
                 script.validations(),
@@ -503,7 +530,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** Drops the marks of faults that were planned for a time after the end. */
     private void dropMarksAfterEnd() {
-        if (last == null) {
+        if (last == null || !isSimulated) {
             return;
         }
         double end = last.get(Column.TIME_S);

@@ -200,7 +200,7 @@ final class TrialAssembler {
                 randomness,
                 note,
                 experiment.hasScript() ? MemoryPlan.of(experiment, recipe, problem, method, mixing) : null,
-                retry(problem, experiment.faults()),
+                retry(problem, experiment),
                 Durable.Policy.NONE,
                 new AtomicBoolean(),
                 WorkerStorage.NONE);
@@ -270,10 +270,11 @@ final class TrialAssembler {
 
     /**
      * In real time, nodes adapt their time-outs. The first time-out allows two whole vectors on a slow link. With injected message loss,
-     * retries are routine, so the time-outs are short.
+     * retries are routine, so the time-outs are short. With the automatic settings the host repeats a lost message instead.
      */
-    private static RetryBounds retry(Problem problem, FaultsConfig faults) {
-        if (faults.odds().loss() + faults.odds().corrupt() > 0) {
+    private static RetryBounds retry(Problem problem, Experiment experiment) {
+        FaultsConfig faults = experiment.faults();
+        if (faults.odds().corrupt() > 0 || faults.odds().loss() > 0 && !experiment.isAutomatic()) {
             return new RetryBounds(RETRY_LEAST_NANOS, RETRY_NANOS, RETRY_NANOS);
         }
         long timeoutNanos = RETRY_NANOS + 2 * Float.SIZE * SLOW_BIT_NANOS * problem.dimension();

@@ -26,7 +26,11 @@ function choices(title, name, options, selected, onChange) {
 // A picture of its own numbers, which are no columns of runs.
 function plotChart(figure) {
   const { title, x, y, curves } = page.plots[figure.dataset.plot];
-  const series = curves.map((curve, k) => ({ ...curve, run: { label: curve.label, columns: {}, marks: [] }, style: k }));
+  // A run's curves over time show its incidents. The first curve carries them.
+  const marks = page.runs.length !== 1 ? []
+    : page.runs[0].marks.filter(([, time]) => time !== null).map(([, ...rest]) => [null, ...rest]);
+  const series = curves.map((curve, k) => ({ ...curve, style: k,
+    run: { label: curve.label, columns: x.key === 'time_s' ? { time_s: curve.xs } : {}, marks: k ? [] : marks } }));
   const own = chart(figure, () => ({ x, y, series, logX: x.log, logY: y.log, title, height: 320 }), true);
   figure.append(element('div', { class: 'controls' }, saves(own)));
 }

@@ -91,6 +91,8 @@ class DocumentationTest {
     void commandsAreValid(Page page) throws IOException, InterruptedException {
         page.writeFiles(directory);
         Files.copy(Path.of("src", "test", "resources", "data", "iris.csv"), directory.resolve("mine.csv"));
+        Path example = Path.of("src", "main", "resources", "example", "laconic_example.py");
+        Files.copy(example, directory.resolve(example.getFileName()));
         boolean extended = page.text().contains("export LACONIC_CLASSPATH");
         for (List<String> command : commands(page)) {
             assertThat(command.stream()

@@ -68,8 +68,9 @@ class JoinByTokenTest {
         members.put(node, program.start());
     }
 
-    private String invite() throws IOException {
-        join(0, "", "--invite", "10.99.0.10:40001", "--listen", "2551", "--members", "3");
+    private String invite(String... options) throws IOException {
+        Stream<String> place = Stream.of("--invite", "10.99.0.10:40001", "--listen", "2551", "--members", "3");
+        join(0, "", Stream.concat(place, Stream.of(options)).toArray(String[]::new));
         await().atMost(TIMEOUT).until(() -> log(0).contains(" mine.conf\n"));
         return Pattern.compile("laconic join --token (\\S+) mine.conf")
                 .matcher(log(0))
@@ -99,7 +100,7 @@ class JoinByTokenTest {
     }
 
     /** Starts three members with further keys, and returns the token when the rounds have begun. */
-    private String begin(String keys) throws Exception {
+    private String begin(String keys, String... options) throws Exception {
         if (network("up", "2").code() != 0
                 || network("router", "0", "5", "0", "40001=2551").code() != 0) {
             PythonScripts.skip("network.sh needs root, ip, nft and python3");
@@ -108,7 +109,7 @@ class JoinByTokenTest {
                         + network("router", "2", "5", "0").code())
                 .isZero();
         Files.writeString(directory.resolve("mine.conf"), EXPERIMENT + keys);
-        String token = invite();
+        String token = invite(options);
         join(1, token);
         join(2, "", "--token", token);
         awaitMoreRounds();
@@ -149,6 +150,18 @@ class JoinByTokenTest {
                         .doesNotContain(token);
             }
         }
+    }
+
+    @Test
+    @Tag("slow")
+    void aMemberTakesItsCrashFromTheFirstMachine() throws Exception {
+        Files.writeString(directory.resolve("faults.conf"), "faults.crash = [{ node = worker-2, at = 1s, back = 2s }]");
+        String token = begin("participation.quorum = 1", "--faults", "faults.conf", "--set", "stop.rounds=200");
+
+        assertAllFinish(200, token);
+        assertThat(log(2))
+                .contains("hits this machine: a crash of worker 2 from 1 s to 2 s", "a new or returning worker");
+        assertThat(log(1)).contains("stop.rounds=200").doesNotContain("a crash of");
     }
 
     /** Every round needs all workers, so the run can end only if the member that was cut off has returned. */

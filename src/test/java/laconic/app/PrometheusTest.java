@@ -249,7 +249,7 @@ class PrometheusTest {
         String shipped = Files.readString(Path.of("dashboards", "prometheus.yml"));
         String ours = shipped.replaceAll("targets: \\[.*]", "targets: [" + targets + "]")
                 .replace("scrape_interval: 5s", "scrape_interval: 1s")
-                .replace("evaluation_interval: 15s", "evaluation_interval: 2s");
+                .replace("evaluation_interval: 5s", "evaluation_interval: 2s");
         assertThat(ours).contains(targets).doesNotContain("956");
         Files.writeString(directory.resolve("prometheus.yml"), ours);
         Files.copy(Path.of("dashboards", "alerts.yml"), directory.resolve("alerts.yml"));

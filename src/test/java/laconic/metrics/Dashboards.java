@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.StringJoiner;
 
 /** Defines the Grafana dashboards, as rows of panels, from which the files in {@code dashboards/} are generated. */
 final class Dashboards {
@@ -160,7 +161,7 @@ final class Dashboards {
     private static ObjectNode script() {
         return new Dashboards("script", "training script", "How far a training loop has come, and what holds it up.")
                 .stat("Step", "Of the worker that is furthest behind.", "none", "max(laconic_script_step)")
-                .stat("Epoch", "Epochs that this worker has done.", "short", "max(laconic_script_epoch)")
+                .stat("Lost workers", "Their machines are lost or have left.", "none", "max(laconic_workers_lost)")
                 .stat(
                         "Time left",
                         "At the recent pace, if the script says its length.",
@@ -181,18 +182,54 @@ final class Dashboards {
                         "Loss",
                         "As the script logs it, and at the newest evaluation.",
                         "short",
-                        "training",
-                        "max(laconic_script_loss)",
-                        "evaluation",
-                        "max(laconic_loss)")
+                        "{{curve}}",
+                        known("training", "max(laconic_script_loss)", "evaluation", "max(laconic_loss)"))
                 .series(
                         "Throughput",
                         "Of all workers together.",
                         "short",
-                        "samples/s",
-                        "max(laconic_script_samples_per_second)",
-                        "tokens/s",
-                        "max(laconic_script_tokens_per_second)")
+                        "{{curve}}",
+                        known(
+                                "steps/s",
+                                "sum(rate(laconic_node_steps_total" + RATE + "))",
+                                "samples/s",
+                                "max(laconic_script_samples_per_second)",
+                                "tokens/s",
+                                "max(laconic_script_tokens_per_second)"))
+                .series(
+                        "Progress",
+                        "As far as the script says its length and its epochs.",
+                        "short",
+                        "{{curve}}",
+                        known("share done", "max(laconic_script_done_share)", "epochs", "max(laconic_script_epoch)"))
+                .series(
+                        "Rounds",
+                        "The exchange stands still until a failure is noticed.",
+                        "short",
+                        "rounds/s",
+                        "sum(rate(laconic_rounds_total" + RATE + "))",
+                        "lost workers",
+                        "max(laconic_workers_lost)")
+                .series(
+                        "Turn and bits",
+                        "In a turn a worker sends every parameter once, with so many bits.",
+                        "short",
+                        "steps of a turn",
+                        "max(laconic_script_turn_steps)",
+                        "bits",
+                        "max(laconic_script_bit_width)")
+                .series(
+                        "Each machine's traffic",
+                        "Payloads, with retries.",
+                        "bps",
+                        "worker {{node}} {{direction}}",
+                        "8 * sum by (node, direction) (rate(laconic_node_traffic_bytes_total" + RATE + "))")
+                .series(
+                        "Each machine's memory",
+                        "Resident memory of the JVM and the scripts.",
+                        "bytes",
+                        "worker {{node}}",
+                        "max by (node) (laconic_node_memory_bytes)")
                 .series(
                         "Who is slow",
                         "The time of a step, without waits.",
@@ -224,6 +261,15 @@ final class Dashboards {
                         "worker {{node}}",
                         "max by (node) (laconic_node_time_share{state=\"train\"})")
                 .dashboard;
+    }
+
+    /** One query for several curves, of which a script may have only some. The arguments are pairs of a name and an expression. */
+    private static String known(String... curves) {
+        StringJoiner query = new StringJoiner(" or ");
+        for (int k = 0; k < curves.length; k += 2) {
+            query.add("label_replace(%s, \"curve\", \"%s\", \"\", \"\")".formatted(curves[k + 1], curves[k]));
+        }
+        return query.toString();
     }
 
     private static ObjectNode communication() {

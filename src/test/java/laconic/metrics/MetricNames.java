@@ -22,6 +22,8 @@ public final class MetricNames {
             Metric.RUN_WIRE,
             Metric.RESYNCS,
             Metric.INCIDENTS,
+            Metric.NODE_STEPS,
+            Metric.NODE_TRAFFIC,
             Metric.NODE_RESPONSES);
 
     private MetricNames() {}

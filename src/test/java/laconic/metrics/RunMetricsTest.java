@@ -166,6 +166,26 @@ class RunMetricsTest {
     }
 
     @Test
+    void roundsAndTrafficRiseBetweenEvaluationsAndNeverFall() {
+        metrics.begins(RunOutline.unknown(4, false));
+        for (int round : new int[] {30, 70}) {
+            String line = "5,1,20,,,,,,,0.25,0.5,,,,4,3,,,12,1,2," + round + ",1,900000\n";
+            metrics.accept(new Report.Script(4, 0, LoopProgress.parse(line)));
+            assertThat(value("laconic_rounds_total")).isEqualTo(round);
+        }
+        metrics.accept(new Report.RoundClosed(59, 4, new int[] {1}, 16_000_000, 8, 0));
+
+        assertThat(value("laconic_rounds_total")).isEqualTo(70);
+        assertThat(value("laconic_payload_bytes_total{direction=\"up\"}")).isEqualTo(2e6);
+        assertThat(value("laconic_payload_bytes_total{direction=\"down\"}")).isEqualTo(2e6);
+        assertThat(value("laconic_node_traffic_bytes_total{direction=\"sent\",node=\"1\"}"))
+                .isEqualTo(3e6);
+        assertThat(value("laconic_node_steps_total{node=\"1\"}")).isEqualTo(16);
+        assertThat(value("laconic_node_memory_bytes{node=\"1\"}")).isEqualTo(900_000);
+        assertThat(value("laconic_script_turn_steps")).isEqualTo(12);
+    }
+
+    @Test
     void sharesOfTimeAreThoseOfTheNewestReport() {
         metrics.begins(RunOutline.unknown(4, false));
         metrics.accept(progress(0, 2, 3));

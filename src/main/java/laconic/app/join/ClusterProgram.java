@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -40,12 +41,15 @@ import laconic.node.StoredText;
 import laconic.process.ModelProcesses;
 import laconic.process.Scripts;
 import laconic.process.TrainingLoop;
+import laconic.report.FaultSummary;
 import laconic.report.Recorder;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 import laconic.trial.Trial;
 import laconic.trial.WorkerStorage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Assembles submitted experiments on a cluster member. Data files are searched at the given path, then by name in the member's working
@@ -65,6 +69,7 @@ public final class ClusterProgram implements Program.Assembler {
     private static final long WAITING_MINUTES = 10;
 
     private static final long NOTICE_SECONDS = 10;
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
 
     /** A training loop that was started to complete an experiment's settings. It keeps running and becomes this worker. */
     private record Waiting(String submittedText, int worker, Trial trial) {}
@@ -72,6 +77,7 @@ public final class ClusterProgram implements Program.Assembler {
     private final boolean hosts;
     private final boolean persistent;
     private final Scripts scripts;
+    private final Set<String> toldFaults = ConcurrentHashMap.newKeySet();
     private final LocalClient localClient = new LocalClient();
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
@@ -236,7 +242,10 @@ public final class ClusterProgram implements Program.Assembler {
         }
         Trial trial = trial(text, worker);
         try {
-            ExperimentOptions.checkedForCluster(trial.experiment());
+            trial.experiment().checkActors();
+            if (site == null) {
+                ExperimentOptions.refusingCrashes(trial.experiment());
+            }
         } catch (BadInputException e) {
             trial.close();
             throw e;
@@ -394,6 +403,11 @@ public final class ClusterProgram implements Program.Assembler {
         if (site != null) {
             trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
         }
+        if (command != null && !besideServer) {
+            FaultSummary.planned(trial.experiment().faults(), nodes::contains).stream()
+                    .filter(toldFaults::add)
+                    .forEach(each -> NOTICES.info("the run injects {}", each));
+        }
         isSliced = trial.slices() != null;
         keepsFolder = trial.keepsLastCheckpoint();
         if (machines != null && trial.slices() != null) {
@@ -422,8 +436,7 @@ public final class ClusterProgram implements Program.Assembler {
                 contract,
                 trial,
                 RunOutline.of(trial),
-                new InjectedFaults(
-                        trial.experiment().faults(), trial.experiment().seed()),
+                InjectedFaults.of(trial.experiment(), site),
                 trial.durability().mode(),
                 !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
     }

@@ -11,17 +11,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.FaultsOption;
+import laconic.app.training.MetricsOption;
 import laconic.app.training.ParticipationOption;
 import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
 import laconic.cluster.member.MemberConfig;
+import laconic.cluster.rules.Roster;
 import laconic.cluster.site.FirstSite;
+import laconic.cluster.site.HostPort;
 import laconic.cluster.site.Invitation;
 import laconic.cluster.site.JoinedSite;
 import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.experiment.FaultsConfig;
 import laconic.process.Scripts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -46,6 +51,12 @@ public final class JoinCommand extends Subcommand {
 
     @Parameters(index = "1..*", paramLabel = "ARGUMENT", description = "Arguments of the script.")
     private List<String> arguments = new ArrayList<>();
+
+    @Mixin
+    private FaultsOption faults;
+
+    @Mixin
+    private MetricsOption metrics;
 
     @Mixin
     private JoinPlace place;
@@ -97,6 +108,9 @@ public final class JoinCommand extends Subcommand {
     private MemberRange members;
 
     private Consumer<String> notices;
+    /** Null without {@code --metrics}. */
+    private HostPort metricsAddress;
+
     private TrainingCheck check;
     private JoinMembers settings;
 
@@ -125,6 +139,10 @@ public final class JoinCommand extends Subcommand {
         }
         members = typedMembers == null ? null : MemberRange.parse(typedMembers);
         notices = ProgressLine.notices(false, err());
+        metricsAddress = metrics.freeAddress();
+        if (metricsAddress != null) {
+            notices.accept(MetricsOption.sentence(metricsAddress));
+        }
         return token != null ? joinWith(token) : place.invite != null ? invite() : joinByAddress();
     }
 
@@ -148,15 +166,17 @@ public final class JoinCommand extends Subcommand {
     }
 
     private int joinByAddress() throws Exception {
-        Experiment checked = asked().read(); // Each machine validates its own input.
-        settings = new JoinMembers(place.server, place.tls, place.plaintext, notices);
+        takeFaults();
+        // Each machine validates its own input.
+        Experiment checked = ExperimentOptions.refusingCrashes(asked().read());
+        settings = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
         prepareWorkers(checked, settings.worker());
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
                 elected.bind(settings.address());
             } catch (BindException e) {
-                return hostWorkers(checked, place.server, new CompletableFuture<>());
+                return joinedMachine(checked, place.server).run(place.server, new CompletableFuture<>());
             }
             try (JoinState state = open(choice().decide(asked()))) {
                 return new FirstMachine(this, settings, workers, null)
@@ -166,6 +186,7 @@ public final class JoinCommand extends Subcommand {
     }
 
     private int invite() throws Exception {
+        takeFaults();
         RunChoice.Meant meant = choice().decide(asked());
         members = meant.asked().members();
         if (meant.resumed() != null && meant.resumed().record().firstTrains() != trains()) {
@@ -174,6 +195,7 @@ public final class JoinCommand extends Subcommand {
                             + " --no-training; continue it in the same way, or begin another with --new");
         }
         Experiment given = asked().read();
+        refuseOwnCrash(given);
         prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
         try (JoinState state = open(meant)) {
             if (!trains()) {
@@ -181,7 +203,7 @@ public final class JoinCommand extends Subcommand {
             }
             Invitation invitation = state.invitation();
             try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms(experiment.overrides()))) {
-                settings = new JoinMembers(first);
+                settings = new JoinMembers(first, metricsAddress);
                 workers.in(first);
                 if (members.max() > 1 || !trains()) {
                     asked().options(List.of()).changeOfChoice().ifPresent(notices);
@@ -210,13 +232,36 @@ public final class JoinCommand extends Subcommand {
                 throw new BadInputException(
                         "--members " + typed + " differs from the first machine's " + members + "; leave it out");
             }
+            takeFaults();
             takeSettings(first);
-            settings = new JoinMembers(joined);
+            settings = new JoinMembers(joined, metricsAddress);
             Experiment checked = asked().read();
             prepareWorkers(checked, settings.worker());
             check.require(first);
             workers.in(joined);
-            return hostWorkers(checked, token.address(), joined.refusal());
+            JoinedMachine machine = joinedMachine(checked, token.address());
+            joined.onCrash(machine::crash);
+            return machine.run(token.address(), joined.refusal());
+        }
+    }
+
+    private void takeFaults() {
+        experiment = faults.addTo(experiment, () -> {
+            if (takesOver) {
+                throw new BadInputException(
+                        "--faults is not allowed with --continue, because a run keeps its faults; name the run with --from");
+            }
+            return asked().read().workers();
+        });
+    }
+
+    private void refuseOwnCrash(Experiment given) {
+        int own = Roster.bounds(given.workers(), members.max())[1];
+        for (FaultsConfig.Crash crash : given.faults().crashes()) {
+            if (crash.worker() < own && trains() && !takesOver) {
+                throw new BadInputException("faults.crash names worker-" + crash.worker()
+                        + ", which runs beside the server; only a worker of another machine can crash");
+            }
         }
     }
 
@@ -249,9 +294,8 @@ public final class JoinCommand extends Subcommand {
                 String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
     }
 
-    private int hostWorkers(Experiment checked, String server, CompletableFuture<String> refusal) throws Exception {
+    private JoinedMachine joinedMachine(Experiment checked, String server) {
         MemberConfig config = settings.worker().namingServer(server);
-        return new JoinedMachine(config, workers, checked.name(), asked()::commandOfTakeover, notices)
-                .run(server, refusal);
+        return new JoinedMachine(config, workers, checked.name(), asked()::commandOfTakeover, notices);
     }
 }

@@ -14,6 +14,7 @@ import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.LocalClient;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.site.HostPort;
 import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
@@ -61,7 +62,11 @@ final class JoinMembers {
     /** Null without a token. */
     private final Site site;
 
-    JoinMembers(Site site) {
+    /** As {@code --metrics} gives it; null if the environment decides. */
+    private final HostPort metricsAddress;
+
+    JoinMembers(Site site, HostPort metricsAddress) {
+        this.metricsAddress = metricsAddress;
         this.site = site;
         options = binding = "";
         serverHost = "127.0.0.1";
@@ -72,7 +77,7 @@ final class JoinMembers {
 
     /** The settings of the environment, before this process has its site. */
     static MemberConfig ofEnvironment() {
-        return new JoinMembers(null).worker;
+        return new JoinMembers(null, null).worker;
     }
 
     ClusterSubmission.Client client(LocalClient local) {
@@ -83,9 +88,10 @@ final class JoinMembers {
      * @param server as the user has named it
      * @param tls null if the option is not given
      */
-    JoinMembers(String server, Path tls, boolean plaintext, Consumer<String> notices)
+    JoinMembers(String server, Path tls, boolean plaintext, HostPort metricsAddress, Consumer<String> notices)
             throws ClusterException, InterruptedException {
         site = null;
+        this.metricsAddress = metricsAddress;
         options = (tls == null ? "" : "tls.directory = " + ConfigUtil.quoteString(tls.toString()) + "\n")
                 + (plaintext ? "plaintext = on\n" : "");
         MemberConfig given = read("worker", "127.0.0.1:1", "");
@@ -123,9 +129,16 @@ final class JoinMembers {
                 .forOneRun();
     }
 
+    private String metricsLines() {
+        return metricsAddress == null
+                ? ""
+                : "metrics { enabled = on, host = " + ConfigUtil.quoteString(metricsAddress.host()) + ", port = "
+                        + metricsAddress.port() + " }\n";
+    }
+
     private MemberConfig read(String role, String seed, String more) {
-        String text =
-                "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options + more;
+        String text = "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options
+                + metricsLines() + more;
         try {
             return MemberConfig.parse(text, "the environment");
         } catch (BadInputException e) {
@@ -183,7 +196,8 @@ final class JoinMembers {
                 worker.seeds(),
                 worker.joinTimeout(),
                 worker.membersTimeout(),
-                new MemberConfig.Metrics(metrics.host(), next(metrics.port()), metrics.limits()),
+                new MemberConfig.Metrics(
+                        metrics.host(), metricsAddress == null ? next(metrics.port()) : -1, metrics.limits()),
                 worker.recovery(),
                 worker.scripts(),
                 worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(direct))),

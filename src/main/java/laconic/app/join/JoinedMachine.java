@@ -16,6 +16,7 @@ import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
 import laconic.loop.message.RemoteCalls;
+import laconic.node.Fault;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.process.TrainingLoop;
@@ -38,6 +39,7 @@ final class JoinedMachine {
     private final String name;
     private final UnaryOperator<String> takeover;
     private final Consumer<String> notices;
+    private final CompletableFuture<ClusterMember> started = new CompletableFuture<>();
     private boolean isRescued;
     private boolean isCheckpointed;
     private boolean isStopRecorded;
@@ -67,6 +69,7 @@ final class JoinedMachine {
         notices.accept(JoinLog.open(config.recovery().workers()));
         notices.accept("this machine looks for its cluster at " + server);
         ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
+        started.complete(member);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
         notices.accept("this machine has joined; the first machine shows the progress");
         workers.reportFetches(notices);
@@ -95,6 +98,15 @@ final class JoinedMachine {
             notices.accept("the run has ended; the first machine has the result");
         }
         return code;
+    }
+
+    /** An injected crash kills the scripts, and drops the workers' state. Nothing is saved or handed over. */
+    void crash(Fault fault) {
+        ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
+        if (!fault.heals()) {
+            Runtime.getRuntime().halt(ExitCodes.UNFINISHED);
+        }
+        started.thenAccept(ClusterMember::restart);
     }
 
     /** Returns whether a dismissal is for a stop of the first machine. */

@@ -121,7 +121,9 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
         try {
             String stored = Experiment.parse(directory.experiment(), RunRecord.FILE, Path.of(""), List.of())
                     .text();
-            Experiment former = directory.followsScriptText() ? asked.ifServed() : null;
+            // In earlier releases, faults turned the automatic settings off.
+            Experiment former =
+                    directory.followsScriptText() || !asked.read().faults().none() ? asked.ifServed() : null;
             return directory.command().members().equals(asked.members().toString())
                     && (stored.equals(portable(asked.read())) || former != null && stored.equals(portable(former)));
         } catch (BadInputException e) {

@@ -30,7 +30,7 @@ public final class ExperimentOptions {
 
     /** Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. */
     private static final String OF_ROUNDS =
-            "\\s*(" + METHOD + "|local|participation|mode|slices|fragments|faults|stop|evaluate|keep)\\b.*";
+            "\\s*(" + METHOD + "|local|participation|mode|slices|fragments|stop|evaluate|keep)\\b.*";
 
     /** Matches those of them that the automatic settings refuse. */
     private static final String CONTRADICTING =
@@ -235,7 +235,7 @@ public final class ExperimentOptions {
     /**
      * The experiment on several machines. A script is taken to have a training loop; {@link #ifServed} is for the other case.
      *
-     * @throws BadInputException also if the experiment injects crashes
+     * @throws BadInputException also if the experiment needs the simulator
      */
     public Experiment readForCluster() {
         try {
@@ -245,12 +245,16 @@ public final class ExperimentOptions {
         }
     }
 
-    /** Applies the check of {@link #readForCluster} to a submitted experiment. */
-    public static Experiment checkedForCluster(Experiment experiment) {
+    private static Experiment checkedForCluster(Experiment experiment) {
         experiment.checkActors();
+        return experiment;
+    }
+
+    /** For a cluster without a token, whose server cannot crash a member. */
+    public static Experiment refusingCrashes(Experiment experiment) {
         if (!experiment.faults().crashes().isEmpty()) {
             throw new BadInputException(
-                    "faults.crash is for laconic simulate and laconic run; on a cluster kill a member's"
+                    "faults.crash is for laconic simulate and laconic run, and for laconic join with a token; on another cluster kill a member's"
                             + " process instead (cluster-config/lab), or --set faults.crash=[]");
         }
         return experiment;

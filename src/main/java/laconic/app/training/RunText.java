@@ -17,6 +17,7 @@ import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.report.FaultSummary;
 import laconic.report.JsonLine;
 import laconic.report.Recorder;
 import laconic.report.Units;
@@ -61,6 +62,7 @@ final class RunText {
         }
         if (!resolved.faults().none()) {
             out.println("  the experiment injects faults");
+            FaultSummary.planned(resolved.faults(), worker -> true).forEach(each -> out.println("    " + each));
         }
         out.flush();
     }
@@ -151,6 +153,7 @@ final class RunText {
                 out.println("  " + String.join(", ", result));
             }
             recorder.sites().lines().forEach(line -> out.println("  " + line));
+            recorder.faultCosts().forEach(each -> out.println("  injected " + each));
             if (recorder.setbacks().rowsSentence() != null) {
                 out.println("  " + recorder.setbacks().rowsSentence());
             }

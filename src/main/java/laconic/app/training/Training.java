@@ -65,6 +65,7 @@ public final class Training {
     private volatile boolean interrupted;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
     private Supplier<List<String>> warnings = List::of;
+    private Function<Trial, Consumer<Report>> watcher = trial -> report -> {};
 
     /** The script of a run that can be continued; else null. */
     private Path script;
@@ -112,6 +113,11 @@ public final class Training {
         script = file;
         warnings = further;
         return this;
+    }
+
+    /** Adds a consumer of the run's reports. */
+    public void watchWith(Function<Trial, Consumer<Report>> consumer) {
+        watcher = consumer;
     }
 
     /** Submits a run to a cluster. */
@@ -270,8 +276,7 @@ public final class Training {
             checkpoint.untilEnd();
         }
         List<Row> past = openRecorder.rows();
-        InjectedFaults injectedFaults = new InjectedFaults(
-                trial.experiment().faults(), trial.experiment().seed());
+        InjectedFaults injectedFaults = InjectedFaults.of(trial.experiment(), null);
         TrialHost host = (assembled, reports) -> EmbeddedRun.run(
                 assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
         activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
@@ -347,7 +352,7 @@ public final class Training {
         String why = "nothing was left to happen";
         try {
             try {
-                host.run(trial, shown);
+                host.run(trial, shown.andThen(watcher.apply(trial)));
             } catch (ClusterException e) {
                 why = e.getMessage();
                 throw e;

@@ -238,6 +238,7 @@ public final class EmbeddedRun {
         private final Map<Integer, ActorRef<Commands.Node>> actors = new ConcurrentSkipListMap<>();
         private final Map<Integer, Long> starts = new TreeMap<>();
         private final BitSet alive = new BitSet();
+        private final List<FaultsConfig.Partition> noticed = new ArrayList<>();
         private int hub;
         private long began;
 
@@ -269,6 +270,9 @@ public final class EmbeddedRun {
             actors.values().forEach(actor -> actor.tell(new NodeActor.Connect(actors)));
             actors.values().forEach(actor -> actor.tell(new NodeActor.Begin()));
             injectedFaults.faults().crashes().forEach(this::schedule);
+            if (injectedFaults.isReported()) {
+                injectedFaults.faults().partitions().forEach(this::schedule);
+            }
         }
 
         private void spawn(int i, Node node, long process) {
@@ -301,6 +305,23 @@ public final class EmbeddedRun {
             }
         }
 
+        /** The rounds of training loops have no deadline. They go on only if the hub notices the partition. */
+        private void schedule(FaultsConfig.Partition partition) {
+            if (partition.backNanos() - partition.atNanos() <= DETECTION_NANOS) {
+                return;
+            }
+            at(partition.atNanos() + DETECTION_NANOS, () -> {
+                noticed.add(partition);
+                sendReachable();
+            });
+            if (partition.backNanos() < Long.MAX_VALUE) {
+                at(partition.backNanos(), () -> {
+                    noticed.remove(partition);
+                    sendReachable();
+                });
+            }
+        }
+
         /** Schedules an action at a time of the run. A resumed run skips the times that have already passed. */
         private void at(long nanos, Runnable what) {
             long left = nanos - snapshots.nanos();
@@ -312,14 +333,16 @@ public final class EmbeddedRun {
         private void restart(int worker) {
             spawn(worker, processes.start(worker, starts.get(worker), true), starts.get(worker));
             ActorRef<Commands.Node> actor = actors.get(worker);
-            actors.get(hub).tell(new NodeActor.Connect(Map.of(worker, actor)));
+            actors.values().forEach(each -> each.tell(new NodeActor.Connect(Map.of(worker, actor))));
             actor.tell(new NodeActor.Connect(actors));
             actor.tell(new NodeActor.Begin(System.nanoTime() - began));
             sendReachable();
         }
 
         private void sendReachable() {
-            actors.get(hub).tell(new NodeActor.Reachable((BitSet) alive.clone()));
+            BitSet reachable = (BitSet) alive.clone();
+            noticed.forEach(each -> each.workers().forEach(reachable::clear));
+            actors.get(hub).tell(new NodeActor.Reachable(reachable));
         }
     }
 

@@ -1,16 +1,24 @@
 package laconic.cluster.host;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.cluster.site.FirstSite;
 import laconic.experiment.FaultsConfig;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
+import laconic.node.Fault;
 import laconic.node.Odds;
 
 /**
  * Injects network faults for one node's process: it decides whether each sent message is lost, corrupted, duplicated or delayed. The random
  * draw depends only on the run's seed, the link and the message's number on that link, not on timing.
  *
- * <p>The hub applies partitions between a worker and itself, in both directions, by its own clock.
+ * <p>The hub applies partitions between a worker and itself, in both directions, by its own clock. With a token the hub has
+ * the machines cut their own links instead, so that the cluster reacts as to a real fault.
  */
 final class FaultInjector {
 
@@ -19,6 +27,10 @@ final class FaultInjector {
 
     private static final long LATENESS_NANOS = 10_000_000L;
 
+    /** Linux's shortest time-out before TCP sends a packet again. */
+    private static final long RETRANSMISSION_NANOS = 200_000_000L;
+
+    private final InjectedFaults injected;
     private final FaultsConfig faults;
     private final SeededRandomness randomness;
     private final int self;
@@ -28,6 +40,7 @@ final class FaultInjector {
     private final int[] inFlight;
 
     FaultInjector(InjectedFaults injectedFaults, int self, int n, long process) {
+        injected = injectedFaults;
         faults = injectedFaults.faults();
         randomness = new SeededRandomness(injectedFaults.seed(), n);
         this.self = self;
@@ -53,6 +66,11 @@ final class FaultInjector {
         return fate.later(faults.slowNanos(self));
     }
 
+    /** When a message that is lost now is sent again; −1 if that is left to the protocol. */
+    long retransmissionNanos(int to, long now) {
+        return injected.retransmits() && !cuts(self, to, now) ? RETRANSMISSION_NANOS : -1;
+    }
+
     /** Whether a partition drops a message that arrives now. Only ever true at the hub. */
     boolean loses(int from, long now) {
         return self == n && cuts(from, self, now);
@@ -66,7 +84,7 @@ final class FaultInjector {
     }
 
     private boolean cuts(int from, int to, long now) {
-        return faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
+        return injected.site() == null && faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
     }
 
     /** Counts a message as in flight. */
@@ -77,6 +95,40 @@ final class FaultInjector {
     /** Counts a message as delivered. */
     void onDelivered(int to) {
         inFlight[to]--;
+    }
+
+    /** The faults that this node begins and reports. A continued run does not repeat those before {@code now}. */
+    List<Fault> timed(long now) {
+        return faults.timed().stream()
+                .filter(each -> self == n && injected.isReported() && each.atNanos() >= now)
+                .toList();
+    }
+
+    /**
+     * Begins a fault, and returns it with the workers that it has hit. Of a partition's two sides, the one without the hub is cut off.
+     *
+     * @param hosts each worker's site; empty for a worker that has none
+     */
+    Fault begin(Fault fault, IntFunction<String> hosts) {
+        if (!(injected.site() instanceof FirstSite first)) {
+            return fault;
+        }
+        Set<String> named = fault.workers().stream().map(hosts::apply).collect(Collectors.toSet());
+        if (fault.kind() == Fault.Kind.PAUSE) {
+            named.forEach(site -> first.inject(site, fault));
+            return fault;
+        }
+        boolean isOtherSide = fault.kind() == Fault.Kind.PARTITION && named.contains(first.name());
+        List<Integer> hit = new ArrayList<>();
+        IntStream.range(0, n)
+                .boxed()
+                .collect(Collectors.groupingBy(hosts::apply))
+                .forEach((site, workers) -> {
+                    if (named.contains(site) != isOtherSide && first.inject(site, fault.of(workers))) {
+                        hit.addAll(workers);
+                    }
+                });
+        return fault.of(hit.stream().sorted().toList());
     }
 
     /** The pauses to inject into this process. A restarted process has none. */

@@ -1,11 +1,32 @@
 package laconic.cluster.host;
 
+import laconic.cluster.site.Site;
+import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 
-/** The faults that an experiment file injects into a run, with the random seed that decides which messages they hit. */
-public record InjectedFaults(FaultsConfig faults, long seed) {
+/**
+ * The faults that an experiment file injects into a run, with the random seed that decides which messages they hit.
+ *
+ * @param isReported whether the hub reports the timed faults, and notices a partition in its own JVM
+ * @param retransmits whether a lost message is sent again as by TCP, and not by the protocol. The automatic settings would take the
+ *     protocol's long time-outs for a slow link
+ * @param site of this process, if crashes and partitions hit whole machines; else null
+ */
+public record InjectedFaults(FaultsConfig faults, long seed, boolean isReported, boolean retransmits, Site site) {
 
     public static final InjectedFaults NONE = new InjectedFaults(FaultsConfig.NONE, 0);
+
+    public InjectedFaults(FaultsConfig faults, long seed) {
+        this(faults, seed, false, false, null);
+    }
+
+    /** @param site null without a token */
+    public static InjectedFaults of(Experiment experiment, Site site) {
+        boolean isReported = experiment.hasLoop()
+                || site != null && !experiment.faults().crashes().isEmpty();
+        return new InjectedFaults(
+                experiment.faults(), experiment.seed(), isReported, experiment.isAutomatic(), isReported ? site : null);
+    }
 
     /** The injector for one process of a node; null if there are no faults. */
     public FaultInjector of(int self, int n, long process) {

@@ -19,6 +19,7 @@ import laconic.coding.SavedState;
 import laconic.frame.FrameCodec;
 import laconic.metrics.Traffic;
 import laconic.node.Durable;
+import laconic.node.Fault;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;
@@ -53,8 +54,14 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** An injected delay is over: the message is sent now. */
     private record Late(int to, Message message, boolean corrupted) implements Commands.Node {}
 
+    /** A lost message is sent again, and may be lost again. */
+    private record Retransmit(int to, Message message) implements Commands.Node {}
+
     /** An injected pause begins or ends; it lasts until this moment. */
     private record Resume(long untilNanos) implements Commands.Node {}
+
+    /** The time of an injected fault has come. */
+    private record Inject(Fault fault) implements Commands.Node {}
 
     /** A message from a node in this JVM. */
     record Deliver(int from, Message message) implements Commands.Node {}
@@ -160,6 +167,8 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
                 .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(router::connect)))
                 .onMessage(Begin.class, it -> step(() -> begin(it.elapsedNanos)))
                 .onMessage(Late.class, it -> step(() -> leave(it)))
+                .onMessage(Inject.class, it -> step(() -> inject(it.fault)))
+                .onMessage(Retransmit.class, it -> step(() -> send(it.to, it.message)))
                 .onMessage(Resume.class, this::pause)
                 .build();
     }
@@ -194,10 +203,24 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         began = System.nanoTime() - hosting.keeper().nanos() - elapsedNanos;
         if (injector != null) {
             injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new Resume(pause.backNanos())));
+            injector.timed(hosting.keeper().nanos())
+                    .forEach(fault -> tellAfter(fault.atNanos() - nanos(), new Inject(fault)));
         }
         node.onStart(this);
         early.forEach(this::receive);
         early.clear();
+    }
+
+    private void inject(Fault planned) {
+        Fault fault = injector.begin(planned, router::host);
+        if (!fault.workers().isEmpty()) {
+            report(new Report.Script(hosting.hub(), 0, fault));
+            if (fault.heals()) {
+                tellAfter(
+                        fault.backNanos() - nanos(),
+                        new Reported(new Report.Script(hosting.hub(), 0, new Fault.Healed(fault))));
+            }
+        }
     }
 
     /** Pauses the node until the given time, and then handles the events that have arrived meanwhile. */
@@ -249,6 +272,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, nanos());
         if (fate.lost()) {
             router.meter().dropped(Traffic.Loss.INJECTED);
+            long again = injector.retransmissionNanos(to, nanos());
+            if (again >= 0) {
+                tellAfter(again, new Retransmit(to, message));
+            }
             return;
         }
         sendAfter(fate.lateNanos(), to, message, fate.corrupted());

@@ -150,6 +150,11 @@ public final class Router {
                 || isRemote(node) && Addresses.hostName(actors.get(node)).equals(site);
     }
 
+    /** The host or site of a node in another member; else empty. */
+    String host(int node) {
+        return isRemote(node) ? Addresses.hostName(actors.get(node)) : "";
+    }
+
     private boolean isRemote(int node) {
         return node <= hub && remote[node] != null;
     }

@@ -231,6 +231,11 @@ public final class ClusterMember {
         }
     }
 
+    /** Drops this member's nodes, and joins again, as after a removal. */
+    public void restart() {
+        membership.down();
+    }
+
     /** For a server: stops its runs, then makes all members leave the cluster, including this one. Later calls do nothing. */
     public synchronized void dismissAll(Control.Dismiss why) {
         if (leaving) {

@@ -330,6 +330,12 @@ final class Membership {
         limit();
     }
 
+    void down() {
+        if (isKnown()) {
+            cluster.down(cluster.selfAddress());
+        }
+    }
+
     /** Limits the wait for Akka's shutdown, which can hang. {@link Remoting} removes the known causes. */
     private void limit() {
         end.completeOnTimeout(null, END_SECONDS, TimeUnit.SECONDS);

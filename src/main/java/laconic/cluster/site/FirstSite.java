@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
+import laconic.coding.Records;
+import laconic.node.Fault;
 import laconic.node.MeasuredLinks;
 
 /** The site of {@code laconic join --invite}. It has the server, admits the other sites, and relays between them. */
@@ -97,6 +99,15 @@ public final class FirstSite extends Site {
         if (experiments.add(hash(experiment))) {
             publish();
         }
+    }
+
+    /** Makes a fault hit another site now. Returns false if that site is not connected. */
+    public boolean inject(String site, Fault fault) {
+        Link link = links().get(site);
+        if (link != null) {
+            send(link, Packet.Kind.FAULT, Records.encode(Fault.class, fault));
+        }
+        return link != null;
     }
 
     private synchronized void publish() {

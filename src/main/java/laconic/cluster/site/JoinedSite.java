@@ -13,6 +13,9 @@ import java.util.function.Consumer;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
+import laconic.coding.DecodeException;
+import laconic.coding.Records;
+import laconic.node.Fault;
 import laconic.node.MeasuredLinks;
 
 /** The site of {@code laconic join --token}. It dials the first site and the sites that listen, again whenever a link breaks. */
@@ -34,6 +37,7 @@ public final class JoinedSite extends Site {
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
     private volatile MeasuredLinks measured = MeasuredLinks.UNKNOWN;
+    private volatile Consumer<Fault> crash = fault -> {};
     private volatile Directory directory = Directory.EMPTY;
     /** Why the last attempt to reach the first site has failed; null if none has. */
     private volatile IOException obstacle;
@@ -106,6 +110,9 @@ public final class JoinedSite extends Site {
     private void stayConnected(int port) throws InterruptedException {
         Dialer dialer = dialer(firstName());
         while (true) {
+            if (!outage().endsWithin(RETRY_MILLIS)) {
+                continue;
+            }
             try {
                 String reason = use(dialer.open(
                         token().address(), welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete));
@@ -138,7 +145,7 @@ public final class JoinedSite extends Site {
     /** Uses a link until it ends, and returns the reason why it ended. */
     private String use(Link link) {
         add(link);
-        link.start();
+        link.start(outage());
         return link.threads().ended().join();
     }
 
@@ -154,7 +161,7 @@ public final class JoinedSite extends Site {
                 }
             }
             try {
-                if (now.listens(peer)) {
+                if (now.listens(peer) && !outage().isOn()) {
                     use(dialer.open(now.sites().get(peer), name(), 0, this::onPacket, answer -> {}));
                 }
             } catch (IOException e) {
@@ -211,7 +218,31 @@ public final class JoinedSite extends Site {
                         report -> route(new Packet(Packet.Kind.RATE, name(), firstName(), report), sent -> {}));
             }
             case RATE -> measured = LinkRates.read(packet.content().toBytes());
+            case FAULT -> onFault(packet.content().toBytes());
             default -> {}
+        }
+    }
+
+    /** Sets what an injected crash does besides cutting the network. */
+    public void onCrash(Consumer<Fault> action) {
+        crash = action;
+    }
+
+    private void onFault(byte[] bytes) {
+        Fault fault;
+        try {
+            fault = Records.decode(Fault.class, bytes);
+        } catch (DecodeException e) {
+            LOG.warn("the first machine has sent an unknown fault", e);
+            return;
+        }
+        if (fault.kind() != Fault.Kind.PAUSE) { // A node pauses itself.
+            outage().begin(fault.backNanos() - fault.atNanos());
+        }
+        notices.accept("an injected fault hits this machine: " + fault.description());
+        if (fault.kind() == Fault.Kind.CRASH) {
+            crash.accept(fault);
+            links().values().forEach(link -> link.threads().end("an injected crash"));
         }
     }
 

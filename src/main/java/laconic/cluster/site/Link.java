@@ -54,6 +54,8 @@ final class Link {
     private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
     private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
 
+    private Outage outage;
+
     /** Packets are queued until {@link #start}. */
     Link(String peer, long number, Connection control, Receiver receiver) {
         this.peer = peer;
@@ -67,7 +69,8 @@ final class Link {
         threads.onEnd(this::dropQueued);
     }
 
-    void start() {
+    void start(Outage ofSite) {
+        outage = ofSite;
         threads.start(this::writeSmall);
         threads.start(this::readSmall);
         threads.start(this::writeLarge);
@@ -151,10 +154,17 @@ final class Link {
         }
     }
 
-    private static void write(Outgoing next, DataOutputStream out, Threads.Work content)
+    private void awaitNetwork() throws IOException, InterruptedException {
+        if (!outage.endsWithin(SILENCE_MILLIS)) {
+            throw new IOException("an injected fault has cut the network");
+        }
+    }
+
+    private void write(Outgoing next, DataOutputStream out, Threads.Work content)
             throws IOException, InterruptedException {
         boolean written = false;
         try {
+            awaitNetwork();
             out.write(next.packet.kind().ordinal());
             out.writeUTF(next.packet.from());
             out.writeUTF(next.packet.to());
@@ -176,6 +186,7 @@ final class Link {
                     in.readUTF(),
                     in.readUTF(),
                     control.readBytes(CONTROL_BYTES_MAX));
+            awaitNetwork();
             Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
             if (taken != null) {
                 receiver.onPacket(this, packet, taken);
@@ -190,6 +201,7 @@ final class Link {
         while (true) {
             Packet packet = new Packet(
                     Connection.readKind(in, Packet.Kind.values()), in.readUTF(), in.readUTF(), frames.read());
+            awaitNetwork();
             receiver.onPacket(this, packet, waiting.admit(packet.content(), Long.MAX_VALUE));
         }
     }

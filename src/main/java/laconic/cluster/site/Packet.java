@@ -25,7 +25,9 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         MEASURE,
         FILLER,
         /** To the first site: a report of {@link Filler}. From the first site: what {@link LinkRates} knows. */
-        RATE
+        RATE,
+        /** From the first site: a {@link laconic.node.Fault} that hits the receiver now. */
+        FAULT
     }
 
     Packet(Kind kind, String from, String to, byte[] bytes) {

@@ -50,6 +50,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
     private final Token token;
     private final ProxySettings proxies;
     private final Threads threads = new Threads("site");
+    private final Outage outage = new Outage();
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
@@ -76,6 +77,10 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     final Token token() {
         return token;
+    }
+
+    final Outage outage() {
+        return outage;
     }
 
     final Threads threads() {
@@ -225,7 +230,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
             try {
                 connection.welcome(onLinkAccepted(link, connection, hello));
             } finally {
-                link.start(); // The link ends at once if the connection has failed.
+                link.start(outage); // The link ends at once if the connection has failed.
             }
             return;
         }

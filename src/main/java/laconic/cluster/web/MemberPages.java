@@ -18,7 +18,7 @@ public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<S
         implements WebServer.Pages {
 
     /** A resource. {@code type} is its Content-Type. */
-    record Content(String type, Supplier<String> body) {}
+    public record Content(String type, Supplier<String> body) {}
 
     private static final String PROMETHEUS_TEXT = "text/plain; version=0.0.4; charset=utf-8";
     private static final String POLICY =

@@ -117,6 +117,10 @@ final class Noticeboard {
     /** Reports the progress, and the batches that failures have repeated or lost since the last call. */
     void report(long nanos) {
         LoopProgress progress = meter.take(nanos, deals());
+        if (calibration != null && calibration.decision() != null) {
+            int bits = calibration.decision().choice().bits();
+            progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
+        }
         if (!progress.lines().isEmpty()) {
             events.accept(progress);
         }

@@ -4,7 +4,10 @@ import static laconic.node.LoopProgress.Field.DONE;
 import static laconic.node.LoopProgress.Field.EPOCH;
 import static laconic.node.LoopProgress.Field.LINK_BUSY_SHARE;
 import static laconic.node.LoopProgress.Field.LINK_WAIT_SHARE;
+import static laconic.node.LoopProgress.Field.MEMORY_BYTES;
 import static laconic.node.LoopProgress.Field.PEER_WAIT_SHARE;
+import static laconic.node.LoopProgress.Field.RECEIVED_MBIT_PER_S;
+import static laconic.node.LoopProgress.Field.ROUND;
 import static laconic.node.LoopProgress.Field.ROUND_TRIP_S;
 import static laconic.node.LoopProgress.Field.SAMPLES_PER_S;
 import static laconic.node.LoopProgress.Field.SENT_MBIT_PER_S;
@@ -16,6 +19,7 @@ import static laconic.node.LoopProgress.Field.TOKENS_PER_S;
 import static laconic.node.LoopProgress.Field.TRAIN_LOSS;
 import static laconic.node.LoopProgress.Field.TRAIN_SHARE;
 import static laconic.node.LoopProgress.Field.TURN_STEPS;
+import static laconic.node.LoopProgress.Field.UPLINK_MBIT_PER_S;
 import static laconic.node.LoopProgress.Field.VALIDATION_LOSS;
 import static laconic.node.LoopProgress.Field.WINDOW_S;
 import static laconic.node.LoopProgress.Field.WORKER;
@@ -55,10 +59,10 @@ final class TimeMeter {
         private Map<Integer, LinkClock.Sum> links = Map.of();
         /** The time in transit of an uplink and a downlink. */
         private double linkSeconds = Double.NaN;
-        /** The bits sent since the last window. */
-        private double bits;
-        /** The bits sent in the window of {@link #reported}. */
-        private double reportedBits;
+        /** The bits since the last window. */
+        private LinkClock.Bits bits = LinkClock.Bits.NONE;
+        /** The bits in the window of {@link #reported}. */
+        private LinkClock.Bits reportedBits = LinkClock.Bits.NONE;
         /** The seconds of the latest notes. */
         private final Deque<Double> roundTrips = new ArrayDeque<>();
 
@@ -108,7 +112,7 @@ final class TimeMeter {
         worker.round = meter.link().round();
         worker.links =
                 meter.link().sums().isEmpty() ? worker.links : meter.link().sums();
-        worker.bits += meter.link().sentBits();
+        worker.bits = worker.bits.plus(meter.link().bits());
         worker.unreported = worker.unreported.plus(spent);
         worker.total = worker.total.plus(spent);
     }
@@ -130,10 +134,13 @@ final class TimeMeter {
                 line.set(WINDOW_S, 0);
             } else {
                 worker.reportedBits = worker.bits;
-                worker.bits = 0;
+                worker.bits = LinkClock.Bits.NONE;
             }
             line.set(TIME_S, nanos / 1e9)
-                    .set(SENT_MBIT_PER_S, worker.reportedBits / 1e6 / seconds)
+                    .set(SENT_MBIT_PER_S, worker.reportedBits.sent() / 1e6 / seconds)
+                    .set(UPLINK_MBIT_PER_S, worker.reportedBits.uplinks() / 1e6 / seconds)
+                    .set(RECEIVED_MBIT_PER_S, worker.reportedBits.received() / 1e6 / seconds)
+                    .set(ROUND, worker.round < 0 ? Double.NaN : worker.round)
                     .set(ROUND_TRIP_S, Collections.min(worker.roundTrips));
         }
         workers.forEach(each -> each.unreported = TimeSpent.NONE);
@@ -212,6 +219,7 @@ final class TimeMeter {
                 .set(PEER_WAIT_SHARE, peers / all)
                 .set(LINK_BUSY_SHARE, Math.min(1, linkSeconds * spent.rounds() / all))
                 .set(TURN_STEPS, spent.get(Figure.STEPS) / spent.get(Figure.TURNS))
+                .set(MEMORY_BYTES, spent.get(Figure.MEMORY))
                 .set(WINDOW_S, all);
     }
 }

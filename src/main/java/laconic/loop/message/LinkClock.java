@@ -37,6 +37,16 @@ public final class LinkClock {
         }
     }
 
+    /** Payload bits, retries included. {@code uplinks} are a part of {@code sent}. */
+    public record Bits(long sent, long uplinks, long received) {
+
+        public static final Bits NONE = new Bits(0, 0, 0);
+
+        public Bits plus(Bits more) {
+            return new Bits(sent + more.sent, uplinks + more.uplinks, received + more.received);
+        }
+    }
+
     private record Passage(int peer, int slice, boolean sent) {}
 
     /** Retries are not recorded, so a lost message counts as in transit until its retry arrives. */
@@ -44,13 +54,15 @@ public final class LinkClock {
 
     /** The round of the last message; -1 before the first. */
     private long newest = -1;
-    /** Payload bits since the last {@link #take}, retries included. */
-    private long sentBits;
+    /** Since the last {@link #take}. */
+    private Bits bits = Bits.NONE;
 
     public void note(int peer, Message message, boolean sent, long nanos) {
-        sentBits += sent ? message.payloadBits() : 0;
         int slice = message instanceof SliceMessage.Addressed addressed ? addressed.slice() : 0;
         Message inner = message instanceof SliceMessage.Addressed addressed ? addressed.message() : message;
+        long payload = message.payloadBits();
+        bits = bits.plus(
+                sent ? new Bits(payload, inner instanceof Message.Uplink ? payload : 0, 0) : new Bits(0, 0, payload));
         long round = inner instanceof Message.Uplink up
                 ? up.round()
                 : inner instanceof Message.Downlink down ? down.round() : -1;
@@ -77,11 +89,11 @@ public final class LinkClock {
         return sums;
     }
 
-    public record Reading(long round, Map<Integer, Sum> sums, long sentBits) {}
+    public record Reading(long round, Map<Integer, Sum> sums, Bits bits) {}
 
     public Reading take(long end) {
-        Reading reading = new Reading(newest, takeBefore(end), sentBits);
-        sentBits = 0;
+        Reading reading = new Reading(newest, takeBefore(end), bits);
+        bits = Bits.NONE;
         return reading;
     }
 }

@@ -20,6 +20,8 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
         STEP,
         EPOCH,
         DONE,
+        /** The resident bytes of the loop's JVM and its scripts. */
+        MEMORY,
         VALIDATION_LOSS,
         STEPS,
         SAMPLES,

@@ -12,7 +12,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import laconic.experiment.FaultsConfig;
+import laconic.node.Fault;
 import laconic.node.Report;
+import laconic.node.RunEvent;
 
 /**
  * One line of {@code incidents.csv}: an event such as a crash or lost peer, which is marked on the run's plots.
@@ -56,6 +58,24 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
         }
         add(marks, faults.untilNanos(), "calm", -1);
         return marks;
+    }
+
+    /** For the start or end of an injected fault, a mark for each worker; else none. */
+    public static List<IncidentMark> of(RunEvent event) {
+        List<IncidentMark> marks = new ArrayList<>();
+        if (event instanceof Fault fault) {
+            fault.workers()
+                    .forEach(each -> add(marks, fault.atNanos(), fault.kind().start(), each));
+        } else if (event instanceof Fault.Healed healed) {
+            Fault fault = healed.fault();
+            fault.workers()
+                    .forEach(each -> add(marks, fault.backNanos(), fault.kind().end(), each));
+        }
+        return marks;
+    }
+
+    public IncidentMark at(long nanos) {
+        return new IncidentMark(round, nanos / NANOS, kind, node);
     }
 
     /** Whether this marks the start of a fault. */

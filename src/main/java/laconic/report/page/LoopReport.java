@@ -4,6 +4,7 @@ import static laconic.report.page.Page.escape;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -15,6 +16,8 @@ import laconic.report.directory.NumberText;
 
 /** Builds the section of a run's HTML report on its training loops; empty for a run without them. */
 final class LoopReport {
+
+    static final Plot.Axis TIME = new Plot.Axis("time (s)", false);
 
     private static final int POINTS_MAX = 2000;
 
@@ -93,10 +96,50 @@ final class LoopReport {
                 .append(sharePlots().isEmpty() ? "" : Page.plot(first))
                 .append("</section>\n");
         int training = first + sharePlots().size();
-        return html
-                + (trainingPlots().isEmpty()
-                        ? ""
-                        : "<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
+        if (!trainingPlots().isEmpty()) {
+            html.append("<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
+        }
+        if (hasRounds()) {
+            html.append("<section id=\"course\"><h2>The run over time</h2>\n");
+            IntStream.range(training + trainingPlots().size(), plots().size())
+                    .forEach(number -> html.append(Page.plot(number)));
+            html.append("</section>\n");
+        }
+        return html.toString();
+    }
+
+    /** False for gossip, and for the run of an earlier release. */
+    boolean hasRounds() {
+        return !Double.isNaN(workers.max(Field.ROUND));
+    }
+
+    private List<Plot> coursePlots() {
+        return Stream.of(
+                        coursePlot("Training loss", "training loss", each -> each.mean(Field.TRAIN_LOSS)),
+                        coursePlot("Steps", "steps", each -> each.position(Field.STEP)),
+                        coursePlot("Rounds", "rounds", each -> each.max(Field.ROUND)),
+                        coursePlot("Traffic", "sent by all workers (Mbit/s)", each -> each.sum(Field.SENT_MBIT_PER_S)))
+                .filter(plot -> hasRounds() && plot.curves().get(0).x().length > 0)
+                .toList();
+    }
+
+    private Plot coursePlot(String name, String axis, ToDoubleFunction<LoopProgress> figure) {
+        List<Map.Entry<Double, Double>> points =
+                thinned(List.copyOf(progress.overTime(figure).entrySet()));
+        return new Plot(
+                name + " against time",
+                TIME,
+                new Plot.Axis(axis, false),
+                List.of(Plot.curve(axis, points, Map.Entry::getKey, Map.Entry::getValue)));
+    }
+
+    /** At most {@link #POINTS_MAX} of the points, with the last one. */
+    private static <T> List<T> thinned(List<T> points) {
+        int stride = points.size() / POINTS_MAX + 1;
+        return IntStream.range(0, points.size())
+                .filter(k -> (points.size() - 1 - k) % stride == 0)
+                .mapToObj(points::get)
+                .toList();
     }
 
     private String row(LoopProgress.Line line) {
@@ -132,7 +175,7 @@ final class LoopReport {
 
     /** In the order of the page. */
     List<Plot> plots() {
-        return Stream.of(validationPlots(), sharePlots(), trainingPlots())
+        return Stream.of(validationPlots(), sharePlots(), trainingPlots(), coursePlots())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -159,7 +202,7 @@ final class LoopReport {
     private List<Plot> sharePlots() {
         return workerPlots(
                 "Each worker's share of the steps",
-                new Plot.Axis("time (s)", false),
+                TIME,
                 new Plot.Axis("share of the steps (%)", false),
                 line -> line.get(Field.TIME_S),
                 line -> 100 * line.get(Field.STEP_SHARE));
@@ -187,11 +230,7 @@ final class LoopReport {
             List<LoopProgress.Line> known = lines.stream()
                     .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(y.applyAsDouble(line)))
                     .toList();
-            int stride = known.size() / POINTS_MAX + 1;
-            List<LoopProgress.Line> drawn = IntStream.range(0, known.size())
-                    .filter(k -> (known.size() - 1 - k) % stride == 0)
-                    .mapToObj(known::get)
-                    .toList();
+            List<LoopProgress.Line> drawn = thinned(known);
             if (!drawn.isEmpty() && curves.size() < CURVES_MAX) {
                 curves.add(Plot.curve("worker " + worker, drawn, x, y));
             }

@@ -231,7 +231,11 @@ public final class Page {
 
     private static void writeAxis(JsonGenerator json, String name, Plot.Axis axis) throws IOException {
         json.writeObjectFieldStart(name);
-        json.writeStringField("key", axis.label().replaceAll("\\W+", "_"));
+        json.writeStringField(
+                "key",
+                axis.equals(LoopReport.TIME)
+                        ? Column.TIME_S.key()
+                        : axis.label().replaceAll("\\W+", "_"));
         json.writeStringField("label", axis.label());
         json.writeStringField("unit", axis.unit());
         json.writeBooleanField("log", axis.log());

@@ -22,6 +22,13 @@ import laconic.report.directory.TopologyFile;
 
 /** Writes {@code report.html} for one run: its key numbers, curves, summary and experiment file. */
 public final class RunReport {
+
+    /** The field of {@code summary.json} with the injected faults. */
+    public static final String FAULTS = "faults";
+
+    /** With fewer evaluations, the curves of a training loop's progress replace those of the rows. */
+    private static final int ROWS_MIN = 10;
+
     private RunReport() {}
 
     /** Writes the self-contained page atomically. */
@@ -32,6 +39,7 @@ public final class RunReport {
         String body = header(run, loops)
                 + "<main>\n"
                 + warnings(run)
+                + faults(run)
                 + sites(SiteSummary.of(run))
                 + loops.sections()
                 + "<section id=\"explorer\" aria-label=\"Convergence\""
@@ -43,14 +51,26 @@ public final class RunReport {
                                 + "<section><h2>At a glance</h2>\n"
                                 + Page.charts(convergence(runs), overviewAxes(runs))
                                 + "</section>\n")
-                + "<section><h2>Traffic and participation</h2>\n"
-                + Page.charts(operations(run), List.of(Column.ROUND.key()))
-                + "</section>\n"
+                + (loops.hasRounds() && run.rows() < ROWS_MIN ? "" : traffic(run))
                 + peers(run)
                 + summary(run)
                 + Tables.experiment("Experiment", run.experiment())
                 + "</main>\n";
         Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
+    }
+
+    private static String traffic(Run run) {
+        return "<section><h2>Traffic and participation</h2>\n"
+                + Page.charts(operations(run), List.of(Column.ROUND.key())) + "</section>\n";
+    }
+
+    private static String faults(Run run) {
+        if (!(run.summary().get(FAULTS) instanceof List<?> faults)) {
+            return "";
+        }
+        StringBuilder html = new StringBuilder("<section id=\"faults\"><h2>Injected faults</h2>\n<ul>\n");
+        faults.forEach(each -> html.append("<li>" + escape(String.valueOf(each)) + "</li>\n"));
+        return html + "</ul></section>\n";
     }
 
     /** Gap, loss and consensus distance, as far as they are known. */
@@ -221,7 +241,9 @@ public final class RunReport {
         StringBuilder html =
                 new StringBuilder("<section><h2>Summary</h2>\n<div class=\"scroll\"><table class=\"summary\">\n");
         for (Map.Entry<String, Object> field : run.summary().entrySet()) {
-            if (!List.of("warnings", SiteSummary.FIELD).contains(field.getKey())) {
+            boolean isUnlogged =
+                    run.hasScript() && run.text("outcome").equals("stopped") && "NaN".equals(field.getValue());
+            if (!isUnlogged && !List.of("warnings", FAULTS, SiteSummary.FIELD).contains(field.getKey())) {
                 html.append("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n"
                         .formatted(escape(field.getKey()), escape(run.text(field.getKey()))));
             }

@@ -27,13 +27,13 @@ class TokenHolderTest {
         try (FirstSite first = new FirstSite(invitation, 0, "");
                 JoinedSite holder = JoinedSite.open(
                         invitation.token("127.0.0.1:" + first.port()), null, Duration.ofMinutes(1), text -> {})) {
-            JoinMembers settings = new JoinMembers(first);
+            JoinMembers settings = new JoinMembers(first, null);
             ClusterMember server = ClusterMember.start(
                     settings.server(states), "test", new ClusterProgram(false, false, null).in(first));
             ClusterMember worker = ClusterMember.start(
                     settings.workerBesideServer(), "test", new ClusterProgram(true, false, null).in(first));
             try {
-                ClusterSubmission.Client client = new JoinMembers(holder).client(new LocalClient());
+                ClusterSubmission.Client client = new JoinMembers(holder, null).client(new LocalClient());
 
                 assertThatThrownBy(() ->
                                 ClusterSubmission.submit(holder.server(), client, 1, EXPERIMENT, true, text -> {}))

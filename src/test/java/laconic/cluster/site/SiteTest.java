@@ -23,6 +23,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import laconic.cluster.protocol.ClusterException;
 import laconic.frame.CompositeBuffer;
+import laconic.node.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,6 +134,21 @@ class SiteTest {
             assertThatThrownBy(() -> Token.parse(changed)).hasMessageStartingWith("the token is damaged");
             assertThatThrownBy(() -> Token.parse(cut)).hasMessageStartingWith("the token is damaged");
         }
+    }
+
+    @Test
+    void aShortPartitionHoldsFramesBackAndLosesNone() throws Exception {
+        JoinedSite site = join();
+        Inbox inbox = inboxOf(site);
+        Fault cut = new Fault(Fault.Kind.PARTITION, List.of(1), 0, 400_000_000);
+        long began = System.nanoTime();
+
+        assertThat(first.inject(site.name(), cut)).isTrue();
+        send(first, site, random(10));
+
+        assertThat(inbox.next().bytes()).isEqualTo(random(10));
+        assertThat(System.nanoTime() - began).isGreaterThan(cut.backNanos());
+        assertThat(notices).anyMatch(each -> each.endsWith("a partition of worker 1 from 0 s to 0.4 s"));
     }
 
     @Test

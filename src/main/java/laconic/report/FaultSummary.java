@@ -1,0 +1,141 @@
+package laconic.report;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+import laconic.experiment.FaultsConfig;
+import laconic.node.Fault;
+import laconic.node.LoopProgress;
+import laconic.node.Row;
+import laconic.report.directory.IncidentMark;
+import laconic.report.directory.NumberText;
+
+/** Puts the injected faults of a run into words, and what each has cost. */
+public final class FaultSummary {
+
+    /** A cluster may notice a short crash this long after its end. */
+    private static final double NOTICE_SECONDS = 15;
+
+    private static final double NANOS = 1e9;
+
+    private final Collection<IncidentMark> marks;
+    private final LoopProgress workers;
+    private final NavigableMap<Double, Double> steps;
+
+    FaultSummary(Collection<IncidentMark> marks, LoopProgress progress) {
+        this.marks = marks;
+        workers = progress.merged();
+        steps = progress.overTime(each -> each.position(LoopProgress.Field.STEP));
+    }
+
+    /** A phrase for each fault that concerns these workers. */
+    public static List<String> planned(FaultsConfig faults, IntPredicate workers) {
+        Stream<String> timed = faults.timed().stream()
+                .filter(each -> each.workers().stream().anyMatch(workers::test))
+                .map(Fault::description);
+        return Stream.concat(ofMessages(faults, workers).stream(), timed).toList();
+    }
+
+    private static Optional<String> ofMessages(FaultsConfig faults, IntPredicate workers) {
+        List<String> parts = new ArrayList<>();
+        addShare(parts, "loss", faults.odds().loss());
+        addShare(parts, "duplication", faults.odds().duplicate());
+        addShare(parts, "reordering", faults.odds().reorder());
+        addShare(parts, "corruption", faults.odds().corrupt());
+        if (faults.odds().delayNanos() > 0) {
+            parts.add("a mean delay of " + Fault.time(faults.odds().delayNanos()));
+        }
+        if (faults.queue() > 0) {
+            parts.add("queues of length " + faults.queue());
+        }
+        faults.slow().stream()
+                .filter(each -> each.workers().stream().anyMatch(workers::test))
+                .forEach(each -> parts.add(
+                        "a delay of " + Fault.time(each.delayNanos()) + " at " + Fault.names(each.workers())));
+        String until = faults.untilNanos() < Long.MAX_VALUE ? " until " + Fault.time(faults.untilNanos()) : "";
+        return parts.isEmpty() ? Optional.empty() : Optional.of(String.join(", ", parts) + until);
+    }
+
+    private static void addShare(List<String> parts, String name, double share) {
+        if (share > 0) {
+            parts.add(NumberText.number(100 * share, 4) + " % message " + name);
+        }
+    }
+
+    /** A sentence for the faults of messages, and one for each timed fault. */
+    List<String> costs(FaultsConfig faults, Row last) {
+        Optional<String> messages = ofMessages(faults, worker -> true).map(each -> each + ": " + exchange(last) + ".");
+        return Stream.concat(messages.stream(), faults.timed().stream().map(this::cost))
+                .toList();
+    }
+
+    private String exchange(Row last) {
+        if (last.round() == 0 || workers.lines().isEmpty()) {
+            return "the run has not measured its exchange";
+        }
+        return String.format(
+                Locale.ROOT,
+                "a round took %s, the workers waited %.0f %% of their time for the link, and repairs took %s",
+                NumberText.duration(last.nanos() / NANOS / last.round()),
+                100 * workers.mean(LoopProgress.Field.LINK_WAIT_SHARE),
+                Units.bits(last.resyncBits()));
+    }
+
+    private String cost(Fault fault) {
+        double at = fault.atNanos() / NANOS;
+        double back = fault.backNanos() / NANOS;
+        List<Integer> hit = marks.stream()
+                .filter(each -> each.kind().equals(fault.kind().start()) && each.timeS() == at)
+                .map(IncidentMark::node)
+                .toList();
+        if (hit.isEmpty()) {
+            return fault.description() + ": it did not happen, because the run had ended, or the machine was away.";
+        }
+        List<String> parts = new ArrayList<>();
+        double whole = back;
+        for (int worker : hit.containsAll(fault.workers()) ? fault.workers() : hit) {
+            IncidentMark lost = first(Absences.LOST, worker, at);
+            if (lost != null && lost.timeS() <= back + NOTICE_SECONDS) {
+                IncidentMark returned = first(Absences.RETURNED, worker, lost.timeS());
+                parts.add("worker " + worker + " counted as lost from " + Math.round(lost.timeS()) + " s to "
+                        + (returned == null ? "the end" : Math.round(returned.timeS()) + " s"));
+                whole = Math.max(whole, returned == null ? Double.POSITIVE_INFINITY : returned.timeS());
+            }
+        }
+        return fault.description() + ": "
+                + (parts.isEmpty() ? "no worker counted as lost" : String.join(", and ", parts)) + speed(at, whole)
+                + ".";
+    }
+
+    /** Null for none. */
+    private IncidentMark first(Set<String> kinds, int worker, double from) {
+        return marks.stream()
+                .filter(each -> kinds.contains(each.kind()) && each.node() == worker && each.timeS() >= from)
+                .findFirst()
+                .orElse(null);
+    }
+
+    /** Compares the speed in a span with that before it; empty without enough measurements. */
+    private String speed(double from, double to) {
+        Map.Entry<Double, Double> start = steps.floorEntry(from);
+        Map.Entry<Double, Double> end = steps.ceilingEntry(to) == null ? steps.lastEntry() : steps.ceilingEntry(to);
+        return start == null || start.equals(steps.firstEntry()) || start.equals(end)
+                ? ""
+                : String.format(
+                        Locale.ROOT,
+                        "; the run took %s steps a second, and %s before the fault",
+                        rate(start, end),
+                        rate(steps.firstEntry(), start));
+    }
+
+    private static String rate(Map.Entry<Double, Double> from, Map.Entry<Double, Double> to) {
+        return NumberText.number((to.getValue() - from.getValue()) / (to.getKey() - from.getKey()), 3);
+    }
+}
