@@ -30,6 +30,8 @@ final class Filler {
     /** With a round trip of fewer seconds, one connection recovers from losses soon enough, and needs no comparison. */
     private static final double SHORT_ROUND_TRIP = 0.005;
 
+    private static final double ASSUMED_ROUND_TRIP = 0.02;
+
     private static final long QUEUED_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int PACKET_MIN = 1300;
@@ -71,11 +73,23 @@ final class Filler {
     /** Sends filler, once. The result is the bits a second that have arrived from the other end. */
     synchronized CompletableFuture<Double> measure() {
         if (measurement == null) {
-            bulk.useOneConnection(true);
+            bulk.useAtMost(1);
             measurement = phase(ONE_MILLIS).thenCompose(this::compareWithAll);
             fill();
         }
         return measurement;
+    }
+
+    /** For a link that opens during a run, and is not measured. The rate is that of this site's uplink; NaN if unknown. */
+    synchronized void assume(double bitsPerSecond) {
+        if (measurement == null && bitsPerSecond > 0) {
+            bulk.useAtMost(connections(bitsPerSecond, ASSUMED_ROUND_TRIP));
+        }
+    }
+
+    /** A connection with fewer than two packets under way notices a loss only by its time-out. On 2 Mbit/s a message then took seconds. */
+    private static int connections(double bitsPerSecond, double roundTripSeconds) {
+        return Math.max(1, (int) (bitsPerSecond / Byte.SIZE * roundTripSeconds / (2 * PACKET_MIN)));
     }
 
     /** The seconds of the shortest round trip; infinite if nothing was measured. */
@@ -87,9 +101,9 @@ final class Filler {
         if (roundTrip() < SHORT_ROUND_TRIP) {
             return CompletableFuture.completedFuture(one.received);
         }
-        bulk.useOneConnection(false);
+        bulk.useAtMost(Link.BULK_CONNECTIONS_MAX);
         return phase(ALL_MILLIS).thenApply(all -> {
-            bulk.useOneConnection(one.sent > SUFFICES * all.sent);
+            bulk.useAtMost(one.sent > SUFFICES * all.sent ? 1 : connections(all.sent, roundTrip()));
             LOG.debug(
                     "a link has sent {} kbit/s over one connection, and {} over all",
                     Math.round(one.sent / 1e3),

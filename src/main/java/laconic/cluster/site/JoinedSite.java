@@ -145,6 +145,7 @@ public final class JoinedSite extends Site {
     /** Uses a link until it ends, and returns the reason why it ended. */
     private String use(Link link) {
         add(link);
+        link.filler().assume(measured.uplink());
         link.start(outage());
         return link.threads().ended().join();
     }
@@ -199,6 +200,7 @@ public final class JoinedSite extends Site {
 
     @Override
     Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        link.filler().assume(measured.uplink());
         return new Welcome(link.peer(), "");
     }
 
@@ -217,7 +219,10 @@ public final class JoinedSite extends Site {
                                 .filter(link -> all || link.peer().equals(firstName())),
                         report -> route(new Packet(Packet.Kind.RATE, name(), firstName(), report), sent -> {}));
             }
-            case RATE -> measured = LinkRates.read(packet.content().toBytes());
+            case RATE -> {
+                measured = LinkRates.read(packet.content().toBytes());
+                links().values().forEach(link -> link.filler().assume(measured.uplink()));
+            }
             case FAULT -> onFault(packet.content().toBytes());
             default -> {}
         }

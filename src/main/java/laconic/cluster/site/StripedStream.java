@@ -46,7 +46,7 @@ final class StripedStream {
 
         private final List<BlockingQueue<Chunk>> all = new ArrayList<>();
         private final Deque<BlockingQueue<Chunk>> ready = new ArrayDeque<>();
-        private boolean onlyFirst;
+        private int limit = Integer.MAX_VALUE;
 
         synchronized BlockingQueue<Chunk> open() {
             BlockingQueue<Chunk> inbox = new ArrayBlockingQueue<>(1);
@@ -61,21 +61,26 @@ final class StripedStream {
         }
 
         synchronized BlockingQueue<Chunk> takeReady() throws InterruptedException {
-            while (ready.isEmpty() || onlyFirst && !ready.contains(all.get(0))) {
+            while (ready.stream().noneMatch(this::isUsed)) {
                 wait();
             }
-            BlockingQueue<Chunk> next = onlyFirst ? all.get(0) : ready.peek();
+            BlockingQueue<Chunk> next =
+                    ready.stream().filter(this::isUsed).findFirst().orElseThrow();
             ready.remove(next);
             return next;
         }
 
-        synchronized void useOnlyFirst(boolean whether) {
-            onlyFirst = whether;
+        private boolean isUsed(BlockingQueue<Chunk> inbox) {
+            return all.indexOf(inbox) < limit;
+        }
+
+        synchronized void useAtMost(int connections) {
+            limit = connections;
             notifyAll();
         }
 
         synchronized int inUse() {
-            return onlyFirst ? 1 : Math.max(1, all.size());
+            return Math.max(1, Math.min(limit, all.size()));
         }
     }
 
@@ -104,9 +109,9 @@ final class StripedStream {
         });
     }
 
-    /** Whether the sending end uses one connection, or all. */
-    void useOneConnection(boolean whether) {
-        inboxes.useOnlyFirst(whether);
+    /** Limits the connections that the sending end uses. */
+    void useAtMost(int connections) {
+        inboxes.useAtMost(connections);
     }
 
     private void write(Connection connection, BlockingQueue<Chunk> inbox) throws IOException, InterruptedException {
