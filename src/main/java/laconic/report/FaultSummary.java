@@ -21,7 +21,7 @@ import laconic.report.directory.NumberText;
 public final class FaultSummary {
 
     /** A cluster may notice a short crash this long after its end. */
-    private static final double NOTICE_SECONDS = 15;
+    private static final double NOTICE_SECONDS = 20;
 
     private static final double NANOS = 1e9;
 

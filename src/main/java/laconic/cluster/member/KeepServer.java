@@ -3,19 +3,24 @@ package laconic.cluster.member;
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorSystem;
 import akka.actor.Props;
+import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.DowningProvider;
 import akka.cluster.Member;
+import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
+import akka.remote.artery.QuarantinedEvent;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import laconic.cluster.protocol.Addresses;
+import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -25,6 +30,9 @@ import scala.concurrent.duration.FiniteDuration;
  * Akka downing provider that removes members which stay unreachable, so that after a partition the side with the server always survives. No
  * member downs itself, so losing any number of workers never stops a healthy member. An unreachable server gets a longer time-out, because
  * it may only be paused.
+ *
+ * <p>With a token the server need not wait for missing heartbeats after a crash, because a dead process closes its connections. A live one
+ * dials again within a second.
  *
  * <p>Members that were cut off form a cluster without a server, and rejoin by themselves ({@link ServerWatch}). Akka's own strategies count
  * members, or remove all of them after losses in quick succession. They protect cluster singletons, which Laconic does not have: a run
@@ -94,17 +102,57 @@ public class KeepServer extends DowningProvider {
 
         private final Cluster cluster = Cluster.get(getContext().getSystem());
         private final Unreachability<UniqueAddress> unreachability;
+        private final Unreachability<UniqueAddress> disconnection;
+        private final Set<UniqueAddress> everConnected = new HashSet<>();
         private List<UniqueAddress> logged = List.of();
 
         DowningActor() {
             var config = getContext().getSystem().settings().config();
             unreachability = new Unreachability<>(config.getDuration(TIMEOUT), config.getDuration(TIMEOUT_WITH_SERVER));
+            disconnection = new Unreachability<>(config.getDuration(TIMEOUT), Duration.ZERO);
             getTimers().startTimerWithFixedDelay(EVERY, EVERY, EVERY);
         }
 
         @Override
         public Receive createReceive() {
-            return receiveBuilder().matchEquals(EVERY, tick -> downOverdue()).build();
+            return receiveBuilder()
+                    .matchEquals(EVERY, tick -> {
+                        removeDisconnected();
+                        downOverdue();
+                    })
+                    .build();
+        }
+
+        /** Akka removes a member that is down only once its heartbeats are overdue, but a quarantined one at once. */
+        private void removeDisconnected() {
+            SiteTransport transport =
+                    SiteTransport.of(Adapter.toTyped(getContext().getSystem()));
+            if (transport == null || !isServer(cluster.selfMember())) {
+                return;
+            }
+            List<UniqueAddress> up = StreamSupport.stream(
+                            cluster.state().getMembers().spliterator(), false)
+                    .filter(member -> member.status() == MemberStatus.up())
+                    .map(Member::uniqueAddress)
+                    .toList();
+            List<UniqueAddress> connected = up.stream()
+                    .filter(member -> transport.site().isConnected(Addresses.hostPort(member.address())))
+                    .toList();
+            everConnected.retainAll(up);
+            everConnected.addAll(connected);
+            List<UniqueAddress> gone = everConnected.stream()
+                    .filter(member -> !connected.contains(member))
+                    .toList();
+            for (UniqueAddress member : disconnection.overdue(System.nanoTime(), gone, Set.of(), true)) {
+                LOG.info("{} has closed its connection and is removed", Addresses.hostPort(member.address()));
+                everConnected.remove(member);
+                getContext()
+                        .getSystem()
+                        .getEventStream()
+                        .publish(new QuarantinedEvent(
+                                new akka.remote.UniqueAddress(member.address(), member.longUid())));
+                cluster.down(member.address());
+            }
         }
 
         private void downOverdue() {
