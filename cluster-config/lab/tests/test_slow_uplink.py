@@ -3,12 +3,14 @@
 import csv
 from pathlib import Path
 
+import pytest
 import switch
 from job import Job, again, steps
 
 HERE = Path(__file__).parent
 
 
+@pytest.mark.slow
 def test_a_machine_that_comes_with_a_slow_uplink_sends_less_often_and_all_its_parameters_arrive(tmp_path, monkeypatch):
     monkeypatch.delenv("JDK_JAVA_OPTIONS", raising=False)  # Without the optimising compiler, the processor would be the limit.
     with Job(tmp_path, 3, [HERE / "thirds.py"], members="2..3", padding=0.1) as job:

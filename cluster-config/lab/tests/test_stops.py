@@ -129,6 +129,7 @@ def test_a_signal_to_all_machines_at_once_waits_for_no_handover(tmp_path, monkey
     assert set(result.rows) == {(epoch, row) for epoch in range(3) for row in range(task.ROWS)}
 
 
+@pytest.mark.slow
 def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp_path, monkeypatch):
     monkeypatch.setenv("LACONIC_SERVER_TIMEOUT", "10s")
 

@@ -118,6 +118,7 @@ class ExamplesTest {
     /** With a trigger of 0 it sends in every round, as EF21 does. With a huge one only the first gradients travel. */
     @Test
     @Tag("long")
+    @Tag("slow")
     void aLazyWorkerSendsNothing() throws IOException, InterruptedException {
         JsonNode lazy = lazy("simulate");
         JsonNode eager = lazy("simulate", "--set", "method.trigger=0");

@@ -32,6 +32,7 @@ class FuzzTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void mutatedPayloadsDecodeToThemselvesOrAreRefused() throws Exception {
         String classes = Path.of(Payload.class
                         .getProtectionDomain()

@@ -108,6 +108,7 @@ class MnistTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void theNetworkLearns() {
         assertThat(sgd(network(), 150, 0.4)).isGreaterThan(0.93);
     }

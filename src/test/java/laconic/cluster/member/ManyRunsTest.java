@@ -72,6 +72,7 @@ class ManyRunsTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void heapDoesNotGrowWithTheirNumber() throws Exception {
         Members members = new Members(TINY);
         try {
