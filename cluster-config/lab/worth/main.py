@@ -59,7 +59,7 @@ class Benchmark:
         given = self._options
         name = "_".join(["token" + "+".join(f"{each:g}" for each in given.speeds), f"steps{given.steps}", f"mbit{given.mbit:g}", *given.set])
         words = [word for each in given.set for word in ("--set", each)]
-        return self._seeds(name, lambda seed, folder: sides.by_token(given.text, seed, given.steps, given.speeds, given.mbit, words, folder))
+        return self._seeds(name, lambda seed, folder: sides.by_token(given.text, seed, given.steps, given.speeds, given.mbit, words, folder)[0])
 
 
 def _cell(seeds: list[Point]) -> str:

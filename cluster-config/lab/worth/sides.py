@@ -27,8 +27,8 @@ def in_one_process(text: Path, seed: int, steps: int, rate: int, speeds: Sequenc
     return Point(steps * STEP_SECONDS, trainer.test_loss())
 
 
-def by_token(text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: float, options: Sequence[str], folder: Path) -> Point:
-    """The clock runs from the first step until all machines have the final model. Only the first machine has an open port."""
+def by_token(text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: float, options: Sequence[str], folder: Path) -> tuple[Point, list[int]]:
+    """The clock runs from the first step until all machines have the final model. Also returns the bytes that each machine has sent."""
     shutil.rmtree(folder, ignore_errors=True)
     words = [str(text.resolve()), str(seed), str(round(steps * sum(speeds))), str(RATE)]
     with Job(folder, len(speeds), [Path(__file__).with_name("train.py")], words, options=options) as job:
@@ -38,7 +38,8 @@ def by_token(text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: f
         job.inject([again(*range(len(speeds)))])
         job.await_end(job.machines)
         result = job.finish()
+        sent = switch.lift_limit(len(speeds))
     if any(result.exit_codes) or len(set(result.models)) != 1 or result.loss is None:
         raise JobFailed(f"{result}; see the logs in {folder}")
     began = min(step.time for machine in job.machines for step in machine.steps()) - STEP_SECONDS + time.time() - time.monotonic()
-    return Point(max((machine.folder / "ended").stat().st_mtime for machine in job.machines) - began, result.loss)
+    return Point(max((machine.folder / "ended").stat().st_mtime for machine in job.machines) - began, result.loss), sent

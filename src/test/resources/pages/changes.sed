@@ -5,7 +5,7 @@
 /\bmvn |target\/\S+\.jar/d            # "mvn verify" tests the program, and builds the projects of docs/examples.
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
-/\/(race|letters|worth|flower)\.sh /d # They take from 20 minutes to hours.
+/\/(race|letters|worth|flower|gossip)\.sh /d # They take from ten minutes to hours.
 /\/(busy|lossy|speeds)\.py/d          # They take minutes, and a machine to themselves.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 /^laconic kept --remove /d            # Its run is only an example. RunChoiceTest runs it.

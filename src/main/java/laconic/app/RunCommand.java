@@ -10,6 +10,7 @@ import java.util.List;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
 import laconic.app.training.FaultsOption;
+import laconic.app.training.GossipOption;
 import laconic.app.training.MetricsOption;
 import laconic.app.training.ParticipationOption;
 import laconic.app.training.Subcommand;
@@ -34,6 +35,9 @@ final class RunCommand extends Subcommand {
 
     @Mixin
     private ParticipationOption participation;
+
+    @Mixin
+    private GossipOption gossip;
 
     @Mixin
     private FaultsOption faults;
@@ -78,7 +82,7 @@ final class RunCommand extends Subcommand {
         if (example) {
             takeExample();
         }
-        experiment = participation.applyTo(experiment);
+        experiment = participation.applyTo(gossip.applyTo(experiment));
         experiment = faults.addTo(experiment, () -> experiment.read().workers());
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();

@@ -2,6 +2,7 @@ package laconic.coding;
 
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
@@ -41,6 +42,21 @@ public record Chunks(List<Chunk> all) {
         void append(byte[] chunk);
 
         Chunks chunks();
+    }
+
+    public static Spool inMemory() {
+        List<byte[]> arrays = new ArrayList<>();
+        return new Spool() {
+            @Override
+            public void append(byte[] chunk) {
+                arrays.add(chunk);
+            }
+
+            @Override
+            public Chunks chunks() {
+                return of(arrays);
+            }
+        };
     }
 
     public static Chunks of(List<byte[]> arrays) {

@@ -7,8 +7,10 @@ import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.Set;
 import laconic.loop.choice.AutomaticChoice;
+import laconic.loop.choice.GossipRule;
 import laconic.loop.choice.ServerRule;
 
 /** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
@@ -24,15 +26,23 @@ final class AutomaticSettings {
     /** The only key of {@code method} that leaves the other settings automatic. */
     private static final String AGGREGATION = AggregationConfig.KEY.name();
 
+    /** The same in gossip. */
+    private static final String CONSENSUS_STEP = MethodKeys.CONSENSUS_STEP.name();
+
+    /** In one JVM a checkpoint has the whole state of all peers. On a cluster each peer writes its model more often. */
+    private static final String GOSSIP_KEYS =
+            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 200\n";
+
     private AutomaticSettings() {}
 
     static ConfigObject completed(ConfigObject root, Place place) {
         Object steps = value(root, "local", "steps");
         boolean auto = "auto".equals(steps);
         boolean script = ProcessProblem.NAME.equals(value(root, "problem", "type"));
+        boolean gossips = value(root, "topology") != null;
         boolean method = value(root, "method") != null
                 && !(value(root, "method") instanceof Map<?, ?> keys
-                        && keys.keySet().equals(Set.of(AGGREGATION)));
+                        && keys.keySet().equals(Set.of(gossips ? CONSENSUS_STEP : AGGREGATION)));
         if (!auto && (method || steps != null || !script)) {
             return root;
         }
@@ -47,6 +57,12 @@ final class AutomaticSettings {
         Object delay = value(root, "local", "delay");
         if (delay != null && !delay.equals("auto")) {
             throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
+        }
+        boolean wide = "float64".equals(value(root, "precision", "wire"));
+        String fragments = "fragments = auto\n" + (wide ? "" : "precision.model = float32\n");
+        if (gossips) {
+            String choco = new AutomaticChoice(1, 1, 1).method(new GossipRule(OptionalDouble.empty(), 1));
+            return root.withFallback(parsed(GOSSIP_KEYS + fragments + choco));
         }
         boolean splits = splits(root, place);
         Config file = root.toConfig().withoutPath("method");
@@ -69,10 +85,8 @@ final class AutomaticSettings {
         // A run with known layers but without fragments was begun by release 024cb729.
         boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
         int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
-        boolean wide = "float64".equals(value(root, "precision", "wire"));
         ServerRule rule = splits ? ServerRule.SPLIT : earlier ? new ServerRule(false, 1) : ServerRule.mean(least);
-        String chosen = (earlier ? "" : "fragments = auto\n" + (wide ? "" : "precision.model = float32\n"))
-                + new AutomaticChoice(1, 1, 1).method(rule);
+        String chosen = (earlier ? "" : fragments) + new AutomaticChoice(1, 1, 1).method(rule);
         boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
         return (sliced ? file : parsed("slices = " + workers).withFallback(file))
                 .withFallback(parsed(KEYS + chosen))
@@ -89,8 +103,12 @@ final class AutomaticSettings {
         return AggregationConfig.KEY.kind().parse(given, at) != AggregationConfig.Rule.MEAN;
     }
 
-    /** What an experiment's text must say of its automatic method: the rule, unless {@link #splits} finds it without the key. */
+    /** What an experiment's text must say of its automatic method: the consensus step, or the rule unless {@link #splits} finds it without the key. */
     static String methodText(Experiment experiment) {
+        if (experiment.gossips()) {
+            return "method." + CONSENSUS_STEP + " = "
+                    + experiment.method().settings().textOf(CONSENSUS_STEP) + "\n";
+        }
         boolean splits = AggregationConfig.splits(experiment);
         return splits == experiment.needsScript()
                 ? ""

@@ -44,6 +44,9 @@ public final class Experiment {
         checkParts();
         ExperimentKeys.checkMode(settings.get(ExperimentKeys.MODE), gossips(), participation, workers());
         SliceRules.check(settings);
+        if (gossipsInFragments()) {
+            GossipMethods.checkFragments(this);
+        }
         network = NetworkConfig.of(settings.get(ExperimentKeys.NETWORK));
         faults = FaultsConfig.of(settings.get(ExperimentKeys.FAULTS), workers());
         stop = StopConfig.of(settings.get(ExperimentKeys.STOP), gossips());
@@ -242,6 +245,11 @@ public final class Experiment {
     /** Whether the method runs without a server. */
     public boolean gossips() {
         return Methods.is(method().entry(), GossipMethod.class);
+    }
+
+    /** Whether training loops gossip in fragments, as with {@code --gossip}. */
+    public boolean gossipsInFragments() {
+        return gossips() && fragments() != 0;
     }
 
     /** The number of servers that share the coordinates; 0 for a single server, or none. */

@@ -88,7 +88,7 @@ public final class ExperimentKeys {
             "fragments",
             LocalConfig.orWord(
                     "changing", LocalStepPlan.CHANGING, LocalConfig.orAuto(Kind.whole(1, Integer.MAX_VALUE))),
-            "parts of the model, of which each round of double-squeeze carries the next; auto with the automatic settings. changing, for the search for faults: the seed draws the number and both compressors anew every few rounds");
+            "parts of the model, of which each round of double-squeeze, or of a script's choco-sgd, carries the next; auto with the automatic settings. changing, for the search for faults: the seed draws the number and both compressors anew every few rounds");
     static final Key<Settings> NETWORK =
             Settings.section("network", NetworkConfig.KEYS, "the simulated network; other hosts use the real one");
     public static final Key<Settings> FAULTS =

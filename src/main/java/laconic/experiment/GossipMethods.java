@@ -20,11 +20,15 @@ import laconic.method.DPsgd;
 import laconic.method.DcdPsgd;
 import laconic.method.DeepSqueeze;
 import laconic.method.EcdPsgd;
+import laconic.method.FragmentChoco;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.Motef;
 import laconic.method.StepSize;
 import laconic.method.SummedGossip;
+import laconic.node.gossip.CoordinatorNode;
+import laconic.replica.Fold;
+import laconic.replica.Stream;
 
 /** The catalogue entries of the gossip methods, which train without a server. */
 final class GossipMethods {
@@ -37,7 +41,7 @@ final class GossipMethods {
                     "Koloskova et al. 2019, arXiv:1907.09356, algorithm 1; arXiv:1902.00340, algorithm 2",
                     List.of(STEP, GOSSIP, CONSENSUS_STEP, ORDER, MOMENTUM, NESTEROV, WEIGHT_DECAY, REPLICAS),
                     "step = 0.1, gossip { type = top-k, ratio = 0.25 }",
-                    r -> choco(r, r.givenSteps())),
+                    r -> r.hasFragments() ? inFragments(r) : choco(r, r.givenSteps())),
             entry(
                     ChocoSgd.class,
                     "choco-gossip",
@@ -117,6 +121,37 @@ final class GossipMethods {
                 r.resolved().has(NESTEROV) && r.nesterov(),
                 r.resolved().getOr(WEIGHT_DECAY, 0.0));
         return r.get(REPLICAS) == MethodKeys.Replicas.THREE_VECTORS ? new SummedGossip(method) : method;
+    }
+
+    private static Method inFragments(Recipe r) {
+        if (!r.hasLoop()) {
+            throw r.refuse("with fragments needs a script with a training loop; this one serves its model");
+        }
+        Stream shown = Stream.edge("xHat", r.sharedX0(), Fold.add(1), r.inFragments(GOSSIP, Stream.Way.EDGE));
+        return new FragmentChoco(r.practicalConsensusStep(), r.roundsModel() ? shown.inFloat32(true) : shown);
+    }
+
+    /** With fragments the script's optimizer takes the steps, and some keys have only one value. */
+    static void checkFragments(Experiment experiment) {
+        Settings method = experiment.method().settings();
+        require(method, ORDER, ChocoSgd.Order.COMPRESS_FIRST);
+        require(method, STEP, StepConfig.constant(1));
+        require(method, MOMENTUM, 0.0);
+        require(method, NESTEROV, false);
+        require(method, WEIGHT_DECAY, 0.0);
+        require(method, REPLICAS, MethodKeys.Replicas.PER_NEIGHBOUR);
+        require(
+                experiment.settings().get(ExperimentKeys.MEMBERSHIP),
+                ExperimentKeys.DIVIDED,
+                CoordinatorNode.Divided.CONTINUE);
+        require(experiment.settings().get(ExperimentKeys.EVALUATE), ExperimentKeys.SEND_MODEL, false);
+    }
+
+    private static <T> void require(Settings section, Key<T> key, T value) {
+        String allowed = key.kind().text(value);
+        if (!key.kind().text(section.getOr(key, value)).equals(allowed)) {
+            throw section.place(key).refuse("must be " + allowed + " for gossip in fragments");
+        }
     }
 
     private static double consensusStep(Recipe r) {

@@ -2,7 +2,9 @@ package laconic.experiment;
 
 import java.util.List;
 import java.util.Locale;
+import laconic.loop.choice.GossipRule;
 import laconic.loop.choice.LocalStepPlan;
+import laconic.loop.choice.RoundRule;
 import laconic.loop.choice.ServerRule;
 import laconic.method.Method;
 import laconic.node.StoredText;
@@ -70,11 +72,20 @@ public final class LocalConfig {
         return new LocalStepPlan(
                 experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
                 experiment.localDelay(),
-                hasResidualInModel(experiment.settings()),
+                hasResidualInModel(experiment.settings()) || experiment.gossipsInFragments(),
                 experiment.fragments(),
                 experiment.sliceLayout(),
-                AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin()),
+                rule(experiment),
                 experiment.senders());
+    }
+
+    private static RoundRule rule(Experiment experiment) {
+        if (experiment.gossipsInFragments()) {
+            return new GossipRule(
+                    experiment.method().settings().get(MethodKeys.CONSENSUS_STEP),
+                    Topologies.period(experiment.topology(), experiment.workers()));
+        }
+        return AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin());
     }
 
     /** Refuses settings that need a script with a training loop. */

@@ -120,7 +120,8 @@ public final class ProcessProblem {
         int rows = s.intOr(EVALUATION_ROWS, Integer.MAX_VALUE);
         return new ScriptModel(
                 processes,
-                new ScriptEvaluator(processes, rows, given.peers(), given.sendsModel()),
+                new ScriptEvaluator(
+                        processes, rows, given.peers() && !given.rounds().gossips(), given.sendsModel()),
                 given.rounds(),
                 s.get(WEIGHT_DECAY),
                 !given.scripts().closed());

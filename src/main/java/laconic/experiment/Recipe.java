@@ -20,6 +20,7 @@ import laconic.loop.choice.UplinkFactors;
 import laconic.math.Span;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
+import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.method.split.SplitRule;
@@ -184,6 +185,21 @@ public final class Recipe {
         return Span.all(problem.dimension()).shifted(offset);
     }
 
+    boolean hasFragments() {
+        return fragments != null;
+    }
+
+    boolean hasLoop() {
+        return script.loop();
+    }
+
+    /** The file's consensus step, or else the one that suits the graph. */
+    double practicalConsensusStep() {
+        double step = settings.get(MethodKeys.CONSENSUS_STEP).orElseGet(() -> FragmentChoco.practicalStep(mixing));
+        settings = settings.with(MethodKeys.CONSENSUS_STEP, OptionalDouble.of(step), null);
+        return step;
+    }
+
     boolean roundsModel() {
         return roundsModel;
     }
@@ -213,12 +229,14 @@ public final class Recipe {
         return UplinkFactors.tiling(rank, layers).within(range());
     }
 
-    /** The split rule does not overshoot where workers agree, so a few large entries would stay in their residuals. */
+    /** The split rule and gossip do not overshoot where workers agree, so a few large entries would stay in their residuals. */
     private Compressor forAggregation(Compressor compressor) {
         if (compressor instanceof LowRankSigns both) {
             return new LowRankSigns(both.tiling(), new BlockSigns(both.signs().bits(), splits()));
         }
-        return splits() && compressor instanceof BlockSigns signs ? new BlockSigns(signs.bits(), true) : compressor;
+        return (splits() || mixing != null) && compressor instanceof BlockSigns signs
+                ? new BlockSigns(signs.bits(), true)
+                : compressor;
     }
 
     double localStep() {

@@ -7,6 +7,7 @@ import java.util.stream.Collectors;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
 import laconic.loop.choice.LocalStepPlan;
+import laconic.method.ChocoSgd;
 import laconic.method.DoubleSqueeze;
 import laconic.method.ServerMethod;
 
@@ -142,12 +143,15 @@ public final class SliceRules {
                             ? "= auto is for the automatic settings, which have no method; give a number"
                             : "= " + typed + " needs a number for local.steps, and method.type = double-squeeze");
         }
-        if (!Methods.is(method.entry(), DoubleSqueeze.class)) {
+        boolean gossips = Methods.is(method.entry(), ChocoSgd.class)
+                && experiment.get(ExperimentKeys.PROBLEM).name().equals(ProcessProblem.NAME);
+        if (!gossips && !Methods.is(method.entry(), DoubleSqueeze.class)) {
             throw place.refuse("= " + typed + " contradicts method.type = " + method.name()
                     + "; take double-squeeze, whose residuals hold what waits for its turn");
         }
         checkCompressors(experiment, "fragments");
-        for (Key<Part<Function<Settings, Compressor>>> key : List.of(MethodKeys.UP, MethodKeys.DOWN)) {
+        for (Key<Part<Function<Settings, Compressor>>> key :
+                gossips ? List.of(MethodKeys.GOSSIP) : List.of(MethodKeys.UP, MethodKeys.DOWN)) {
             Part<Function<Settings, Compressor>> compressor = method.settings().get(key);
             if (Extensions.all().has(compressor.entry()) || CompressorKeys.isByLayers(compressor)) {
                 throw method.settings()
@@ -182,7 +186,8 @@ public final class SliceRules {
 
     private static void checkCompressors(Settings experiment, String parts) {
         Settings method = experiment.get(ExperimentKeys.METHOD).settings();
-        for (Key<Part<Function<Settings, Compressor>>> key : List.of(MethodKeys.UP, MethodKeys.DOWN)) {
+        for (Key<Part<Function<Settings, Compressor>>> key :
+                List.of(MethodKeys.UP, MethodKeys.DOWN, MethodKeys.GOSSIP)) {
             if (method.has(key)) {
                 check(method.get(key), method.place(key), "the whole vector, which " + parts + " do not have; take ");
             }

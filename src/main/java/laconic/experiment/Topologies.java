@@ -38,6 +38,8 @@ public final class Topologies {
         }
     }
 
+    private static final String ONE_PEER = "one-peer-exponential";
+
     static final Key<Weights> WEIGHTS =
             Key.of("weights", Kind.choice(Weights.class), Weights.METROPOLIS, "weights of the average over neighbours");
     private static final Key<Double> ACTIVATION =
@@ -96,7 +98,7 @@ public final class Topologies {
                     List.of(EDGES, WEIGHTS, ACTIVATION),
                     (s, given) -> weighted(s, given, edges(s, given))),
             new Entry<>(
-                    "one-peer-exponential",
+                    ONE_PEER,
                     "sequence",
                     "in tick t node i averages with i xor 2^(t mod log2 n); n a power of two",
                     "Ying et al. 2021, arXiv:2110.13363",
@@ -111,6 +113,17 @@ public final class Topologies {
                     (s, given) -> new RandomMatching(given.n, given.randomness)));
 
     private Topologies() {}
+
+    public static List<String> names() {
+        return ENTRIES.stream().map(Entry::name).toList();
+    }
+
+    /** The ticks after which a sequence of graphs repeats; 1 for a fixed or a random graph. */
+    static int period(Part<Builder> topology, int n) {
+        return topology.name().equals(ONE_PEER)
+                ? mixing(topology, new Given(n, null, null)).period()
+                : 1;
+    }
 
     private static Entry<Builder> graph(String name, String summary, IntFunction<Graph> graph) {
         Builder builder = (s, given) -> weighted(s, given, graph.apply(given.n));

@@ -27,6 +27,11 @@ public final class StateVector {
         return new StateVector(null, new float[length]);
     }
 
+    /** A vector of zeros with this vector's length and type. */
+    public StateVector zeros() {
+        return isPacked() ? packedZeros(length()) : of(new double[length()]);
+    }
+
     public int length() {
         return isPacked() ? packed.length : wide.length;
     }

@@ -2,7 +2,10 @@ package laconic.method;
 
 import java.util.BitSet;
 import laconic.compress.Compressor;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
+import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
 import laconic.topology.Mixing;
@@ -88,6 +91,11 @@ public non-sealed interface GossipMethod extends Method {
          */
         void absorb(double weight, double[] mine, double[] theirs);
 
+        /** The same in synchronous gossip, where both ends' newest increments are known. */
+        default void absorb(double weight, Reader mine, Reader theirs) {
+            absorb(weight, mine.now(), theirs.now());
+        }
+
         /** One step: writes the next increment of x̂_i. */
         void step(long tick, Oracle oracle);
 
@@ -108,6 +116,11 @@ public non-sealed interface GossipMethod extends Method {
 
         /** x_i, shape (d). */
         double[] model();
+
+        /** As {@link #model}, but does not copy a packed model. */
+        default StateVector state() {
+            return StateVector.of(model());
+        }
 
         /** Restores a lost peer from its neighbours' copy: x_i := x̂_i. The rest of the peer's state is lost. */
         default void restore(double[] xHat) {
@@ -131,5 +144,13 @@ public non-sealed interface GossipMethod extends Method {
         default double[] vector(double[] start) {
             return start.clone();
         }
+
+        /** Makes a vector part of this peer's checkpoint, and returns it. */
+        default StateVector state(StateVector vector) {
+            return vector;
+        }
+
+        /** Announces coordinates of the model before they change. A training loop with fragments adds that change to its own model. */
+        default void beforeChange(StateVector model, Span span) {}
     }
 }

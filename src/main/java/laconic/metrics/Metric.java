@@ -148,6 +148,10 @@ public enum Metric {
             Metric.NODE),
     SCRIPT_TURN("script.turn.steps", "", "Steps in which a worker sends every parameter once"),
     SCRIPT_BITS("script.bit.width", "", "Bits for each sent parameter; absent without the automatic settings"),
+    SCRIPT_DISTANCE(
+            "script.peer.distance.share",
+            "",
+            "In gossip, the peers' distance from their mean, as a share of the distance that the mean has moved"),
     SCRIPT_DONE(
             "script.done.share",
             "",

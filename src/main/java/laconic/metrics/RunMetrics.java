@@ -146,6 +146,7 @@ public final class RunMetrics implements Consumer<Report> {
         Metric.SCRIPT_STEP.gauge(registry, () -> loops.position(Field.STEP));
         Metric.SCRIPT_TURN.gauge(registry, () -> loops.turn());
         Metric.SCRIPT_BITS.gauge(registry, () -> loops.max(Field.ENTRY_BITS));
+        Metric.SCRIPT_DISTANCE.gauge(registry, () -> loops.max(Field.PEER_DISTANCE_SHARE));
         Metric.SCRIPT_DONE.gauge(registry, () -> loops.position(Field.DONE));
         Metric.SCRIPT_EPOCH.gauge(registry, () -> loops.position(Field.EPOCH));
         Metric.SCRIPT_LOSS.gauge(registry, () -> loops.mean(Field.TRAIN_LOSS));
@@ -262,7 +263,8 @@ public final class RunMetrics implements Consumer<Report> {
         }
         LoopProgress news = LoopProgress.in(report);
         news.lines().stream().filter(line -> line.worker() < nodesMax).forEach(this::countWork);
-        if (news.max(Field.ROUND) > rounds.ofRun) { // The hub of slices reports rounds only at an evaluation.
+        // The hub of slices reports rounds only at an evaluation.
+        if (news.max(Field.ROUND) > rounds.ofRun && !outline.gossip()) {
             countRounds((long) news.max(Field.ROUND));
             for (LoopProgress.Line line : news.lines()) {
                 long uplinks = bits(line, Field.UPLINK_MBIT_PER_S);

@@ -160,7 +160,7 @@ public final class Hub {
     }
 
     /**
-     * Evaluates if that is due after {@code rounds} rounds. Returns false if the run has finished or waits for an evaluation.
+     * Evaluates if that is due after {@code rounds} rounds. Returns false if the run has finished, or waits for an evaluation or a common model.
      *
      * @param available the nodes that can evaluate
      */
@@ -171,6 +171,10 @@ public final class Hub {
             end(Cause.CANCELLED, Report.Finished.CANCELLED);
         }
         String met = met(rounds, gap, counts, out);
+        if (met != null && !model.isCommon()) {
+            fetched = -1;
+            return false;
+        }
         boolean lacksFile = fetched != rounds && schedule.remote().files() != RemoteEvaluation.Files.ATTACHED;
         boolean due =
                 evaluated != rounds ? rounds % schedule.evaluateEvery() == 0 || met != null : met != null && lacksFile;

@@ -19,6 +19,11 @@ public interface HubModel {
      */
     default void share(boolean last, Outbox out) {}
 
+    /** False while each node's own model stands for this model. A run ends only with a common model. */
+    default boolean isCommon() {
+        return true;
+    }
+
     /** Whether a node holds the model, or will when what {@link #share} has sent arrives. */
     default boolean isHeldBy(int node) {
         return false;

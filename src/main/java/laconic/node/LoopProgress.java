@@ -97,7 +97,9 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         /** The bits for each entry of a fragment, as the automatic settings have chosen them. */
         ENTRY_BITS,
         /** The resident memory of the worker's JVM and its scripts. */
-        MEMORY_BYTES;
+        MEMORY_BYTES,
+        /** In gossip, the peers' distance from their mean, as a share of the distance that the mean has moved. */
+        PEER_DISTANCE_SHARE;
 
         /** The name in the header, and in JSON. */
         public String key() {

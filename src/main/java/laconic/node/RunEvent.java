@@ -86,13 +86,14 @@ public sealed interface RunEvent
     /**
      * Nodes begin again from their disks.
      *
-     * @param who a peer, {@link #SERVER} or {@link #WORKERS}
+     * @param who a peer, {@link #SERVER}, {@link #WORKERS} or {@link #PEERS}
      * @param round of the checkpoint; −1 for none
      */
     record WentBack(int who, long round, After after) implements Trouble {
 
         public static final int SERVER = -1;
         public static final int WORKERS = -2;
+        public static final int PEERS = -3;
 
         public enum After {
             LOSS,
@@ -105,12 +106,13 @@ public sealed interface RunEvent
         public String text() {
             String how = StoredText.RETURNS.get(after.ordinal());
             String where =
-                    round < 0 ? "its start" : (who == WORKERS ? "their" : "its") + " checkpoint of round " + round;
+                    round < 0 ? "its start" : (who <= WORKERS ? "their" : "its") + " checkpoint of round " + round;
             return switch (who) {
                 case SERVER -> "The server was" + how + where + ".";
                 case WORKERS ->
                     "All workers were" + how + where + (round < 0 ? ", for they have no checkpoint" : "")
                             + ", without their residuals." + StoredText.ANEW;
+                case PEERS -> "All peers were" + how + where + ".";
                 default -> "Peer " + who + " and its neighbours were" + how + where + " there.";
             };
         }

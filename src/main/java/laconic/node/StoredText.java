@@ -82,7 +82,9 @@ public final class StoredText {
             return new RunEvent.Batches(it.group(1).equals(MISSED), more, Math.max(more, number.applyAsInt(3)));
         }
         if (it.usePattern(OF_RETURN).matches() && RETURNS.contains(it.group(3))) {
-            int who = it.group(2) == null ? number.applyAsInt(1) : WentBack.WORKERS;
+            int who = it.group(2) == null
+                    ? number.applyAsInt(1)
+                    : text.startsWith("All peers") ? WentBack.PEERS : WentBack.WORKERS;
             return new WentBack(who, number.applyAsInt(4), WentBack.After.values()[RETURNS.indexOf(it.group(3))]);
         }
         return new RunEvent.Warning(text);

@@ -58,6 +58,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         processes.loop(worker).turnRounds = (int) fields.get("fragments");
         fields.put("delay", plan.delay());
+        fields.put("gossip", plan.gossips());
         if (checkpointed) {
             checkpointed = false;
             fields.put("keep", true);

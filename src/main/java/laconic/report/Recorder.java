@@ -458,8 +458,9 @@ public final class Recorder implements Consumer<Report> {
         if (worse) {
             warnings.add(new Warning("The loss is higher than at the start: a smaller step may help."));
         }
+        // The hub of training loops warns by itself.
         boolean grown = end.get(Column.CONSENSUS_DISTANCE) > first.get(Column.CONSENSUS_DISTANCE);
-        if (mean != null && grown && finished.model().length > 0) {
+        if (mean != null && grown && !trial.experiment().hasLoop() && finished.model().length > 0) {
             Warning apart = mean.warning(
                     Vectors.squaredDistance(finished.model(), trial.problem().start()));
             if (apart != null) {

@@ -78,6 +78,9 @@ record MemoryPlan(
     static MemoryPlan of(Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
         int d = problem.dimension();
         int n = problem.n();
+        if (experiment.gossipsInFragments()) {
+            return ofFragmentGossip(d, n, mixing, experiment.roundsModel() ? Float.BYTES : STATE);
+        }
         if (!RangeRules.isPossible(experiment)) {
             int shared = method instanceof ServerMethod server ? copies(server) : n;
             int replicas = mixing == null ? 1 : mixing.neighbours(0).length + 1;
@@ -150,6 +153,17 @@ record MemoryPlan(
                 .sum();
         return new MemoryPlan(
                 dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
+    }
+
+    /** A peer has x, x̂, its retained increments, its neighbours' x̂ and a scratch vector. At a return, whole vectors travel on its edges. */
+    private static MemoryPlan ofFragmentGossip(int d, int n, Mixing mixing, int entryBytes) {
+        int degree = IntStream.range(0, n)
+                .map(i -> mixing.neighbours(i).length)
+                .max()
+                .orElseThrow();
+        double lasting = entryBytes * (degree + 3) + STATE;
+        Need peer = new Need(lasting, lasting, lasting + STATE + degree * (STATE + 2 * entryBytes));
+        return new MemoryPlan(d, 0, n, false, new Need(2 * STATE, 3 * STATE, 3 * STATE), peer, 0, false);
     }
 
     private static int copies(ServerMethod method) {

@@ -32,6 +32,8 @@ import laconic.node.WorkerDisk;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
 import laconic.node.gossip.CoordinatorNode;
+import laconic.node.gossip.LoopCoordinatorNode;
+import laconic.node.gossip.LoopPeerNode;
 import laconic.node.gossip.Peer;
 import laconic.node.gossip.PeerNode;
 import laconic.node.server.Barrier;
@@ -174,6 +176,9 @@ final class NodeBuilder {
             return server(server, plan(), Math.toIntExact(term));
         }
         GossipMethod gossip = (GossipMethod) method;
+        if (experiment.gossipsInFragments()) {
+            return new LoopCoordinatorNode(plan(), schedule(), gossip, trial.mixing());
+        }
         double[][] starts = problem.starts();
         return experiment.asynchronous()
                 ? new AsynchronousCoordinatorNode(plan(), schedule(), gossip, (MixingMatrix) trial.mixing(), starts)
@@ -182,6 +187,9 @@ final class NodeBuilder {
 
     Peer<?> peer(GossipMethod method, int number, long process, boolean returning, Gradients data) {
         long which = returning ? process : Epoch.FIRST;
+        if (experiment.gossipsInFragments()) {
+            return new LoopPeerNode(method, plan(), trial.mixing(), number, data, which);
+        }
         return experiment.asynchronous()
                 ? new AsynchronousPeerNode(
                         method, plan(), (MixingMatrix) trial.mixing(), experiment.lagMax(), number, data, which)

@@ -50,7 +50,9 @@ final class RangeRules {
 
     /** A sentence on why a script's large model has no ranges; null if the model has ranges, or needs none. */
     static String note(Experiment experiment, int dimension) {
-        BadInputException why = experiment.hasScript() && dimension > LARGE ? whyNot(experiment.settings()) : null;
+        BadInputException why = experiment.hasScript() && dimension > LARGE && !experiment.gossipsInFragments()
+                ? whyNot(experiment.settings())
+                : null;
         return why == null
                 ? null
                 : "the model has no ranges, so it needs about three times the memory: " + why.getMessage();

@@ -14,6 +14,7 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.experiment.LocalConfig;
+import laconic.experiment.MethodKeys;
 import laconic.experiment.Settings;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
@@ -24,6 +25,9 @@ import laconic.replica.Stream;
 
 /** Writes the notes and warnings that are printed before a {@link Trial} runs, such as computed step sizes and memory needs. */
 final class TrialNotes {
+
+    /** The theory's consensus step is far below this for the size of a script's model. */
+    private static final double CONSENSUS_STEP_MIN = 0.002;
 
     private TrialNotes() {}
 
@@ -47,6 +51,9 @@ final class TrialNotes {
         if (script != null && script.description().ownPace() && AggregationConfig.isLeftOut(experiment)) {
             notes.add(
                     "aggregation = mean (the method's default; with method.aggregation = split the workers' steps add up)");
+        }
+        if (experiment.gossips() && experiment.hasScript()) {
+            notes.addAll(ofGossip(experiment));
         }
         Senders senders = experiment.senders();
         if (!senders.equals(Senders.ALL)) {
@@ -84,6 +91,19 @@ final class TrialNotes {
         return notes;
     }
 
+    private static List<String> ofGossip(Experiment experiment) {
+        Settings method = experiment.method().settings();
+        String step = MethodKeys.CONSENSUS_STEP.name();
+        String gossip = "gossip = " + experiment.methodName() + ", topology "
+                + experiment.topology().name()
+                + (method.has(MethodKeys.CONSENSUS_STEP) ? ", consensus step " + method.textOf(step) : "");
+        return experiment.hasOwnData()
+                ? List.of(
+                        gossip,
+                        "with data=\"own\", gossip lacks the split rule, and keeps no earlier model if a site is absent; each site's model reaches its neighbours")
+                : List.of(gossip);
+    }
+
     /** As {@link Trial#warnings}. */
     static List<String> warnings(Experiment experiment, Problem problem, Method method) {
         List<String> warnings = new ArrayList<>(problem.cautions());
@@ -103,6 +123,16 @@ final class TrialNotes {
         String local = LocalConfig.caution(experiment.settings());
         if (local != null) {
             warnings.add(local);
+        }
+        Settings how = experiment.method().settings();
+        double consensus = how.has(MethodKeys.CONSENSUS_STEP)
+                ? how.get(MethodKeys.CONSENSUS_STEP).orElse(1)
+                : 1;
+        if (experiment.hasScript() && consensus < CONSENSUS_STEP_MIN) {
+            warnings.add(String.format(
+                    Locale.ROOT,
+                    "With a consensus step of %.2g the peers hardly mix. For signs, set method.consensus-step = 0.45.",
+                    consensus));
         }
         List<Stream> streams =
                 method instanceof ServerMethod server ? server.streams() : List.of(((GossipMethod) method).stream());

@@ -70,7 +70,7 @@ class Rounds:
 
     def begin(self, request: Request) -> None:
         """Opens this process's first round."""
-        if request["residual"] and self._connection.round == self._connection.first_round:
+        if request["residual"] and not request.get("gossip") and self._connection.round == self._connection.first_round:
             self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._exchange.trained.size))
         self.fragments = request["fragments"]
         self.start_clock()  # A returning worker may report a round before its first step. Its wait so far was no training.

@@ -129,7 +129,13 @@ class PrometheusTest {
         // On a busy machine a run may be over before all that it reports has been scraped twice.
         long end = System.nanoTime() + TIMEOUT.toNanos();
         for (int k = 0; !missing.isEmpty() && System.nanoTime() < end; k++) {
-            CompletableFuture<Void> run = submit(k % 3 == 1 ? ofLoop(loop) : k % 3 == 0 ? WITH_A_SERVER : WITH_PEERS);
+            CompletableFuture<Void> run = submit(
+                    switch (k % 4) {
+                        case 0 -> WITH_A_SERVER;
+                        case 1 -> ofLoop(loop, "local { steps = 4, delay = auto }, method.type = sgd");
+                        case 2 -> WITH_PEERS;
+                        default -> ofLoop(loop, "topology.type = ring");
+                    });
             pollForData(port, missing, () -> run.isDone() || missing.isEmpty());
             run.getNow(null); // throws what a run failed with
         }
@@ -142,9 +148,8 @@ class PrometheusTest {
     }
 
     /** A cluster takes a script's experiment with the model's layers. */
-    private static String ofLoop(Path script) {
-        String keys =
-                "workers = 2, local { steps = 4, delay = auto }, method.type = sgd, stop.seconds = 25, problem { type = process, script = loop.py }";
+    private static String ofLoop(Path script, String rounds) {
+        String keys = rounds + ", workers = 2, stop.seconds = 25, problem { type = process, script = loop.py }";
         try (Trial trial = Trial.of(Experiment.parse(keys, "the loop", script.getParent(), List.of()))) {
             return trial.experiment().text().replace(script.toString(), "loop.py");
         }

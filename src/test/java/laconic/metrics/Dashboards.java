@@ -508,6 +508,12 @@ final class Dashboards {
                         "distance",
                         "max(laconic_consensus_distance)")
                 .decades(
+                        "Training loops apart",
+                        "The peers' distance from their mean, as a share of the mean's way.",
+                        "percentunit",
+                        "distance",
+                        "max(laconic_script_peer_distance_share)")
+                .decades(
                         "Loss and gap",
                         "At the mean of the peers.",
                         "sci",

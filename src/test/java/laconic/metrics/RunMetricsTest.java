@@ -169,7 +169,7 @@ class RunMetricsTest {
     void roundsAndTrafficRiseBetweenEvaluationsAndNeverFall() {
         metrics.begins(RunOutline.unknown(4, false));
         for (int round : new int[] {30, 70}) {
-            String line = "5,1,20,,,,,,,0.25,0.5,,,,4,3,,,12,1,2," + round + ",1,900000\n";
+            String line = "5,1,20,,,,,,,0.25,0.5,,,,4,3,,,12,1,2," + round + ",1,900000,\n";
             metrics.accept(new Report.Script(4, 0, LoopProgress.parse(line)));
             assertThat(value("laconic_rounds_total")).isEqualTo(round);
         }

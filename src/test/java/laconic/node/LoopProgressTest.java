@@ -50,13 +50,13 @@ class LoopProgressTest {
                 40,0,,,,,,,,,,,,,30,5,0.05
                 70,0,,,,,,,,,,,,,3""").merged().lines().get(0);
 
-        assertThat(line.text()).isEqualTo("40,0,,,,,,,,,,,,,40,4,0.05,,,,,,,\n");
+        assertThat(line.text()).isEqualTo("40,0,,,,,,,,,,,,,40,4,0.05,,,,,,,,\n");
     }
 
     @Test
     void meansGoByTimeAndTheSlowestWorkerSaysWhatIsLeft() {
         assertThat(progress.merged().lines().get(0).text())
-                .isEqualTo("40,0,40,2,0.4,2.5,2,5,,0.2,0.15,0,0.85,0,40,,,,,,,,,\n");
+                .isEqualTo("40,0,40,2,0.4,2.5,2,5,,0.2,0.15,0,0.85,0,40,,,,,,,,,,\n");
         assertThat(progress.merged().sum(Field.TOKENS_PER_S)).isNaN();
         assertThat(progress.secondsLeft()).as("80 % at 15 % in 30 s").isCloseTo(160, within(1e-9));
     }

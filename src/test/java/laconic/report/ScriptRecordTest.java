@@ -114,10 +114,10 @@ class ScriptRecordTest {
         assertThat(file("progress.csv").lines())
                 .containsExactly(
                         EARLIER_HEADER
-                                + ",sent_mbit_per_s,round_trip_s,step_share,turn_steps,uplink_mbit_per_s,received_mbit_per_s,round,entry_bits,memory_bytes",
-                        "5,0,20,,,,,,,0.25,1,0,0,0,5,,,,,,,,,",
-                        "10,0,40,,,,,,,0.25,1,0,0,0,5,,,,,,,,,",
-                        "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421,,,,,,,");
+                                + ",sent_mbit_per_s,round_trip_s,step_share,turn_steps,uplink_mbit_per_s,received_mbit_per_s,round,entry_bits,memory_bytes,peer_distance_share",
+                        "5,0,20,,,,,,,0.25,1,0,0,0,5,,,,,,,,,,",
+                        "10,0,40,,,,,,,0.25,1,0,0,0,5,,,,,,,,,,",
+                        "15,1,60,,,,,,,0.25,1,0,0,0,5,0.085,0.0421,,,,,,,,");
         assertThat(file("report.html"))
                 .contains("<td>–</td><td>–</td></tr>", "<td>0.085 Mbit/s</td><td>–</td><td>42.1 ms</td></tr>")
                 .doesNotContain("id=\"settings\"");

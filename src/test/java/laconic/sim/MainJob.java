@@ -17,6 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.coding.Chunks;
+import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.Identity;
@@ -36,13 +37,16 @@ import laconic.loop.worker.LoopNode;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
+import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
 import laconic.node.AsyncEvaluator;
 import laconic.node.Durable;
+import laconic.node.Epoch;
 import laconic.node.EvaluatingNode;
 import laconic.node.Evaluator;
 import laconic.node.Message;
@@ -63,12 +67,19 @@ import laconic.node.Stop;
 import laconic.node.Tally;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
+import laconic.node.gossip.LoopCoordinatorNode;
+import laconic.node.gossip.LoopPeerNode;
 import laconic.node.slice.SliceLayout;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.SlicedHubNode;
 import laconic.node.slice.SlicedNode;
 import laconic.node.slice.Slices;
+import laconic.replica.Fold;
 import laconic.store.OpenFile;
+import laconic.topology.Graph;
+import laconic.topology.Mixing;
+import laconic.topology.MixingMatrix;
+import laconic.topology.RandomMatching;
 import laconic.trial.WorkerStorage;
 
 /**
@@ -81,6 +92,7 @@ final class MainJob {
     private static final long RETRY_NANOS = SECOND / 2;
     private static final long LIMIT_NANOS = 500 * SECOND;
     private static final int NOTICE_SECONDS = 15;
+    private static final int UNSPREAD_MAX = 4;
     private static final int RANGE = 600;
     private static final Timer SCRIPT = new Timer(Timer.Cause.CALL, -1);
 
@@ -110,6 +122,9 @@ final class MainJob {
     final TreeMap<Long, Set<Integer>> fragments = new TreeMap<>();
 
     long wantedCheckpoint = -1;
+
+    /** Null with a server. */
+    Mixing graph;
 
     private final boolean firstTrains;
     private final SplittableRandom random;
@@ -180,6 +195,33 @@ final class MainJob {
     MainJob withParticipation(double share) {
         senders = Senders.of(share, n);
         return this;
+    }
+
+    /** The peers send two signs an entry. Gossip keeps their mean, so n times the final model still shows every step. */
+    MainJob withGossip() {
+        graph = experiment.seed() % 7 == 0
+                ? new RandomMatching(n, plan.randomness())
+                : MixingMatrix.metropolis(Graph.ring(n));
+        return this;
+    }
+
+    Fragments gossipFragments(RoundSettings settings) {
+        return new Fragments(new int[] {0, StandInLoop.DIMENSION}, settings::fragments);
+    }
+
+    private FragmentChoco choco(RoundSettings settings) {
+        Compressor signs =
+                gossipFragments(settings).compressor(Span.all(StandInLoop.DIMENSION), round -> new BlockSigns(2, true));
+        return new FragmentChoco(
+                FragmentChoco.practicalStep(graph),
+                laconic.replica.Stream.edge("xHat", new double[StandInLoop.DIMENSION], Fold.add(1), signs)
+                        .inFloat32(true));
+    }
+
+    private Node peer(StandInLoop loop, long process) {
+        LoopPeerNode peer = new LoopPeerNode(choco(loop.settings), plan, graph, loop.worker, loop, process);
+        peer.storeOn(disks.disks().apply(loop.worker), 20);
+        return peer;
     }
 
     private String faults() {
@@ -254,36 +296,43 @@ final class MainJob {
                 new Durable.Policy(Durable.Mode.STRICT, 20),
                 ModelRetention.NOTHING,
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, spools, () -> false, false));
-        Node slices = new SlicedHubNode(
-                setup(new SettingsSchedule(layout, StandInLoop.DIMENSION, UplinkFactors.NONE)),
-                schedule,
-                new double[0]);
+        RoundSettings settings = new SettingsSchedule(layout, StandInLoop.DIMENSION, UplinkFactors.NONE);
+        Node rounds = graph == null
+                ? new SlicedHubNode(setup(settings), schedule, new double[0])
+                : new LoopCoordinatorNode(plan, schedule, choco(settings), graph);
         Calibration calibration =
                 new Calibration(ServerRule.SPLIT, layout, StandInLoop.DIMENSION, UplinkFactors.NONE, process);
         return new Machine(
-                new LoopHub(slices, plan, 1, process, false, calibration, spools), null, !firstTrains && now == 0);
+                new LoopHub(rounds, plan, 1, process, false, calibration, spools), null, !firstTrains && now == 0);
     }
 
     private Node worker(int number, long process, boolean returning) {
         StandInLoop loop = new StandInLoop(this, number, process);
         loops.add(loop);
         begunAt.put(loop, fragments.isEmpty() ? 0 : fragments.lastKey());
-        Node sliced = new SlicedNode(
-                setup(loop.settings),
-                number,
-                loop,
-                process,
-                returning,
-                disks.disks().apply(number));
+        Node rounds = graph != null
+                ? peer(loop, returning ? process : Epoch.FIRST)
+                : new SlicedNode(
+                        setup(loop.settings),
+                        number,
+                        loop,
+                        process,
+                        returning,
+                        disks.disks().apply(number));
         Node node = new EvaluatingNode(
-                sliced,
-                (request, held) -> new Evaluation(request.round(), held.whole().clone()),
+                rounds,
+                (request, held) -> new Evaluation(
+                        request.round(),
+                        held == null
+                                ? StateVector.of(request.x()).copy()
+                                : held.whole().clone()),
                 plan);
         BiFunction<Node, RemoteCalls, Loop> connect = (whole, calls) -> {
             loop.peers().connect(calls);
             return loop;
         };
-        return new Machine(new LoopNode(node, plan, number, process, returning, true, connect), loop, !returning);
+        return new Machine(
+                new LoopNode(node, plan, number, process, returning, graph == null, connect), loop, !returning);
     }
 
     private record Evaluation(long round, double[] model) implements AsyncEvaluator.Pending {
@@ -421,7 +470,9 @@ final class MainJob {
             require(end.cause() == Report.Finished.Cause.TRAINED, "the run has " + end.ending());
             Report.ModelFile file = last(Report.ModelFile.class);
             checkEnd(file);
-            if (sites == null) {
+            if (graph != null) {
+                checkGossip(file.numbers());
+            } else if (sites == null) {
                 checkSteps(file.numbers());
             } else {
                 checkSites(file.numbers());
@@ -487,6 +538,18 @@ final class MainJob {
         }
     }
 
+    /** A lost peer takes along the part of its last steps that had not spread yet. */
+    private void checkGossip(double[] mean) {
+        if (fate == Fate.NOTHING && experiment.faults().odds().none()) {
+            require(
+                    stepsWith(mean, steps, share -> Math.abs(n * share - 1) < 1e-4) == steps,
+                    "the mean does not have each step once");
+            require(told(RunEvent.Trouble.class).isEmpty(), "without a failure: " + told(RunEvent.Trouble.class));
+        }
+        long missing = stepsWith(mean, steps, share -> n * share < 0.1);
+        require(missing <= UNSPREAD_MAX * n || sites != null, missing + " steps are missing");
+    }
+
     private void checkSites(double[] model) {
         if (fate == Fate.NOTHING) {
             sites.checkUndisturbed(model, last(SiteTable.class));
@@ -515,7 +578,7 @@ final class MainJob {
                     loops.stream().allMatch(each -> each.metInRound == loops.get(0).metInRound),
                     "the workers meet in different rounds");
             require(
-                    stepsWith(loops.get(0).atMeeting, steps / 2, times -> times >= 1) == steps / 2,
+                    graph != null || stepsWith(loops.get(0).atMeeting, steps / 2, times -> times >= 1) == steps / 2,
                     "the meeting lacks steps");
             require(rounds < 60 || !told(RunEvent.Chosen.class).isEmpty(), "no settings are chosen");
             require(

@@ -37,4 +37,13 @@ class MainJobTest {
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
     }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gossipKeepsTheMeanAndEndsWithOneModel(boolean hasOwnData) {
+        for (int seed = 1; seed <= Integer.getInteger("seeds", hasOwnData ? 10 : 20); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData, seed % 4 > 0).withGossip();
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
 }

@@ -2,6 +2,8 @@ package laconic.sim;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -9,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.coding.Chunks;
 import laconic.compress.Payload;
@@ -247,6 +250,17 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
     }
 
+    /** A peer takes the whole fragment into its own model. */
+    @Override
+    public void settle(boolean counted) {
+        if (job.graph != null && counted) {
+            Span sent = job.gossipFragments(settings).spans(round).get(0);
+            for (int j = sent.from(); j < sent.to(); j++) {
+                unsent[j] -= report.join()[j];
+            }
+        }
+    }
+
     @Override
     public boolean wantsCheckpoint(long next) {
         return checkpoints.isWanted(next);
@@ -384,6 +398,20 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
         owesLastState = hasTrained();
+        if (job.graph != null) {
+            ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * DIMENSION).order(ByteOrder.LITTLE_ENDIAN);
+            return peers.node()
+                    .orElseThrow()
+                    .call(job.n, new LoopRequest.FinalModel(false), bytes::put)
+                    .thenApply(whole -> {
+                        finalModel = whole == null
+                                ? null
+                                : IntStream.range(0, DIMENSION)
+                                        .mapToDouble(j -> bytes.getFloat(Float.BYTES * j))
+                                        .toArray();
+                        return whole != null;
+                    });
+        }
         finalModel = replica == null ? null : replica.whole().clone();
         return completedFuture(replica != null);
     }

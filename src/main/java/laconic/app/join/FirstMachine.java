@@ -131,7 +131,8 @@ final class FirstMachine {
             } else {
                 notices.accept("this machine trains nothing, and relays between the others" + hub.pageRemark());
             }
-            if ((choosesSlices || members.grows() || asksOthers) && !state.isResumed()) {
+            if ((choosesSlices || members.grows() || asksOthers || checked.gossipsInFragments())
+                    && !state.isResumed()) {
                 hubs.assignFirstWorkers(awaitMembers(hub, hubs.firstMembers(), complete));
             }
             // A failed script needs no shares, and a served model has no slices.

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExperimentOptions;
 import laconic.app.training.FaultsOption;
+import laconic.app.training.GossipOption;
 import laconic.app.training.MetricsOption;
 import laconic.app.training.ParticipationOption;
 import laconic.app.training.RunFolder;
@@ -48,6 +49,9 @@ public final class JoinCommand extends Subcommand {
 
     @Mixin
     private ParticipationOption participation;
+
+    @Mixin
+    private GossipOption gossip;
 
     @Parameters(index = "1..*", paramLabel = "ARGUMENT", description = "Arguments of the script.")
     private List<String> arguments = new ArrayList<>();
@@ -119,7 +123,7 @@ public final class JoinCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         place.check();
-        experiment = participation.applyTo(experiment);
+        experiment = participation.applyTo(gossip.applyTo(experiment));
         Token token = place.token();
         if (takesOver && (place.invite == null || anew)) {
             throw new BadInputException(

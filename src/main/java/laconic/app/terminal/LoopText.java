@@ -24,6 +24,7 @@ public final class LoopText {
         add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
         add(parts, Math.round(loops.turn()) == 1 ? "turn %.0f step" : "turn %.0f steps", loops.turn());
+        add(parts, "peers %.1f%% apart", 100 * loops.max(Field.PEER_DISTANCE_SHARE));
         double sent = loops.max(Field.SENT_MBIT_PER_S);
         add(parts, (sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);
         if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {

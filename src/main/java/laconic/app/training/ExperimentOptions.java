@@ -112,7 +112,7 @@ public final class ExperimentOptions {
         if (named()
                 && isScript(file)
                 && Stream.concat(overrides.stream(), varied.stream())
-                        .noneMatch(each -> each.strip().startsWith("method"))) {
+                        .noneMatch(each -> each.matches("\\s*(method|topology)\\b.*"))) {
             overrides.add("method.aggregation=auto");
         }
     }

@@ -29,6 +29,10 @@ public final class ParticipationOption {
                     "--participation " + share + " is not allowed; it must be above 0, and at most 1");
         }
         List<String> all = new ArrayList<>(typed.overrides());
+        if (all.stream().anyMatch(each -> each.startsWith("topology"))) {
+            throw new BadInputException("--participation needs a server; in gossip, --set topology.activation=" + share
+                    + " uses that share of the edges in a round");
+        }
         boolean isScript = typed.named() && ExperimentOptions.isScript(typed.typed());
         List<String> fixing =
                 all.stream().filter(each -> each.matches(FIXES_ROUNDS)).toList();

@@ -84,33 +84,32 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     }
 
     /** The section {@code method} of an experiment with this compression. */
-    public String method(ServerRule rule) {
+    public String method(RoundRule rule) {
         return method(rule, 0);
     }
 
-    private String method(ServerRule rule, int rank) {
+    private String method(RoundRule rule, int rank) {
         String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
         String up =
                 hasFactors(rank) ? "{ type = low-rank-signs, rank = " + rank + ", bits = " + bits + " }" : compressor;
-        return "method { type = double-squeeze, residual-in-model = true, " + rule.keys() + "\n         up " + up
-                + "\n         down " + compressor + " }\n";
+        return rule.method(up, compressor);
     }
 
     /** The keys of an experiment with these settings. */
-    public String keys(ServerRule rule) {
+    public String keys(RoundRule rule) {
         return keys(rule, 0);
     }
 
-    String keys(ServerRule rule, int rank) {
+    String keys(RoundRule rule, int rank) {
         return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule, rank);
     }
 
     /** The settings in words, with the seconds of the slowest step and of an exchange. */
-    public String explained(ServerRule rule, boolean ownPace, double step, double exchange) {
+    public String explained(RoundRule rule, boolean ownPace, double step, double exchange) {
         return explained(rule, 0, ownPace, step, exchange);
     }
 
-    String explained(ServerRule rule, int rank, boolean ownPace, double step, double exchange) {
+    String explained(RoundRule rule, int rank, boolean ownPace, double step, double exchange) {
         return String.format(
                 Locale.ROOT,
                 "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",

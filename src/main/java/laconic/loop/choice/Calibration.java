@@ -39,7 +39,7 @@ public final class Calibration {
     /** The factors' share of an uplink depends on the fragments. Until trials have measured the exchanges, so many are assumed. */
     private static final int ASSUMED_FRAGMENTS = 10;
 
-    private final ServerRule rule;
+    private final RoundRule rule;
     private final int rank;
     /** The bits of an uplink's factors for each entry. */
     private final double factorBits;
@@ -53,7 +53,7 @@ public final class Calibration {
     private long measuredNanos;
 
     /** @param process a number that no other hub of this run has */
-    public Calibration(ServerRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
+    public Calibration(RoundRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
         rank = factors.rank();
         factorBits = ASSUMED_FRAGMENTS * factors.bits(ASSUMED_FRAGMENTS) / dimension;
         this.rule = rule;
@@ -107,7 +107,9 @@ public final class Calibration {
     }
 
     private void measure(long end, long newestRound, boolean ownPace) {
-        int onlyHost = slices.count() == slices.parts() ? slices.hosts().get(0) : -1;
+        int onlyHost = rule instanceof ServerRule && slices.count() == slices.parts()
+                ? slices.hosts().get(0)
+                : -1;
         Measurement measured = RecentTimes.combine(
                 decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost, ownPace);
         AutomaticChoice next = Double.isNaN(measured.exchange()) ? decision.choice : chooser.next(measured);

@@ -22,7 +22,7 @@ public record LocalStepPlan(
         boolean residualInModel,
         int fragments,
         SliceLayout slices,
-        ServerRule rule,
+        RoundRule rule,
         Senders senders) {
 
     /** Marks a number that the run chooses itself. */
@@ -36,6 +36,11 @@ public record LocalStepPlan(
         return delay != 0 || residualInModel;
     }
 
+    /** Whether training loops gossip in fragments. */
+    public boolean gossips() {
+        return rule instanceof GossipRule;
+    }
+
     /** The automatic settings of a run; null if the experiment fixes the settings. */
     public RoundSettings automatic(List<Layer> layers, boolean ownData) {
         if (steps != AUTO) {
@@ -43,7 +48,7 @@ public record LocalStepPlan(
         }
         return fragments == 0
                 ? new EarlierChoice()
-                : new SettingsSchedule(slices, dimension(layers), factors(layers, ownData));
+                : new SettingsSchedule(slices, dimension(layers), factors(layers, ownData), !gossips());
     }
 
     /** The hub's side of a {@link SettingsSchedule}; null for other settings. */
@@ -54,7 +59,7 @@ public record LocalStepPlan(
     }
 
     private UplinkFactors factors(List<Layer> layers, boolean ownData) {
-        return ownData ? UplinkFactors.of(layers, slices.bounds(dimension(layers))) : UplinkFactors.NONE;
+        return ownData && !gossips() ? UplinkFactors.of(layers, slices.bounds(dimension(layers))) : UplinkFactors.NONE;
     }
 
     private static int dimension(List<Layer> layers) {
@@ -69,7 +74,12 @@ public record LocalStepPlan(
     /** @param automatic null if the experiment fixes the settings, or if no worker is on this machine */
     public Fragments fragments(int dimension, RoundSettings automatic) {
         return automatic == null
-                ? new Fragments(slices.bounds(dimension), round -> Math.max(1, fragments), round -> 1, senders)
-                : new Fragments(slices.bounds(dimension), automatic::fragments, automatic::turns, senders);
+                ? new Fragments(
+                        slices.bounds(dimension), round -> rule.fragments(Math.max(1, fragments)), round -> 1, senders)
+                : new Fragments(
+                        slices.bounds(dimension),
+                        round -> rule.fragments(automatic.fragments(round)),
+                        automatic::turns,
+                        senders);
     }
 }

@@ -5,7 +5,7 @@ package laconic.loop.choice;
  *
  * @param step the value of {@code method.step}
  */
-public record ServerRule(boolean splits, double step) {
+public record ServerRule(boolean splits, double step) implements RoundRule {
 
     public static final ServerRule SPLIT = new ServerRule(true, 1);
 
@@ -17,11 +17,15 @@ public record ServerRule(boolean splits, double step) {
         return new ServerRule(false, Math.min(1.5, 1 + workers / 8.0));
     }
 
-    String keys() {
-        return splits ? "aggregation = split" : "step = " + step;
+    @Override
+    public String method(String up, String down) {
+        return "method { type = double-squeeze, residual-in-model = true, "
+                + (splits ? "aggregation = split" : "step = " + step) + "\n         up " + up + "\n         down "
+                + down + " }\n";
     }
 
-    String explained(boolean ownPace) {
+    @Override
+    public String explained(boolean ownPace) {
         return splits
                 ? "the split rule"
                 : "an outer rate " + (ownPace ? "that follows the workers' speeds" : "of " + step);

@@ -22,11 +22,18 @@ public final class SettingsSchedule implements RoundSettings {
     private final Map<Integer, List<Times>> untold = new HashMap<>();
     private final UplinkSchedule uplink;
     private final int uplinkRank;
+    private final boolean spreadsUplinks;
     private long newestRound = -1;
     private Supplier<MeasuredLinks> links = () -> MeasuredLinks.UNKNOWN;
     private Calibration.Decision decision;
 
     public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors) {
+        this(slices, dimension, factors, true);
+    }
+
+    /** @param spreadsUplinks false in gossip, where neighbours must send the same coordinates */
+    SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors, boolean spreadsUplinks) {
+        this.spreadsUplinks = spreadsUplinks;
         uplinkRank = factors.rank();
         uplink = new UplinkSchedule(dimension, factors);
         decision = new Calibration.Decision(0, 0, 0, AutomaticChoice.smallest(1, slices.widest(dimension)), List.of());
@@ -86,7 +93,9 @@ public final class SettingsSchedule implements RoundSettings {
     }
 
     private void planUplink() {
-        uplink.plan(Math.max(newestRound + 1, schedule.lastKey()), decision.choice(), links.get(), untold.size());
+        if (spreadsUplinks) {
+            uplink.plan(Math.max(newestRound + 1, schedule.lastKey()), decision.choice(), links.get(), untold.size());
+        }
     }
 
     /** A worker of this machine has finished a round. Returns news for the user; null for none. */

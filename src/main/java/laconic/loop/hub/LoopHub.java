@@ -1,7 +1,5 @@
 package laconic.loop.hub;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -11,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.DoubleConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import laconic.coding.Chunks;
@@ -20,6 +17,7 @@ import laconic.loop.message.Board;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
 import laconic.loop.message.RemoteCalls;
+import laconic.loop.message.RemotePeers;
 import laconic.loop.message.ScriptExit;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -30,6 +28,9 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.node.Timer;
+import laconic.node.gossip.Coordinator;
+import laconic.node.gossip.LoopCoordinatorNode;
+import laconic.node.gossip.Spread;
 import laconic.node.slice.SlicedHubNode;
 
 /**
@@ -53,6 +54,8 @@ public final class LoopHub extends NodeWrapper {
     private final TimeMeter meter;
     private final Noticeboard board;
     private final SiteWatch sites;
+    private final MixingWatch mixing;
+    private final SilenceWatch silence;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -91,9 +94,14 @@ public final class LoopHub extends NodeWrapper {
         this.spools = spools;
         calls = new RemoteCalls(
                 plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
+        silence = new SilenceWatch(plan.n());
         meter = new TimeMeter(plan.n());
         sites = new SiteWatch(hub instanceof SlicedHubNode, this::tell);
-        board = new Noticeboard(plan.n(), meter, calibration, sites, this::tell);
+        mixing = new MixingWatch(hub instanceof Coordinator peers ? peers::spread : () -> Spread.NONE, this::tell);
+        board = new Noticeboard(plan.n(), meter, calibration, sites, mixing, this::tell);
+        if (hub instanceof LoopCoordinatorNode coordinator) {
+            coordinator.connect(new RemotePeers(calls, spools));
+        }
     }
 
     private Object answer(int worker, LoopRequest<?> request) {
@@ -112,7 +120,9 @@ public final class LoopHub extends NodeWrapper {
             finish(new Report.Finished(Report.Outcome.FAILED, refusal.reason(), new double[0]));
         }
         boolean hasModel = end != null && end.ranges().length() > 0;
-        return request instanceof LoopRequest.FinalModel it && hasModel ? finalModel(it.isFloat64()) : null;
+        return request instanceof LoopRequest.FinalModel it && hasModel
+                ? RemoteCalls.model(0, end.ranges(), it.isFloat64())
+                : null;
     }
 
     /** A run fails before its last evaluation if it can, because the continued run may end in an earlier round. */
@@ -141,18 +151,6 @@ public final class LoopHub extends NodeWrapper {
         return new Report.Finished(Report.Outcome.FAILED, reason, new double[0]);
     }
 
-    private LoopRequest.Bulk finalModel(boolean isFloat64) {
-        int size = isFloat64 ? Double.BYTES : Float.BYTES;
-        return RemoteCalls.vector(end.ranges().length(), size, span -> {
-            ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
-            DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
-            end.ranges()
-                    .each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)
-                            .forEach(put));
-            return bytes.array();
-        });
-    }
-
     @Override
     public void onStart(Outbox out) {
         calls.onStart(out);
@@ -164,6 +162,9 @@ public final class LoopHub extends NodeWrapper {
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
+            if (silence.onMessage(from, out.nanos()) || message instanceof Message.Call && givesUpSilent()) {
+                followReachable();
+            }
             if (!calls.onMessage(from, message, out) && end == null) {
                 meter.link().note(from, message, false, out.nanos());
                 node.onMessage(from, message, this);
@@ -186,12 +187,27 @@ public final class LoopHub extends NodeWrapper {
     @Override
     public void onPeers(BitSet reachable, Outbox out) {
         on(out, () -> {
-            calls.onPeers(reachable);
-            board.onPeers(reachable);
-            if (end == null) {
-                node.onPeers(reachable, this);
-            }
+            silence.onPeers(reachable);
+            followReachable();
         });
+    }
+
+    /** Only a worker whose batches the others can take, and that serves no slice. */
+    private boolean givesUpSilent() {
+        return end == null
+                && board.deals()
+                && !sites.exist()
+                && node instanceof SlicedHubNode slices
+                && silence.givesUp(meter.turnSeconds(), worker -> !slices.isServer(worker));
+    }
+
+    private void followReachable() {
+        BitSet reachable = silence.reachable();
+        calls.onPeers(reachable);
+        board.onPeers(reachable);
+        if (end == null) {
+            node.onPeers(reachable, this);
+        }
     }
 
     @Override
@@ -246,6 +262,7 @@ public final class LoopHub extends NodeWrapper {
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
             pinnedFile = null;
+            mixing.warnIfApart();
             if (sites.lack() != null) {
                 warn(sites.lack() + ". The model may have forgotten these rows.");
             }

@@ -30,12 +30,20 @@ final class Noticeboard {
     private final SortedMap<Integer, String> early = new TreeMap<>();
     private final Map<Integer, Tally> tallies = new TreeMap<>();
     private final SiteWatch sites;
+    private final MixingWatch mixing;
     private boolean areAllReachable = true;
     private long toldRepeated;
     private long toldMissed;
 
     /** @param calibration null unless the run chooses its settings */
-    Noticeboard(int workers, TimeMeter meter, Calibration calibration, SiteWatch sites, Consumer<RunEvent> events) {
+    Noticeboard(
+            int workers,
+            TimeMeter meter,
+            Calibration calibration,
+            SiteWatch sites,
+            MixingWatch mixing,
+            Consumer<RunEvent> events) {
+        this.mixing = mixing;
         this.sites = sites;
         this.workers = workers;
         this.meter = meter;
@@ -121,6 +129,7 @@ final class Noticeboard {
             int bits = calibration.decision().choice().bits();
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
         }
+        mixing.onReport(progress, meter.turns());
         if (!progress.lines().isEmpty()) {
             events.accept(progress);
         }

@@ -56,6 +56,10 @@ final class SiteWatch {
         }
     }
 
+    boolean exist() {
+        return !notes.isEmpty();
+    }
+
     void onLost(int worker) {
         kept.remove(worker);
         keptBeforePin.remove(worker);

@@ -94,6 +94,25 @@ final class TimeMeter {
         return workers.stream().anyMatch(each -> each.total.get(Figure.STEPS) > 0);
     }
 
+    /** Of the worker that has had the most. */
+    double turns() {
+        return workers.stream()
+                .mapToDouble(each -> each.total.get(Figure.TURNS))
+                .filter(Double::isFinite)
+                .max()
+                .orElse(0);
+    }
+
+    /** The shortest turn of the last report; infinite before the first. */
+    double turnSeconds() {
+        return workers.stream()
+                .mapToDouble(
+                        each -> (each.reported.train() + each.reported.waiting()) / each.reported.get(Figure.TURNS))
+                .filter(Double::isFinite)
+                .min()
+                .orElse(Double.POSITIVE_INFINITY);
+    }
+
     void onLost(int number) {
         Worker worker = workers.get(number);
         worker.round = -1;

@@ -66,7 +66,9 @@ public final class LinkClock {
         long round = inner instanceof Message.Uplink up
                 ? up.round()
                 : inner instanceof Message.Downlink down ? down.round() : -1;
-        if (round >= 0) {
+        if (sent && inner instanceof Message.Exchange exchange) {
+            newest = exchange.offer().version() - 1;
+        } else if (round >= 0) {
             newest = round;
             rounds.computeIfAbsent(round, absent -> new HashMap<>()).putIfAbsent(new Passage(peer, slice, sent), nanos);
             if (rounds.size() > ROUNDS_MAX) {

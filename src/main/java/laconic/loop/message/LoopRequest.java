@@ -39,6 +39,12 @@ public sealed interface LoopRequest<R> {
     /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */
     record Export(long after, long rounds) implements OfHub<Bulk> {}
 
+    /** As {@link laconic.node.gossip.LoopPeerNode#prepareReturn}. */
+    record PeerReturn(int epoch, long tick, int source) implements OfHub<Long> {}
+
+    /** A gossiping peer's own model, as little-endian numbers. */
+    record PeerModel() implements LoopRequest<Bulk> {}
+
     /** To the first reachable worker, which asks all scripts, and gives every caller the same result. */
     sealed interface ToFirst<R> extends LoopRequest<R> {}
 

@@ -1,6 +1,8 @@
 package laconic.loop.message;
 
 import java.lang.reflect.ParameterizedType;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -12,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.DoubleConsumer;
 import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.IntUnaryOperator;
@@ -21,6 +24,7 @@ import laconic.coding.Chunks;
 import laconic.coding.DecodeException;
 import laconic.coding.Records;
 import laconic.loop.message.LoopRequest.Bulk;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.node.Message;
@@ -169,6 +173,19 @@ public final class RemoteCalls {
         int some = PIECE / bytesEach;
         IntFunction<Span> span = k -> new Span(k * some, (int) Math.min(length, (k + 1L) * some));
         return new Bulk(0, onDemand((length - 1) / some + 1, k -> encoded.apply(span.apply(k))));
+    }
+
+    /** The model of a round, as little-endian numbers. */
+    public static Bulk model(long round, Ranges model, boolean isFloat64) {
+        int size = isFloat64 ? Double.BYTES : Float.BYTES;
+        Bulk numbers = vector(model.length(), size, span -> {
+            ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
+            DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
+            model.each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)
+                    .forEach(put));
+            return bytes.array();
+        });
+        return new Bulk(round, numbers.pieces());
     }
 
     private static List<byte[]> onDemand(int count, IntFunction<byte[]> piece) {

@@ -7,10 +7,12 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
+import laconic.coding.Chunks;
 import laconic.loop.message.LinkClock;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.Note;
 import laconic.loop.message.RemoteCalls;
+import laconic.loop.message.RemotePeers;
 import laconic.loop.message.ScriptExit;
 import laconic.math.Ranges;
 import laconic.node.Message;
@@ -22,6 +24,7 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
+import laconic.node.gossip.LoopPeerNode;
 
 /** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
 public final class LoopNode extends NodeWrapper {
@@ -41,6 +44,10 @@ public final class LoopNode extends NodeWrapper {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
 
     private final CompletableFuture<Ranges> finalReplica = new CompletableFuture<>();
+
+    /** Null unless the worker gossips in fragments. */
+    private final LoopPeerNode peer;
+
     private Loop loop;
     private boolean refused;
     private boolean isNoteOpen;
@@ -81,11 +88,25 @@ public final class LoopNode extends NodeWrapper {
         this.connect = connect;
         knownToSlices = !returning;
         calls = new RemoteCalls(plan, worker, process, this::answer);
+        peer = find(node, LoopPeerNode.class);
+        if (peer != null) {
+            peer.connect(new RemotePeers(calls, Chunks::inMemory));
+        }
     }
 
     private CompletableFuture<?> answer(int from, LoopRequest<?> request) {
+        if (request instanceof LoopRequest.PeerModel) {
+            Ranges model = peer == null ? null : peer.liveModel();
+            return CompletableFuture.completedFuture(
+                    model == null ? null : RemoteCalls.model(peer.tick(), model, !model.isPacked()));
+        }
         if (from != plan.hub()) {
             return loop.peers().answer(request);
+        }
+        if (request instanceof LoopRequest.PeerReturn it) {
+            return isStopped
+                    ? CompletableFuture.completedFuture(null)
+                    : RemotePeers.future(peer.prepareReturn(it.epoch(), it.tick(), it.source(), this));
         }
         if (request instanceof LoopRequest.CheckpointAll) {
             return loop.checkpointAll();

@@ -12,6 +12,7 @@ import laconic.method.GossipMethod;
 import laconic.node.Column;
 import laconic.node.Epoch;
 import laconic.node.Hub;
+import laconic.node.HubModel;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
@@ -23,12 +24,15 @@ import laconic.node.Schedule;
 import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.topology.Mixing;
+import laconic.topology.MixingMatrix;
 
 /**
  * Base class of the nodes that start, evaluate and stop a gossip run. A coordinator does not train. It tracks each peer's current process
  * and the lost peers, and evaluates the mean of the live peers' models.
  */
-abstract class Coordinator implements Node {
+public abstract class Coordinator implements Node {
+
+    private static final int GAP_PEERS_MAX = 300;
 
     final Plan plan;
     final GossipMethod method;
@@ -59,6 +63,7 @@ abstract class Coordinator implements Node {
     private String whyLeft;
 
     final double[] mean;
+    private double consensusDistance;
     Epoch epoch;
     private final Message.PeerStatus[] formerCounts;
 
@@ -67,11 +72,16 @@ abstract class Coordinator implements Node {
      * @param starts x_i at the start, shape (n, d)
      */
     Coordinator(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, double[][] starts) {
+        this(plan, schedule, method, mixing, starts, null);
+    }
+
+    /** @param model null for the mean of the models in the peers' statuses */
+    Coordinator(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, double[][] starts, HubModel model) {
         this.plan = plan;
         this.method = method;
         this.mixing = mixing;
         mean = new double[starts[0].length];
-        hub = new Hub(plan, schedule, () -> Ranges.of(mean), this::absent);
+        hub = new Hub(plan, schedule, model == null ? () -> Ranges.of(mean) : model, this::absent);
         statuses = new Message.PeerStatus[plan.n()];
         formerCounts = new Message.PeerStatus[plan.n()];
         for (int i = 0; i < plan.n(); i++) {
@@ -90,6 +100,11 @@ abstract class Coordinator implements Node {
         return mean;
     }
 
+    /** As of the peers' last reports. */
+    public Spread spread() {
+        return new Spread(consensusDistance, Vectors.squaredNorm(mean));
+    }
+
     /** The epoch's members that are not lost. */
     public final BitSet live() {
         BitSet live = epoch.members();
@@ -103,7 +118,7 @@ abstract class Coordinator implements Node {
     }
 
     /** The peers that can evaluate a model: the live ones or, if there are none, reachable ones that have left. */
-    final BitSet evaluators() {
+    BitSet evaluators() {
         BitSet candidates = live();
         if (candidates.isEmpty()) {
             candidates.or(left);
@@ -166,13 +181,14 @@ abstract class Coordinator implements Node {
         for (int i = live.nextSetBit(0); i >= 0; i = live.nextSetBit(i + 1)) {
             distance += Vectors.squaredDistance(statuses[i].model(), mean);
         }
+        consensusDistance = distance / live.cardinality();
         Row row = new Row()
                 .set(Column.PARTICIPANTS, plan.n())
                 .set(Column.RESPONDERS, live.cardinality())
                 .set(Column.THEORY_BITS, 0)
                 .set(Column.WIRE_BYTES, out.wireBytes())
                 .set(Column.ABANDONED_FLOWS, 0)
-                .set(Column.CONSENSUS_DISTANCE, distance / live.cardinality())
+                .set(Column.CONSENSUS_DISTANCE, consensusDistance)
                 .set(Column.LIVE_PEERS, live.cardinality())
                 .set(Column.SUSPENDED_EDGES, suspendedEdges(live))
                 .set(Column.EPOCH, epoch.number());
@@ -181,6 +197,24 @@ abstract class Coordinator implements Node {
             PeerCounts.add(statuses[i], row);
         }
         return row;
+    }
+
+    /** Begins the next epoch of synchronous gossip. The live peers must have paused at this tick. */
+    final void beginEpoch(long tick, long[] processes, BitSet returning, Outbox out) {
+        BitSet members = new Epoch(0, tick, 1, processes, returning).members();
+        Mixing weights = mixing.among(members);
+        epoch = new Epoch(
+                epoch.number() + 1, tick, method.consensusScale(mixing, weights, members), processes, returning);
+        lost.clear();
+        for (int i = returning.nextSetBit(0); i >= 0; i = returning.nextSetBit(i + 1)) {
+            out.report(new Report.Incident(Report.Incident.Kind.PEER_RETURNED, i, tick, "in epoch " + epoch.number()));
+        }
+        String text = "epoch " + epoch.number() + ": " + members.cardinality() + " of " + plan.n() + " peers, "
+                + suspendedEdges(members) + " edges suspended, consensus step times " + epoch.scale();
+        if (weights instanceof MixingMatrix matrix && plan.n() <= GAP_PEERS_MAX) {
+            text += ", spectral gap " + matrix.leastOfParts(members, MixingMatrix::spectralGap);
+        }
+        out.report(new Report.Incident(Report.Incident.Kind.EPOCH, plan.hub(), tick, text));
     }
 
     final int suspendedEdges(BitSet live) {
@@ -238,7 +272,7 @@ abstract class Coordinator implements Node {
     abstract long round();
 
     /** A peer that leaves counts as lost until a new process replaces it. */
-    private void onPeerLeft(int peer, String why, Outbox out) {
+    void onPeerLeft(int peer, String why, Outbox out) {
         if (left.get(peer)) {
             return;
         }

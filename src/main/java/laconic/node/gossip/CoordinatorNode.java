@@ -2,7 +2,9 @@ package laconic.node.gossip;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
@@ -18,7 +20,6 @@ import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Timer;
 import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
 
 /**
  * Starts, evaluates and stops a synchronous gossip run: grants the peers some ticks, waits for all their reports, and grants the next
@@ -40,11 +41,18 @@ public final class CoordinatorNode extends Coordinator {
     /** The most ticks in one grant, which bounds how long a change of membership waits. */
     private static final long GRANT_TICKS_MAX = 256;
 
-    private static final int GAP_PEERS_MAX = 300;
+    /** A leaving peer's last model counts as lost after so many of the plan's time-outs. */
+    private static final int LAST_STATUS_TIMEOUTS = 16;
 
     private final Divided divided;
     private final BitSet paused = new BitSet();
-    private Mixing weights;
+
+    /** The peers that have reported since the last grant. */
+    private final BitSet heard = new BitSet();
+
+    /** The reasons of leaving peers whose last status is still on its way. With a token a small message overtakes a model. */
+    private final Map<Integer, String> leaving = new HashMap<>();
+
     private long granted;
     private AdaptiveTimeout timeout;
     private boolean restored;
@@ -58,7 +66,6 @@ public final class CoordinatorNode extends Coordinator {
             Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, Divided divided, double[][] starts) {
         super(plan, schedule, method, mixing, starts);
         this.divided = divided;
-        weights = mixing;
     }
 
     /** For invariant checks. */
@@ -96,7 +103,6 @@ public final class CoordinatorNode extends Coordinator {
         restoredPaused = in.flag();
         Epoch stored = Epoch.load(in, plan.n());
         epoch = hub.checkpointer().losesRounds() ? stored.withFirstProcesses() : stored;
-        weights = epoch.mixing(mixing);
         load(in, granted);
         in.end();
         restored = true;
@@ -134,6 +140,8 @@ public final class CoordinatorNode extends Coordinator {
 
     private void begin(Outbox out) {
         paused.clear();
+        heard.clear();
+        leaving.clear();
         timeout = new AdaptiveTimeout(plan.retry().startingAtMin());
         timeout.onRequest(out.nanos());
         grant(out);
@@ -165,23 +173,7 @@ public final class CoordinatorNode extends Coordinator {
         if (members.isEmpty() || lost.isEmpty() && Arrays.equals(processes, epoch.processes())) {
             return;
         }
-        weights = mixing.among(members);
-        double scale = method.consensusScale(mixing, weights, members);
-        epoch = new Epoch(epoch.number() + 1, granted, scale, processes, returning);
-        lost.clear();
-        for (int i = returning.nextSetBit(0); i >= 0; i = returning.nextSetBit(i + 1)) {
-            out.report(
-                    new Report.Incident(Report.Incident.Kind.PEER_RETURNED, i, granted, "in epoch " + epoch.number()));
-        }
-        out.report(new Report.Incident(Report.Incident.Kind.EPOCH, plan.hub(), granted, describe(members)));
-    }
-
-    private String describe(BitSet members) {
-        String text = "epoch " + epoch.number() + ": " + members.cardinality() + " of " + plan.n() + " peers, "
-                + suspendedEdges(members) + " edges suspended, consensus step times " + epoch.scale();
-        return weights instanceof MixingMatrix matrix && plan.n() <= GAP_PEERS_MAX
-                ? text + ", spectral gap " + matrix.leastOfParts(members, MixingMatrix::spectralGap)
-                : text;
+        beginEpoch(granted, processes, returning, out);
     }
 
     @Override
@@ -192,13 +184,30 @@ public final class CoordinatorNode extends Coordinator {
     @Override
     void onPeerMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.PeerStatus status) {
+            heard.set(from);
             onStatus(from, status, out);
+            letLeave(from, out);
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, evaluators(), out)) {
                 evaluate(out);
             }
         } else {
             throw new IllegalStateException("a coordinator does not expect " + message);
+        }
+    }
+
+    @Override
+    void onPeerLeft(int peer, String why, Outbox out) {
+        if (heard.get(peer) || !live().get(peer)) {
+            super.onPeerLeft(peer, why, out);
+        } else if (leaving.put(peer, why) == null) {
+            out.wakeAfter(LAST_STATUS_TIMEOUTS * plan.timeoutNanos(), new Timer(Timer.Cause.WORKING, peer));
+        }
+    }
+
+    private void letLeave(int peer, Outbox out) {
+        if (leaving.containsKey(peer) && !hub.finished()) {
+            super.onPeerLeft(peer, leaving.remove(peer), out);
         }
     }
 
@@ -250,7 +259,9 @@ public final class CoordinatorNode extends Coordinator {
 
     @Override
     void retry(Timer timer, Outbox out) {
-        if (timer.number() == granted) {
+        if (timer.cause() == Timer.Cause.WORKING) {
+            letLeave((int) timer.number(), out);
+        } else if (timer.number() == granted) {
             if (timeout.isExpired(out.nanos())) { // A paused peer replies with its model.
                 timeout.onRetry(out.nanos());
                 grant(out);

@@ -72,7 +72,7 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** Makes this peer write a checkpoint at most every so many ticks. Call it before the first event. */
     public final void storeOn(WorkerDisk disk, long every) {
-        checkpoints = new PeerCheckpoints(disk, peer, data, every, half.model().length);
+        checkpoints = new PeerCheckpoints(disk, peer, data, every, half.state());
     }
 
     /** x_i at this moment. */
@@ -127,7 +127,7 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** A new process that begins from the start would pull the others' models back, or would train on with an untrained model. */
     private void restoreCheckpoint(Outbox out) {
-        CatchUp.Snapshot stored = checkpoints.read(half.model().length, out);
+        CatchUp.Snapshot stored = checkpoints.read(out);
         if (stored != null) {
             recall.restoreWithoutCopies(stored);
         }
@@ -157,7 +157,7 @@ public abstract class Peer<E extends Edge> implements Node {
     /** Runs or resumes a step, and calls back once the increment is written. False if a gradient is pending or the peer has stopped. */
     final boolean tryStep(Runnable onWritten, Outbox out) {
         if (checkpoints != null) {
-            checkpoints.writeIfDue(tick, half.model(), out);
+            checkpoints.writeIfDue(tick, out);
         }
         try {
             return steps.tryStep(tick, onWritten, out);
@@ -193,7 +193,11 @@ public abstract class Peer<E extends Edge> implements Node {
     }
 
     final Message.PeerStatus status(Outbox out) {
-        return counts.status(tick, half.model(), out.wireBytes());
+        return counts.status(tick, reportedModel(), out.wireBytes());
+    }
+
+    double[] reportedModel() {
+        return half.model();
     }
 
     /** Extends the edge's time-out while the neighbour is in a long step. */

@@ -4,6 +4,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.math.StateVector;
 import laconic.node.CheckpointSchedule;
 import laconic.node.Gradients;
 import laconic.node.Outbox;
@@ -18,6 +19,7 @@ final class PeerCheckpoints {
     private final WorkerDisk disk;
     private final int peer;
     private final Gradients data;
+    private final StateVector model;
     private final CheckpointSchedule schedule;
 
     /** The tick of the last step; -1 before the first one. */
@@ -26,35 +28,36 @@ final class PeerCheckpoints {
     private boolean warned;
 
     /** @param every the least number of ticks between two checkpoints */
-    PeerCheckpoints(WorkerDisk disk, int peer, Gradients data, long every, int dimension) {
+    PeerCheckpoints(WorkerDisk disk, int peer, Gradients data, long every, StateVector model) {
+        this.model = model;
         this.disk = disk;
         this.peer = peer;
         this.data = data;
-        schedule = new CheckpointSchedule(every, (long) Double.BYTES * dimension);
+        schedule = new CheckpointSchedule(every, (long) model.entryBytes() * model.length());
     }
 
     /** Called before a step, and again if the step has waited. */
-    void writeIfDue(long next, double[] model, Outbox out) {
+    void writeIfDue(long next, Outbox out) {
         long began = out.nanos();
         if (tick < 0) {
             schedule.restart(began);
         }
         boolean due = next != tick && tick >= 0 && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
         tick = next;
-        if (due && write(next, model, out)) {
+        if (due && write(next, out)) {
             data.checkpointed();
         }
     }
 
-    void write(long next, double[] model) throws WorkerDisk.Failure {
-        disk.write(new StateWriter().borrowing(true).number(next).vector(model).saved());
+    void write(long next) throws WorkerDisk.Failure {
+        disk.write(new StateWriter().borrowing(true).number(next).state(model).saved());
     }
 
     /** Returns whether the checkpoint is on the disk. */
-    boolean write(long next, double[] model, Outbox out) {
+    boolean write(long next, Outbox out) {
         long began = out.nanos();
         try {
-            write(next, model);
+            write(next);
             schedule.written(began, out.nanos());
             return true;
         } catch (WorkerDisk.Failure e) {
@@ -65,7 +68,7 @@ final class PeerCheckpoints {
     }
 
     /** The checkpoint's model, with its tick as the version; null for none. */
-    CatchUp.Snapshot read(int dimension, Outbox out) {
+    CatchUp.Snapshot read(Outbox out) {
         try {
             SavedState saved = disk.read();
             if (saved == null) {
@@ -73,10 +76,10 @@ final class PeerCheckpoints {
             }
             StateReader in = new StateReader(saved);
             long version = in.number();
-            double[] model = new double[dimension];
-            in.vector(model);
+            StateVector stored = model.zeros();
+            in.state(stored);
             in.end();
-            return new CatchUp.Snapshot(version, model, null);
+            return new CatchUp.Snapshot(version, stored.doubles(), null);
         } catch (WorkerDisk.Failure | DecodeException e) {
             warn("read its checkpoint: " + e.getMessage(), out);
             return null;

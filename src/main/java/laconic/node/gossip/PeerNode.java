@@ -28,10 +28,10 @@ import laconic.topology.Mixing;
  * weights. After a partition a peer still has its model, and exchanges whole vectors x̂. A replacement process has no model: the
  * neighbours' copies of x̂_i are its checkpoint.
  */
-public final class PeerNode extends Peer<TickingEdge> {
+public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
 
     private enum Phase {
-        /** A new process that is not in an epoch yet. */
+        /** Not in an epoch, such as a new process. */
         AWAY,
         /** Recovering its vector from the neighbours. */
         RECALLING,
@@ -94,13 +94,13 @@ public final class PeerNode extends Peer<TickingEdge> {
         if (checkpoints == null || lacksModel) {
             return 0;
         }
-        checkpoints.write(tick, half.model());
+        checkpoints.write(tick);
         return tick;
     }
 
     @Override
     public boolean keepModel(long rounds, Outbox out) {
-        return checkpoints != null && !lacksModel && checkpoints.write(tick, half.model(), out);
+        return checkpoints != null && !lacksModel && checkpoints.write(tick, out);
     }
 
     @Override
@@ -156,6 +156,19 @@ public final class PeerNode extends Peer<TickingEdge> {
     /** Whether the edge to a neighbour is suspended, for invariant checks. */
     public boolean isSuspended(int neighbour) {
         return edge(neighbour).suspended;
+    }
+
+    /** Whether the peer is between two ticks. */
+    final boolean isPaused() {
+        return phase == Phase.READY && !steps.isWaiting();
+    }
+
+    /** Leaves the epoch, and drops the open step. That step's tick counts, because a training loop will still report it. */
+    final void withdraw() {
+        tick += phase == Phase.EXCHANGING || steps.isWaiting() ? 1 : 0;
+        steps.gradients.settle(false);
+        phase = Phase.AWAY;
+        granted = 0;
     }
 
     @Override
@@ -335,7 +348,7 @@ public final class PeerNode extends Peer<TickingEdge> {
     }
 
     private void send(TickingEdge edge, boolean isRetry, Outbox out) {
-        Message.Exchange opening = edge.opening(own, isRetry);
+        Message.Exchange opening = edge.opening(own, isRetry, out.nanos());
         if (opening != null) {
             counts.sent(opening.payloadBits(), true);
             out.send(edge.neighbour, opening);
@@ -366,7 +379,7 @@ public final class PeerNode extends Peer<TickingEdge> {
             if (sum != null) {
                 edge.theirs.newest().addTo(sum, edge.weight(tick));
             } else if (equal) {
-                half.absorb(edge.weight(tick), own.now(), edge.theirs.now());
+                half.absorb(edge.weight(tick), own, edge.theirs);
             } else {
                 stopAsCopyDiffers(edge, out);
                 return;

@@ -5,6 +5,8 @@ import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.GossipMethod;
 import laconic.node.Gradients;
 import laconic.node.Outbox;
@@ -24,7 +26,7 @@ final class PeerSteps implements GossipMethod.PeerEnds {
 
     final GossipMethod.PeerHalf half;
     final StepGradients gradients;
-    private final List<double[]> vectors = new ArrayList<>();
+    private final List<StateVector> vectors = new ArrayList<>();
     private boolean written;
 
     /** @param minRetained the least number of increments of x̂_i to retain for resending, ≥ 1 */
@@ -74,13 +76,13 @@ final class PeerSteps implements GossipMethod.PeerEnds {
     /** Writes the peer's vectors, without the state of the gradient source. */
     void save(StateWriter out) {
         own.save(out);
-        vectors.forEach(out::vector);
+        vectors.forEach(out::state);
     }
 
     void load(StateReader in) throws DecodeException {
         own.load(in);
-        for (double[] vector : vectors) {
-            in.vector(vector);
+        for (StateVector vector : vectors) {
+            in.state(vector);
         }
     }
 
@@ -91,8 +93,17 @@ final class PeerSteps implements GossipMethod.PeerEnds {
 
     @Override
     public double[] vector(double[] start) {
-        double[] vector = start.clone();
+        return state(StateVector.of(start.clone())).doubles();
+    }
+
+    @Override
+    public StateVector state(StateVector vector) {
         vectors.add(vector);
         return vector;
+    }
+
+    @Override
+    public void beforeChange(StateVector model, Span span) {
+        gradients.beforeChange(0, model, span, null);
     }
 }

@@ -43,6 +43,10 @@ final class TickingEdge extends Edge {
     private long acknowledged;
     private long sent;
     private Message.Exchange opening;
+    private long openedNanos;
+
+    /** The least time before a whole state is resent. */
+    long openingTimeoutNanos;
 
     private TickingEdge(GossipMethod method, Plan plan, int peer, int neighbour) {
         super(method, plan, neighbour);
@@ -178,13 +182,15 @@ final class TickingEdge extends Edge {
      * The whole state, for a neighbour without a copy; otherwise null. A retry also sends the state of the edge's first tick, so that both
      * ends compute each flow from the same pair of versions.
      */
-    Message.Exchange opening(Outlet own, boolean isRetry) {
-        if ((isRetry ? acknowledged : sent) != NOTHING) {
+    Message.Exchange opening(Outlet own, boolean isRetry, long nanos) {
+        boolean mayBeInFlight = opening != null && nanos - openedNanos < openingTimeoutNanos;
+        if ((isRetry ? acknowledged : sent) != NOTHING || mayBeInFlight) {
             return null;
         }
         if (opening == null) {
             opening = new Message.Exchange(epoch, own.since(NOTHING), received, own.digest());
         }
+        openedNanos = nanos;
         sent = opening.offer().version();
         used = true;
         return opening;

@@ -304,6 +304,11 @@ public final class SlicedHubNode implements Node {
         out.send(host(slice).worker(), slices.addressed(slice, host(slice).term(), message));
     }
 
+    /** Whether a worker serves a slice now. */
+    public boolean isServer(int worker) {
+        return assigner.assignment().hosts().stream().anyMatch(host -> host.worker() == worker);
+    }
+
     private SliceMessage.Host host(int slice) {
         return assigner.assignment().hosts().get(slice);
     }

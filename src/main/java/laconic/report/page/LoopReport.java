@@ -108,7 +108,7 @@ final class LoopReport {
         return html.toString();
     }
 
-    /** False for gossip, and for the run of an earlier release. */
+    /** False for asynchronous gossip, and for the run of an earlier release. */
     boolean hasRounds() {
         return !Double.isNaN(workers.max(Field.ROUND));
     }
@@ -118,6 +118,10 @@ final class LoopReport {
                         coursePlot("Training loss", "training loss", each -> each.mean(Field.TRAIN_LOSS)),
                         coursePlot("Steps", "steps", each -> each.position(Field.STEP)),
                         coursePlot("Rounds", "rounds", each -> each.max(Field.ROUND)),
+                        coursePlot(
+                                "The peers' distance",
+                                "distance from the mean (% of its way)",
+                                each -> 100 * each.max(Field.PEER_DISTANCE_SHARE)),
                         coursePlot("Traffic", "sent by all workers (Mbit/s)", each -> each.sum(Field.SENT_MBIT_PER_S)))
                 .filter(plot -> hasRounds() && plot.curves().get(0).x().length > 0)
                 .toList();

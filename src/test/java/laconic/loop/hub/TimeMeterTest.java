@@ -146,7 +146,7 @@ class TimeMeterTest {
         answer(new TimeSpent(4, 2, 0, 1, Map.of(Figure.STEPS, 8.0, Figure.TURNS, 1.0)), TimeSpent.NONE);
         answer(new TimeSpent(4, 3, 0, 1, Map.of(Figure.STEPS, 12.0, Figure.TURNS, 0.5)), TimeSpent.NONE);
 
-        assertThat(lines().get(0).text()).endsWith(",13.333,0,0,,,\n");
+        assertThat(lines().get(0).text()).endsWith(",13.333,0,0,,,,\n");
     }
 
     @Test
@@ -190,7 +190,7 @@ class TimeMeterTest {
 
         assertThat(lines())
                 .extracting(LoopProgress.Line::text)
-                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0,,,0,0,,,\n");
+                .containsExactly("0,0,10,,,,2,,100,0.75,0.75,0.25,0,,4,0,0,,,0,0,,,,\n");
     }
 
     @Test

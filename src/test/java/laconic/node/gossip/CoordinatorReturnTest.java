@@ -60,6 +60,7 @@ class CoordinatorReturnTest {
     @Test
     void aPeerThatHasFinishedFirstIsNotMissing() {
         CoordinatorNode coordinator = begun();
+        reportPaused(coordinator, 0, 0, 1);
         coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), out);
         coordinator.onMessage(1, new Message.NodeFailure(Report.Outcome.STOPPED, "it was told to leave"), out);
         for (long tick = 10; tick <= 100; tick += 10) {
@@ -70,6 +71,18 @@ class CoordinatorReturnTest {
                 .filteredOn(Report.Finished.class::isInstance)
                 .flatMap(end -> ((Report.Finished) end).absent())
                 .containsExactly(new Report.Absent(1, 0));
+    }
+
+    @Test
+    void theLastModelsCountAlthoughTheyArriveAfterThePeersHaveLeft() {
+        CoordinatorNode coordinator = begun();
+        for (int peer = 0; peer < N; peer++) {
+            coordinator.onMessage(peer, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), out);
+        }
+        reportPaused(coordinator, 7, 0, 1, 2);
+
+        assertThat(out.reports).last().isInstanceOf(Report.Finished.class);
+        assertThat(coordinator.model()).containsExactly(1, 7);
     }
 
     private List<Long> granted() {

@@ -1,0 +1,33 @@
+package laconic.loop.choice;
+
+import java.math.BigInteger;
+import java.util.OptionalDouble;
+
+/**
+ * Choco-SGD in place of a server.
+ *
+ * @param consensusStep empty until the graph is known
+ * @param period the ticks after which a graph that changes repeats; else 1
+ */
+public record GossipRule(OptionalDouble consensusStep, int period) implements RoundRule {
+
+    @Override
+    public String method(String up, String down) {
+        return "method { type = choco-sgd, order = compress-first"
+                + (consensusStep.isPresent() ? ", consensus-step = " + consensusStep.getAsDouble() : "")
+                + "\n         gossip " + up + " }\nmembership.divided = continue\n";
+    }
+
+    @Override
+    public String explained(boolean ownPace) {
+        return "Choco-SGD and a consensus step of " + consensusStep.orElseThrow();
+    }
+
+    /** With a common factor, a fragment would never cross some of the edges. */
+    @Override
+    public int fragments(int wanted) {
+        return BigInteger.valueOf(wanted).gcd(BigInteger.valueOf(period)).equals(BigInteger.ONE)
+                ? wanted
+                : fragments(wanted + 1);
+    }
+}

@@ -1,0 +1,301 @@
+package laconic.node.gossip;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import laconic.coding.DecodeException;
+import laconic.coding.SavedState;
+import laconic.coding.StateReader;
+import laconic.coding.StateWriter;
+import laconic.math.Vectors;
+import laconic.method.GossipMethod;
+import laconic.node.Column;
+import laconic.node.Epoch;
+import laconic.node.Hub;
+import laconic.node.Message;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.node.Schedule;
+import laconic.node.Timer;
+import laconic.topology.Mixing;
+
+/**
+ * Coordinates {@link LoopPeerNode}s. It grants one tick at a time, because the scripts' meetings need all peers in one round. The scripts
+ * train on meanwhile. No model reaches this node before the end.
+ *
+ * <p>An absent peer is admitted when it has prepared its return. If no peer is live, those with the newest models go on from their tick.
+ */
+public final class LoopCoordinatorNode extends Coordinator {
+
+    private static final Timer RETRY = new Timer(Timer.Cause.RETRY, 0);
+    private static final Timer PREPARED = new Timer(Timer.Cause.FUTURE_DONE, 0);
+    private static final Timer FETCHED = new Timer(Timer.Cause.FUTURE_DONE, 1);
+
+    private final FinalMean model;
+    private final BitSet paused = new BitSet();
+    private final Map<Integer, double[]> sketches = new TreeMap<>();
+
+    /** By absent peer, the result of {@link PeerCalls#prepareReturn}. */
+    private final Map<Integer, PeerReply<Long>> returns = new TreeMap<>();
+
+    /** Whether {@link #returns} were requested while a peer was live. */
+    private boolean haveReturnsSource;
+
+    private PeerCalls calls;
+    private Spread spread = Spread.NONE;
+    private long granted;
+    private boolean isRestored;
+
+    /** @param mixing the mixing weights of the whole graph */
+    public LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing) {
+        this(plan, schedule, method, mixing, new FinalMean(method.stream().width()));
+    }
+
+    private LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, FinalMean model) {
+        super(plan, schedule, method, mixing, new double[plan.n()][0], model);
+        this.model = model;
+        paused.set(0, plan.n());
+    }
+
+    /** Call it before the first event. */
+    public void connect(PeerCalls toPeers) {
+        calls = toPeers;
+    }
+
+    @Override
+    public Spread spread() {
+        return spread;
+    }
+
+    @Override
+    public SavedState save() {
+        StateWriter out = new StateWriter().count(granted);
+        epoch.save(out);
+        save(out);
+        return out.saved();
+    }
+
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        hub.checkpointer().ifStrict(granted, this::save, out);
+        return false;
+    }
+
+    @Override
+    public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
+        StateReader in = new StateReader(snapshot);
+        granted = in.count();
+        epoch = Epoch.load(in, plan.n());
+        load(in, granted);
+        in.end();
+        isRestored = true;
+        if (hub.checkpointer().losesRounds()) {
+            epoch = epoch.withFirstProcesses();
+        } else { // Only the peers know how far they have got.
+            lost.set(0, plan.n());
+        }
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        out.wakeAfter(plan.retryNanos(), RETRY);
+        if (live().isEmpty()) {
+            followAbsent(out);
+        } else if (isRestored) {
+            nextTick(out);
+        } else {
+            hub.checkpointer().ifStrict(granted, this::save, out);
+            evaluate(out);
+        }
+    }
+
+    /** The live peers have paused. Grants the next tick, unless an evaluation or the end is due. */
+    private void evaluate(Outbox out) {
+        last = model.isRequested() ? last : present();
+        Row row = counts(last, out).set(Column.CONSENSUS_DISTANCE, spread.distance());
+        if (hub.continues(granted, row, evaluators(), out)) {
+            if (last.cardinality() == plan.n()) { // An absent peer's state cannot be saved.
+                hub.checkpointer().ifDue(granted, this::save, out);
+            }
+            admit(preparedFrom(0), out);
+            nextTick(out);
+        } else if (!hub.finished() && !hub.isEvaluating()) {
+            model.fetch(last.stream().mapToObj(calls::model).toList(), () -> out.wakeAfter(0, FETCHED));
+        }
+    }
+
+    private void nextTick(Outbox out) {
+        granted++;
+        paused.clear();
+        sketches.clear();
+        grant(out);
+    }
+
+    private void grant(Outbox out) {
+        Message.Grant grant = new Message.Grant(granted, epoch, (BitSet) lost.clone());
+        live().stream().filter(i -> !paused.get(i)).forEach(i -> out.send(i, grant));
+    }
+
+    /** Begins a new epoch, if peers return or were lost. */
+    private void admit(BitSet returning, Outbox out) {
+        if (returning.isEmpty() && lost.isEmpty()) {
+            return;
+        }
+        BitSet members = live();
+        members.or(returning);
+        long[] processes = IntStream.range(0, plan.n())
+                .mapToLong(i -> members.get(i) ? newest[i] : Epoch.NONE)
+                .toArray();
+        if (!lost.isEmpty() && mixing.parts(members).size() > 1) {
+            String text = "The lost peers have divided the graph. The parts " + mixing.parts(members)
+                    + " train without each other until a peer between them returns.";
+            out.report(new Report.Script(plan.hub(), granted, new RunEvent.Warning(text)));
+        }
+        returns.keySet().removeIf(returning::get);
+        beginEpoch(granted, processes, returning, out);
+        hub.checkpointer().ifStrict(granted, this::save, out);
+    }
+
+    /** The absent peers that are ready, with a model of this tick or a later one. */
+    private BitSet preparedFrom(long tick) {
+        BitSet prepared = new BitSet();
+        returns.forEach((peer, held) -> prepared.set(peer, held.value() != null && held.value() >= tick));
+        return prepared;
+    }
+
+    /** Asks the absent peers to prepare their return. */
+    private void followAbsent(Outbox out) {
+        BitSet live = live();
+        returns.keySet().removeIf(peer -> !reachable.get(peer) || haveReturnsSource == live.isEmpty());
+        haveReturnsSource = !live.isEmpty();
+        int source = live.isEmpty() ? PeerCalls.NO_SOURCE : live.nextSetBit(0);
+        reachable.stream()
+                .filter(peer -> !live.get(peer) && !returns.containsKey(peer))
+                .forEach(peer -> {
+                    returns.put(peer, calls.prepareReturn(peer, epoch.number(), granted, source));
+                    returns.get(peer).whenDone(() -> out.wakeAfter(0, PREPARED));
+                });
+        if (live.isEmpty() && !reachable.isEmpty() && preparedFrom(0).equals(reachable)) {
+            goOnWithNewest(out);
+        }
+    }
+
+    /** Peers that were stopped together are at most one tick apart. */
+    private void goOnWithNewest(Outbox out) {
+        granted = returns.values().stream().mapToLong(PeerReply::value).max().orElseThrow();
+        hub.abandon();
+        admit(preparedFrom(granted - 1), out);
+        nextTick(out);
+        followAbsent(out);
+    }
+
+    @Override
+    void onPeerJoined(int peer, long process, Outbox out) {
+        if (process > newest[peer]) {
+            returns.remove(peer);
+        }
+        super.onPeerJoined(peer, process, out);
+    }
+
+    @Override
+    void onPeerMessage(int from, Message message, Outbox out) {
+        if (message instanceof Message.PeerStatus status) {
+            onStatus(from, status, out);
+        } else if (!Hub.isAnswer(message)) {
+            throw new IllegalStateException("a coordinator does not expect " + message);
+        } else if (hub.onAnswer(from, message, evaluators(), out)) {
+            hub.checkpointer().ifStrict(granted, this::save, out);
+            evaluate(out);
+        }
+    }
+
+    private void onStatus(int peer, Message.PeerStatus status, Outbox out) {
+        if (status.tick() == granted && !paused.get(peer) && live().get(peer)) {
+            statuses[peer] = PeerCounts.of(status).status(granted, mean, status.wireBytes());
+            sketches.put(peer, status.model());
+            paused.set(peer);
+            closeIfComplete(out);
+        }
+    }
+
+    private void closeIfComplete(Outbox out) {
+        BitSet live = live();
+        if (hub.isEvaluating() || live.isEmpty() || !live.stream().allMatch(paused::get)) {
+            return;
+        }
+        if (granted % Sketch.EVERY == 0) {
+            List<Consumer<double[]>> all = sketches.values().stream()
+                    .<Consumer<double[]>>map(each -> sum -> Vectors.add(each, sum))
+                    .toList();
+            spread = Spread.of(all, new double[Sketch.BUCKETS]);
+        }
+        out.report(new Report.RoundClosed(granted - 1, plan.n(), live.stream().toArray(), 0, 0, gossipBits()));
+        evaluate(out);
+    }
+
+    @Override
+    void onMembershipChange(Outbox out) {
+        if (model.isRequested()) {
+            hub.onPeers(evaluators(), out);
+            return;
+        }
+        if (live().isEmpty()) {
+            hub.abandon();
+        }
+        hub.onPeers(live(), out);
+        followAbsent(out);
+        grant(out);
+        closeIfComplete(out);
+    }
+
+    /** After a criterion has ended the run, a peer that is not live can still evaluate the mean. */
+    @Override
+    BitSet evaluators() {
+        BitSet usual = super.evaluators();
+        return usual.isEmpty() && model.isCommon() ? reachable : usual;
+    }
+
+    /** The peers have left in place of taking the granted tick. */
+    @Override
+    void end(Outbox out) {
+        if (!model.isRequested()) {
+            granted--;
+            evaluate(out);
+        }
+    }
+
+    @Override
+    long round() {
+        return granted;
+    }
+
+    @Override
+    void retry(Timer timer, Outbox out) {
+        if (timer.equals(FETCHED)) {
+            onFetched(out);
+        } else if (!model.isRequested()) {
+            if (timer.equals(RETRY)) {
+                returns.values().removeIf(held -> held.isDone() && held.value() == null);
+                grant(out);
+                out.wakeAfter(plan.retryNanos(), RETRY);
+            }
+            followAbsent(out);
+        }
+    }
+
+    private void onFetched(Outbox out) {
+        Spread exact = model.average();
+        if (exact == null) {
+            hub.finish(Report.Outcome.FAILED, "all peers were lost before their final models had arrived", out);
+        } else {
+            spread = exact;
+            evaluate(out);
+        }
+    }
+}

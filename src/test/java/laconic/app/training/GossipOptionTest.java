@@ -1,0 +1,76 @@
+package laconic.app.training;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalDouble;
+import laconic.experiment.Experiment;
+import laconic.experiment.LocalConfig;
+import laconic.loop.choice.AutomaticChoice;
+import laconic.loop.choice.GossipRule;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+
+/** Tests the experiment that {@code --gossip} stands for. */
+class GossipOptionTest {
+
+    @TempDir
+    Path directory;
+
+    private String script;
+
+    @BeforeEach
+    void writeScript() throws IOException {
+        script = Files.createFile(directory.resolve("train.py")).toString();
+    }
+
+    private Experiment read(String topology, String... overrides) {
+        return CommandLine.populateCommand(new GossipOption(), "--gossip", topology)
+                .applyTo(ExperimentOptions.of(script, List.of(overrides)))
+                .readForCluster();
+    }
+
+    private Experiment parse(String text, String... overrides) {
+        return Experiment.parse(text, "stored", directory, List.of(overrides));
+    }
+
+    @Test
+    void aStoredRunKeepsItsGraphAndItsConsensusStep() {
+        Experiment stored = parse(read("star", "method.consensus-step=0.3").text());
+
+        assertThat(stored.isAutomatic()).isTrue();
+        assertThat(stored.topology().name()).isEqualTo("star");
+        assertThat(LocalConfig.rounds(stored).rule()).isEqualTo(new GossipRule(OptionalDouble.of(0.3), 1));
+    }
+
+    @Test
+    void theChosenKeysFixTheSettings() {
+        String keys = "workers = 4, problem { type = process, script = train.py }\n"
+                + new AutomaticChoice(2, 8, 1).keys(new GossipRule(OptionalDouble.of(0.6), 1));
+
+        assertThat(parse(keys).gossipsInFragments()).isTrue();
+        assertThatThrownBy(() -> parse(keys, "method.momentum=0.9")).hasMessageContaining("for gossip in fragments");
+    }
+
+    @Test
+    void eachFragmentMeetsEachGraphOfASequence() {
+        var rule =
+                LocalConfig.rounds(read("one-peer-exponential", "workers=64")).rule();
+
+        assertThat(List.of(1, 2, 7, 8)).map(rule::fragments).containsExactly(1, 5, 7, 11);
+    }
+
+    @Test
+    void mistakesAreNamed() {
+        assertThatThrownBy(() -> read("rnig")).hasMessageContaining("one of ring, chain");
+        assertThatThrownBy(() -> read("ring", "method.type=sgd")).hasMessageContaining("contradicts --set method.type");
+        script = null;
+        assertThatThrownBy(() -> read("ring")).hasMessageContaining("needs a Python script");
+    }
+}
