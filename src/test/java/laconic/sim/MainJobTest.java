@@ -1,5 +1,6 @@
 package laconic.sim;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,5 +46,10 @@ class MainJobTest {
             MainJob job = new MainJob(seed, hasOwnData, seed % 4 > 0).withGossip();
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
+    }
+
+    @Test
+    void aPeerThatReturnsAtTheVeryEndDoesNotReplaceTheOthersModels() {
+        assertThat(new MainJob(601).withGossip().violation()).isNull();
     }
 }

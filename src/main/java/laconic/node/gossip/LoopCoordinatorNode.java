@@ -37,6 +37,8 @@ public final class LoopCoordinatorNode extends Coordinator {
     private static final Timer PREPARED = new Timer(Timer.Cause.FUTURE_DONE, 0);
     private static final Timer FETCHED = new Timer(Timer.Cause.FUTURE_DONE, 1);
 
+    private static final int LAST_TICKS = 16;
+
     private final FinalMean model;
     private final BitSet paused = new BitSet();
     private final Map<Integer, double[]> sketches = new TreeMap<>();
@@ -266,8 +268,14 @@ public final class LoopCoordinatorNode extends Coordinator {
     void end(Outbox out) {
         if (!model.isRequested()) {
             granted--;
+            evaluators().stream().filter(peer -> endsWithRun(statuses[peer].tick(), granted)).forEach(last::set);
             evaluate(out);
         }
+    }
+
+    /** Whether a peer that has left at a tick counts at the end. A peer that returns just too late outlasts the others by a few ticks. */
+    static boolean endsWithRun(long tick, long lastTick) {
+        return lastTick - tick <= LAST_TICKS;
     }
 
     @Override

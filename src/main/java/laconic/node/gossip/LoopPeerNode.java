@@ -80,6 +80,13 @@ public final class LoopPeerNode extends PeerNode {
         return isPaused() && tick == rounds ? liveModel() : null;
     }
 
+    /** The script saves its last state under the run's last round. */
+    @Override
+    public boolean keepModel(long rounds, Outbox out) {
+        tick = LoopCoordinatorNode.endsWithRun(tick, rounds) ? rounds : tick;
+        return super.keepModel(rounds, out);
+    }
+
     /**
      * Gets ready for the next epoch.
      *
