@@ -84,6 +84,9 @@ final class RunCommand extends Subcommand {
         }
         experiment = participation.applyTo(gossip.applyTo(experiment));
         experiment = faults.addTo(experiment, () -> experiment.read().workers());
+        if (faults.isGiven()) { // With fixed settings nobody would take over a lost worker's batches.
+            experiment.chooseAutomatic();
+        }
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.readForActors();
         if (!arguments.isEmpty()) {

@@ -64,6 +64,7 @@ class Rounds:
         """None unless the model has the residual, and this process began with the run."""
         self._request: Request = {}
         self._has_common = False  # whether `take_common` came after the last step
+        self._has_met = False
         self._logged: Numbers = {}
         self._reported_at = time.monotonic()
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
@@ -164,6 +165,9 @@ class Rounds:
 
     def take_common(self) -> None:
         """Gives the script the common parameters. Call it only when `owed` is 0."""
+        if self._request.get("gossip") and not self._has_met:
+            self._connection.tell({"remark": "The peers meet, but in gossip each keeps its own parameters until the training ends."})
+        self._has_met = True
         if self._exchange.merges and not self._connection.ended:
             self._exchange.restart(keep_residual=self._request["residual"])
         self._has_common = True

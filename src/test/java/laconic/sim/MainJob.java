@@ -544,7 +544,10 @@ final class MainJob {
             require(
                     stepsWith(mean, steps, share -> Math.abs(n * share - 1) < 1e-4) == steps,
                     "the mean does not have each step once");
-            require(told(RunEvent.Trouble.class).stream().allMatch(each -> each.text().contains("do not agree")), "without a failure: " + told(RunEvent.Trouble.class));
+            require(
+                    told(RunEvent.Trouble.class).stream()
+                            .allMatch(each -> each.text().contains("do not agree")),
+                    "without a failure: " + told(RunEvent.Trouble.class));
         }
         long missing = stepsWith(mean, steps, share -> n * share < 0.1);
         require(missing <= UNSPREAD_MAX * n || sites != null, missing + " steps are missing");

@@ -34,7 +34,7 @@ final class JoinPlace {
             paramLabel = "PORT",
             description =
                     "With --invite: this machine's port, if a router maps PORT to another. With a token: opens a port, so that this"
-                            + " machine serves a part of the model.")
+                            + " machine serves a part of the model, or gossips directly.")
     Integer listen;
 
     @Option(

@@ -46,9 +46,15 @@ record Takeover(KeptRun run) {
 
     /** The run's experiment, with this command's quorum, senders, script and arguments. */
     private Experiment adaptedTo(Experiment typed) {
+        Experiment begun =
+                Experiment.parse(run.record().experiment(), run.folder().toString(), Path.of(""), List.of());
         List<String> overrides = new ArrayList<>();
         overrides.add("workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"));
-        if (!typed.gossips()) { // Gossip has no quorum.
+        if (typed.gossips() && !begun.gossips()) {
+            throw new BadInputException(
+                    "the run has begun with a server, so it cannot continue with gossip; leave --gossip out");
+        }
+        if (!begun.gossips()) { // Gossip has no quorum.
             var rules = typed.participation();
             String lost = rules.lost().name().toLowerCase(Locale.ROOT).replace('_', '-');
             overrides.add("participation.quorum=" + Decimal.exact(rules.quorum()));

@@ -117,6 +117,13 @@ public final class ExperimentOptions {
         }
     }
 
+    /** For a run on this machine: gives a script the automatic settings, unless an override decides on its rounds. */
+    public void chooseAutomatic() {
+        if (leavesSettingsOpen()) {
+            overrides.add("local.steps=auto");
+        }
+    }
+
     /** Reads and checks the experiment. The overrides in {@code more} are applied last. */
     public Experiment read(String... more) {
         return read(false, more);

@@ -17,6 +17,10 @@ public final class FaultsOption {
                     "Injects the faults in this file's section faults. With a token, only the first machine needs this option.")
     private Path file;
 
+    public boolean isGiven() {
+        return file != null;
+    }
+
     /** Puts the file's faults before the other overrides, so that {@code --set} can change one of them. */
     public ExperimentOptions addTo(ExperimentOptions experiment, IntSupplier workers) {
         if (file == null) {

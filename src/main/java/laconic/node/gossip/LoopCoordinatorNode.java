@@ -268,7 +268,9 @@ public final class LoopCoordinatorNode extends Coordinator {
     void end(Outbox out) {
         if (!model.isRequested()) {
             granted--;
-            evaluators().stream().filter(peer -> endsWithRun(statuses[peer].tick(), granted)).forEach(last::set);
+            evaluators().stream()
+                    .filter(peer -> endsWithRun(statuses[peer].tick(), granted))
+                    .forEach(last::set);
             evaluate(out);
         }
     }

@@ -164,7 +164,7 @@ public final class RunReport {
             double apart = Math.sqrt(run.last(Column.CONSENSUS_DISTANCE));
             double gap = run.number(MeanModel.FIELD);
             own = (Double.isNaN(gap) ? "" : Tables.tile("Gap of their own models", "≤ " + NumberText.number(gap, 2)))
-                    + Tables.tile("Their distance from the mean", NumberText.number(apart, 2));
+                    + Tables.tile("Distance of the peers from their mean", NumberText.number(apart, 2));
         }
         return (run.hasScript() ? "" : Tables.tile("Final gap" + of, NumberText.number(run.last(Column.GAP), 4)))
                 + own
