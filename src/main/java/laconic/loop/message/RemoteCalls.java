@@ -51,6 +51,9 @@ public final class RemoteCalls {
     /** The most bytes of a piece. */
     public static final int PIECE = 1 << 20;
 
+    /** A small model has smaller pieces. Its link may be too slow to carry a whole {@link #PIECE} before the time-out. */
+    private static final int MODEL_PIECES = 16;
+
     private static final byte[] NO_BYTES = {};
     private static final int PIECE_RETRIES = 8;
     private static final long TIMEOUT_NANOS = 120_000_000_000L;
@@ -170,7 +173,10 @@ public final class RemoteCalls {
 
     /** A vector of this length, whose spans are encoded on demand. */
     public static Bulk vector(int length, int bytesEach, Function<Span, byte[]> encoded) {
-        int some = PIECE / bytesEach;
+        return inPieces(length, PIECE / bytesEach, encoded);
+    }
+
+    private static Bulk inPieces(int length, int some, Function<Span, byte[]> encoded) {
         IntFunction<Span> span = k -> new Span(k * some, (int) Math.min(length, (k + 1L) * some));
         return new Bulk(0, onDemand((length - 1) / some + 1, k -> encoded.apply(span.apply(k))));
     }
@@ -178,7 +184,8 @@ public final class RemoteCalls {
     /** The model of a round, as little-endian numbers. */
     public static Bulk model(long round, Ranges model, boolean isFloat64) {
         int size = isFloat64 ? Double.BYTES : Float.BYTES;
-        Bulk numbers = vector(model.length(), size, span -> {
+        int each = Math.max(FIRST_PIECE / size, Math.min(PIECE / size, model.length() / MODEL_PIECES));
+        Bulk numbers = inPieces(model.length(), each, span -> {
             ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
             DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
             model.each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)
