@@ -7,6 +7,7 @@ import java.util.List;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
+import laconic.lab.bench.FragmentBench;
 import laconic.lab.bench.KernelBench;
 import laconic.lab.bench.LargeBench;
 import laconic.lab.bench.PeersBench;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class BenchCommand extends Subcommand {
 
     private static final List<String> NAMES =
-            List.of("kernels", "wire", "rounds", "process", "large", "peers", "split");
+            List.of("kernels", "wire", "rounds", "process", "large", "peers", "split", "fragment");
     private static final int DIMENSION = 1_000_000;
 
     @Parameters(
@@ -31,7 +32,7 @@ final class BenchCommand extends Subcommand {
             paramLabel = "NAME|D",
             description =
                     "kernels, wire, rounds, process (needs python3 with NumPy), large (rounds with large vectors, "
-                            + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce) or split (the split rule beside PyTorch's products); by default "
+                            + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce), split (the split rule beside PyTorch's products) or fragment (each pass of a training loop's exchange); by default "
                             + "the first three. Numbers are dimensions, except for rounds and split.")
     private List<String> arguments = new ArrayList<>();
 
@@ -76,6 +77,11 @@ final class BenchCommand extends Subcommand {
                 case "large" -> LargeBench.run(Main.class, d, json, System.out);
                 case "peers" -> PeersBench.run(Main.class, dimensions, json, System.out);
                 case "split" -> SplitBench.run(json, System.out);
+                case "fragment" -> {
+                    for (int each : dimensions.isEmpty() ? List.of(FragmentBench.DIMENSION) : dimensions) {
+                        new FragmentBench(json, System.out).run(each);
+                    }
+                }
                 case "process" -> ProcessBench.run(d, json, System.out);
                 default -> new RoundsBench(data, seconds).run(json, out);
             }

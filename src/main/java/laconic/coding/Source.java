@@ -1,6 +1,7 @@
 package laconic.coding;
 
 import laconic.math.Float32Summary;
+import laconic.math.FloatSignKernels;
 import laconic.math.Kernels;
 
 /** Reads from received bytes the numbers that {@link Sink} writes, and refuses every read beyond the end. */
@@ -122,7 +123,7 @@ public final class Source {
     }
 
     /** Adds ± a step for each bit of a block's {@link #mask}. The cursor does not move. */
-    public void addSigns(Kernels kernels, int at, float step, float[] v, int to) {
+    public void addSigns(FloatSignKernels kernels, int at, float step, float[] v, int to) {
         kernels.addSigns(bytes, at, step, v, to);
     }
 

@@ -1,10 +1,14 @@
 package laconic.compress;
 
 import java.util.Arrays;
+import java.util.function.BiConsumer;
 import laconic.coding.Sink;
 import laconic.math.Draw;
-import laconic.math.Kernels;
+import laconic.math.FloatSignKernels;
+import laconic.math.FloatSource;
 import laconic.math.ParallelPasses;
+import laconic.math.SignKernels;
+import laconic.math.Span;
 
 /**
  * Sends each entry's sign, with one 16-bit scale for each block of 256 entries: the mean magnitude of those that are not zero. A zero
@@ -18,13 +22,16 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
     public static final int BITS_MAX = 8;
 
     /** The entries that share a scale. With 4096, plain SGD trains clearly worse. */
-    static final int BLOCK = Kernels.SIGNS;
+    static final int BLOCK = SignKernels.SIGNS;
 
     /** The bits of a message for each bit of an entry, with the scale's share. */
     public static final double OVERHEAD = 1 + (double) Short.SIZE / BLOCK;
 
     /** An outlier is so many times the mean magnitude. It then has more energy than all signs of its block, so {@link #alpha} still holds. */
     private static final double OUTLIER = 16;
+
+    /** Each thread's entries of a {@link FloatSource}. They stay in the processor's cache. */
+    private static final ThreadLocal<float[]> READ = ThreadLocal.withInitial(() -> new float[32 * BLOCK]);
 
     public BlockSigns(int bits) {
         this(bits, false);
@@ -48,33 +55,33 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
             @Override
             boolean write(double[] x, int offset, int m, Draw draw, Output out) {
                 out.tag(Kind.BLOCK_SIGNS);
-                return BlockSigns.this.write(x, offset, m, null, dimension, out);
+                return inPieces(
+                        m, dimension, out, (piece, part) -> piece.writeBlocks(x, offset + part.from(), part.length()));
+            }
+
+            @Override
+            boolean write(FloatSource x, Span span, Draw draw, Output out) {
+                out.tag(Kind.BLOCK_SIGNS);
+                return writeBody(x, span, dimension, out);
             }
         };
     }
 
     /**
-     * Writes the body of a {@link BlockSignsCode} for m entries. Returns false if they are zero.
+     * Writes the body of a {@link BlockSignsCode} for a span of x. Returns false if its entries are zero.
      *
-     * @param sent what the message already has of these entries, which is subtracted from them; null for nothing
-     * @param dimension of the encoder, which chooses the kernels
+     * @param length chooses the kernels, as in {@link FloatSignKernels#of}
      */
-    boolean write(double[] x, int offset, int m, Ranged sent, int dimension, Output out) {
+    boolean writeBody(FloatSource x, Span span, int length, Output out) {
+        return inPieces(span.length(), length, out, (piece, part) -> piece.writeBlocks(x, part.shifted(span.from())));
+    }
+
+    private boolean inPieces(int m, int length, Output out, BiConsumer<Piece, Span> writing) {
         Piece[] pieces = new Piece[(m - 1) / ParallelPasses.LENGTH + 1];
         ParallelPasses.each(m, (from, to) -> {
-            Piece piece = new Piece(Kernels.of(dimension), to - from, out);
+            Piece piece = new Piece(length, to - from, out);
             pieces[from / ParallelPasses.LENGTH] = piece;
-            if (sent == null) {
-                piece.writeBlocks(x, offset + from, to - from);
-                return;
-            }
-            double[] unsent = new double[4 * BLOCK];
-            for (int at = from; at < to; at += unsent.length) {
-                int count = Math.min(unsent.length, to - at);
-                System.arraycopy(x, offset + at, unsent, 0, count);
-                sent.addTo(unsent, 0, -1, at, at + count);
-                piece.writeBlocks(unsent, 0, count);
-            }
+            writing.accept(piece, new Span(from, to));
         });
         Piece[] written = Arrays.stream(pieces).filter(each -> each != null).toArray(Piece[]::new);
         out.sink.u8(bits);
@@ -87,12 +94,14 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
     /** Encodes consecutive blocks in one thread. */
     private final class Piece {
 
-        private final Kernels kernels;
+        private final SignKernels kernels;
+        private final FloatSignKernels floatKernels;
+        private final FloatSignKernels.Magnitudes magnitudes = new FloatSignKernels.Magnitudes();
         private final Output out;
         private final Sink sink = new Sink();
         private final double[] rest = new double[BLOCK];
         private final double[] largest = new double[BLOCK];
-        private final double[] sums = new double[2 * Kernels.LANES];
+        private final double[] sums = new double[2 * SignKernels.LANES];
         private final int[] below = new int[BlockSignsCode.WORDS];
         private final int[] zero = new int[BlockSignsCode.WORDS];
         private int nonZeros = BLOCK;
@@ -102,8 +111,9 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
 
         private boolean any;
 
-        Piece(Kernels kernels, int length, Output out) {
-            this.kernels = kernels;
+        Piece(int dimension, int length, Output out) {
+            kernels = SignKernels.of(dimension);
+            floatKernels = FloatSignKernels.of(dimension);
             this.out = out;
             sink.last((length / BLOCK + 1) * bits * (Short.BYTES + BLOCK / Byte.SIZE));
         }
@@ -112,6 +122,54 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
             for (int done = 0; done < count; done += BLOCK) {
                 write(x, from + done, Math.min(BLOCK, count - done));
             }
+        }
+
+        void writeBlocks(FloatSource source, Span span) {
+            float[] x = READ.get();
+            for (int from = span.from(); from < span.to(); from += x.length) {
+                int count = Math.min(x.length, span.to() - from);
+                source.read(from, count, x, 0);
+                Arrays.fill(x, count, count + BLOCK - 1 & -BLOCK, 0);
+                for (int at = 0; at < count; at += BLOCK) {
+                    write(x, at, Math.min(BLOCK, count - at));
+                }
+            }
+        }
+
+        /** As the method for float64. x has a whole block at {@code from}, zero beyond {@code count} entries, and is overwritten. */
+        private void write(float[] x, int from, int count) {
+            for (int bit = 0; bit < bits; bit++) {
+                double mean = findSigns(x, from);
+                if (sendsOutliers && magnitudes.largest > OUTLIER * mean) {
+                    float[] kept = new float[BLOCK];
+                    for (int j = 0; j < BLOCK; j++) {
+                        kept[j] = 2 * Math.abs(x[from + j]) >= magnitudes.largest ? x[from + j] : 0;
+                    }
+                    mean = findSigns(kept, 0);
+                }
+                float scale = (float) writePlane(mean, count);
+                if (scale == 0 || bit == bits - 1) {
+                    return;
+                }
+                for (int j = 0; j < count; j++) {
+                    if ((zero[j / Integer.SIZE] >>> j & 1) == 0) {
+                        x[from + j] -= Math.copySign(scale, x[from + j]);
+                    }
+                }
+            }
+        }
+
+        private double findSigns(float[] x, int from) {
+            floatKernels.signs(x, from, below, magnitudes);
+            if (magnitudes.hasZero || nonZeros < BLOCK) {
+                nonZeros = BLOCK;
+                for (int w = 0; w < zero.length; w++) {
+                    zero[w] = magnitudes.hasZero ? floatKernels.zeros(x, from + w * Integer.SIZE) : 0;
+                    below[w] |= zero[w];
+                    nonZeros -= Integer.bitCount(zero[w]);
+                }
+            }
+            return out.finite(magnitudes.sum / Math.max(1, nonZeros));
         }
 
         private void write(double[] x, int from, int count) {
@@ -138,6 +196,10 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
                 keepLargest(x, from);
                 mean = findSigns(largest, 0);
             }
+            return writePlane(mean, count);
+        }
+
+        private double writePlane(double mean, int count) {
             double scale = out.finite(BlockSignsCode.rounded(mean));
             BlockSignsCode.write(scale, count, below, nonZeros < count ? zero : null, sink);
             any |= scale > 0;

@@ -2,12 +2,15 @@ package laconic.compress;
 
 import static laconic.compress.BlockSigns.BLOCK;
 
+import java.util.Arrays;
 import laconic.coding.DecodeException;
 import laconic.coding.Sink;
 import laconic.coding.Source;
 import laconic.math.Draw;
-import laconic.math.Kernels;
+import laconic.math.FloatProductKernels;
+import laconic.math.FloatSignKernels;
 import laconic.math.ParallelPasses;
+import laconic.math.SignKernels;
 
 /**
  * The wire format of {@link BlockSigns}: the number of bits, and for each block that many planes. A plane is a bfloat16 scale and a mask of
@@ -21,6 +24,8 @@ final class BlockSignsCode implements Code {
 
     private static final int HAS_ZEROS = 0x8000;
     private static final int[] NO_ZEROS = new int[WORDS];
+
+    private static final ThreadLocal<float[]> TERMS = ThreadLocal.withInitial(() -> new float[BLOCK]);
 
     /** The nearest bfloat16 of a finite float32 ≥ 0. */
     static double rounded(double scale) {
@@ -132,27 +137,48 @@ final class BlockSignsCode implements Code {
         /** The sum of two float32 numbers has the same bits as their float64 sum, rounded. So one plane needs no float64. */
         @Override
         public void addTo(float[] v, int at, double rate, int from, int to) {
-            Kernels kernels = Kernels.of(m);
-            int done = from;
-            for (int b = -Math.floorDiv(-from, BLOCK); bits == 1 && Math.abs(rate) == 1 && b < to / BLOCK; b++) {
+            if (bits > 1 || Math.abs(rate) != 1) {
+                Ranged.super.addTo(v, at, rate, from, to);
+                return;
+            }
+            FloatSignKernels kernels = FloatSignKernels.of(m);
+            for (int b = from / BLOCK; (long) b * BLOCK < to; b++) {
                 int head = head(source, starts[b]);
-                if (head != 0 && head < HAS_ZEROS) {
-                    if (done < b * BLOCK) {
-                        Ranged.super.addTo(v, at + done - from, rate, done, b * BLOCK);
-                    }
-                    float step = (float) (rate * scale(head));
-                    source.addSigns(kernels, starts[b] + Short.BYTES, step, v, at + b * BLOCK - from);
-                    done = (b + 1) * BLOCK;
+                int first = b * BLOCK;
+                float step = (float) (rate * scale(head));
+                if (head != 0 && head < HAS_ZEROS && first >= from && to - first >= BLOCK) {
+                    source.addSigns(kernels, starts[b] + Short.BYTES, step, v, at + first - from);
+                } else if (head != 0) {
+                    int begin = Math.max(from - first, 0);
+                    addPart(b, step, begin, Math.min(to - first, BLOCK), v, at + first + begin - from);
                 }
             }
-            if (done < to) {
-                Ranged.super.addTo(v, at + done - from, rate, done, to);
+        }
+
+        /** Adds the entries from {@code begin} to {@code end} − 1 of a block, which may have zeros, or be short. */
+        private void addPart(int b, float step, int begin, int end, float[] v, int at) {
+            int count = Math.min(BLOCK, m - b * BLOCK);
+            int mask = starts[b] + Short.BYTES;
+            float[] terms = TERMS.get();
+            if (count == BLOCK) {
+                Arrays.fill(terms, 0);
+                source.addSigns(FloatSignKernels.of(m), mask, step, terms, 0);
+            } else {
+                for (int j = begin; j < end; j++) {
+                    terms[j] = (source.u8At(mask + j / Byte.SIZE) >> j % Byte.SIZE & 1) == 0 ? step : -step;
+                }
             }
+            for (int k = 0, zeros = mask + maskBytes(count); zeros + k < starts[b + 1]; k++) {
+                for (int left = source.u8At(zeros + k); left != 0; left &= left - 1) {
+                    terms[k * Byte.SIZE + Integer.numberOfTrailingZeros(left)] = -0f; // It changes no sum.
+                }
+            }
+            FloatProductKernels.of(m).add(1, terms, begin, end - begin, v, at);
         }
 
         @Override
         public void addTo(double[] v, int at, double rate, int from, int to) {
-            Kernels kernels = Kernels.of(m);
+            SignKernels kernels = SignKernels.of(m);
             int[] below = new int[WORDS];
             int[] zero = new int[WORDS];
             for (int b = from / BLOCK; (long) b * BLOCK < to; b++) {

@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import laconic.math.Draw;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
 
 /**
@@ -28,6 +29,11 @@ public interface Compressor {
         default Payload encode(Formula formula, double[] x, Draw draw) {
             formula.write(x);
             return encode(x, draw);
+        }
+
+        /** Compresses a float32 vector of this length. The payload may depend on the processor. */
+        default Payload encode(FloatSource x, int length, Draw draw) {
+            return encode(x.widened(0, length), draw);
         }
 
         /** Compresses x − y; neither is changed. */

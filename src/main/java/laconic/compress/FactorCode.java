@@ -15,7 +15,7 @@ final class FactorCode {
 
     private static final int LEVEL_MAX = 7;
 
-    private static final double SCALE_MAX = 0x1p127;
+    private static final double SCALE_MAX = 0x1p125;
 
     private FactorCode() {}
 
@@ -25,7 +25,7 @@ final class FactorCode {
     }
 
     /** Writes {@code count} numbers, and replaces them by what {@link #read} gives. Returns false if those are all zero. */
-    static boolean write(double[] x, int from, int count, Sink sink) {
+    static boolean write(float[] x, int from, int count, Sink sink) {
         boolean any = false;
         for (int at = from; at < from + count; at += BLOCK) {
             any |= writeBlock(x, at, Math.min(from + count, at + BLOCK), sink);
@@ -33,12 +33,12 @@ final class FactorCode {
         return any;
     }
 
-    private static boolean writeBlock(double[] x, int from, int to, Sink sink) {
-        long largest = 0;
+    private static boolean writeBlock(float[] x, int from, int to, Sink sink) {
+        int largest = 0;
         for (int j = from; j < to; j++) {
-            largest = Math.max(largest, Double.doubleToRawLongBits(x[j]) & Long.MAX_VALUE);
+            largest = Math.max(largest, Float.floatToRawIntBits(x[j]) & Integer.MAX_VALUE);
         }
-        double exact = Double.longBitsToDouble(largest) / LEVEL_MAX;
+        double exact = (double) Float.intBitsToFloat(largest) / LEVEL_MAX;
         if (!(exact <= SCALE_MAX)) {
             throw new NonFiniteException("a factor that is to travel is not finite in " + Wire.FLOAT32);
         }
@@ -52,7 +52,7 @@ final class FactorCode {
             for (int j = from; j < to; j++) {
                 int level = (int) Math.rint(x[j] * inverse);
                 sink.bits(level & 15, 4);
-                x[j] = level * scale;
+                x[j] = level * (float) scale;
             }
         }
         sink.align();
@@ -60,7 +60,7 @@ final class FactorCode {
     }
 
     /** Validates {@code count} numbers, which are not all zero, and reads them into zeros of x. With x null it only validates. */
-    static void read(Source source, double[] x, int from, int count) throws DecodeException {
+    static void read(Source source, float[] x, int from, int count) throws DecodeException {
         boolean any = false;
         for (int done = 0; done < count; done += BLOCK) {
             any |= readBlock(source, x, from + done, Math.min(BLOCK, count - done));
@@ -70,7 +70,7 @@ final class FactorCode {
         }
     }
 
-    private static boolean readBlock(Source source, double[] x, int from, int count) throws DecodeException {
+    private static boolean readBlock(Source source, float[] x, int from, int count) throws DecodeException {
         int head = source.u8() | source.u8() << Byte.SIZE;
         if (head == 0) {
             return false;
@@ -87,7 +87,7 @@ final class FactorCode {
             int level = source.u8At(at + (j >> 1)) << 28 - 4 * (j & 1) >> 28;
             largest = Math.max(largest, Math.abs(level));
             if (x != null) {
-                x[from + j] = level * scale;
+                x[from + j] = level * (float) scale;
             }
         }
         if (largest != LEVEL_MAX || count % 2 == 1 && source.u8At(at + count / 2) > 15) {

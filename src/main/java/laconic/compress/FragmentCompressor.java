@@ -4,6 +4,7 @@ import java.util.function.IntFunction;
 import java.util.function.LongFunction;
 import java.util.function.LongPredicate;
 import laconic.math.Draw;
+import laconic.math.FloatSource;
 import laconic.math.Span;
 
 /**
@@ -32,12 +33,26 @@ public record FragmentCompressor(
                 if (sent.isEmpty()) {
                     return Payload.nothing(dimension, draw);
                 }
+                return sent.length() == dimension
+                        ? ofRound(draw).encode(x, draw)
+                        : ofRound(draw).encode(x, sent, draw);
+            }
+
+            @Override
+            public Payload encode(FloatSource x, int length, Draw draw) {
+                Span sent = span.apply(draw.round());
+                return sent.isEmpty()
+                        ? Payload.nothing(dimension, draw)
+                        : ofRound(draw).encode(x, sent, draw);
+            }
+
+            private NodeEncoder ofRound(Draw draw) {
                 Compressor wanted = inner.apply(draw.round());
                 if (!wanted.equals(compressor)) {
                     compressor = wanted;
                     encoder = NodeEncoder.of(wanted, dimension, wire);
                 }
-                return sent.length() == dimension ? encoder.encode(x, draw) : encoder.encode(x, sent, draw);
+                return encoder;
             }
         };
     }

@@ -1,20 +1,21 @@
 package laconic.compress;
 
 import java.util.List;
-import laconic.math.RowKernels;
+import laconic.math.FloatProductKernels;
+import laconic.math.Rows;
 
 /**
  * The decoded part of low rank of a message: a product of two factors in each tile, and zero elsewhere.
  *
  * @param products ascending
  */
-record LowRankPart(List<Product> products, RowKernels kernels) implements Ranged {
+record LowRankPart(List<Product> products, FloatProductKernels kernels) implements Ranged {
 
     /**
      * @param left for each direction, a weight for each row
      * @param right for each direction, a number for each column
      */
-    record Product(Tiling.Matrix tile, int rank, double[] left, double[] right) {
+    record Product(Tiling.Matrix tile, int rank, float[] left, float[] right) {
 
         int end() {
             return tile.offset() + tile.rows() * tile.columns();
@@ -23,6 +24,15 @@ record LowRankPart(List<Product> products, RowKernels kernels) implements Ranged
 
     @Override
     public void addTo(double[] v, int at, double rate, int from, int to) {
+        float[] values = new float[to - from];
+        addTo(values, 0, 1, from, to);
+        for (int j = 0; j < values.length; j++) {
+            v[at + j] += rate * values[j];
+        }
+    }
+
+    @Override
+    public void addTo(float[] v, int at, double rate, int from, int to) {
         for (int p = firstEndingAfter(from);
                 p < products.size() && products.get(p).tile.offset() < to;
                 p++) {
@@ -32,20 +42,21 @@ record LowRankPart(List<Product> products, RowKernels kernels) implements Ranged
         }
     }
 
-    private void add(Product product, double[] v, int at, double rate, int from, int to) {
+    private void add(Product product, float[] v, int at, double rate, int from, int to) {
         Tiling.Matrix tile = product.tile;
-        double[] weights = new double[product.rank];
+        float[] weights = new float[product.rank];
         int row = (from - tile.offset()) / tile.columns();
         int column = (from - tile.offset()) % tile.columns();
         for (int done = 0; done < to - from; row++, column = 0) {
             int count = Math.min(tile.columns() - column, to - from - done);
             boolean any = false;
             for (int k = 0; k < product.rank; k++) {
-                weights[k] = rate * product.left[k * tile.rows() + row];
+                weights[k] = (float) rate * product.left[k * tile.rows() + row];
                 any |= weights[k] != 0;
             }
             if (any) {
-                kernels.add(product.right, column, tile.columns(), product.rank, weights, count, v, at + done);
+                kernels.addRows(
+                        weights, 0, new Rows(product.right, column, tile.columns(), product.rank, count), v, at + done);
             }
             done += count;
         }

@@ -4,14 +4,20 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.coding.Sink;
 import laconic.math.Draw;
-import laconic.math.RowKernels;
+import laconic.math.FloatProductKernels;
+import laconic.math.FloatSource;
+import laconic.math.ParallelPasses;
 import laconic.math.Span;
+import laconic.math.StateVector;
 
 /**
  * Sends a part of low rank of each matrix, and the {@link BlockSigns} of the rest. A few directions dominate the update of a worker with data
  * of its own, and signs alone carry these badly. A row or column of zeros stays zero. A message without a tile has only signs.
  */
 public record LowRankSigns(Tiling tiling, BlockSigns signs) implements Compressor.Contractive {
+
+    /** Each thread's copy of a message's entries, which are read several times. */
+    private static final ThreadLocal<float[]> ENTRIES = ThreadLocal.withInitial(() -> new float[0]);
 
     /** The rest is never longer than the vector. */
     @Override
@@ -24,31 +30,55 @@ public record LowRankSigns(Tiling tiling, BlockSigns signs) implements Compresso
         return new NodeEncoder(dimension, wire) {
             @Override
             boolean write(double[] x, int offset, int m, Draw draw, Output out) {
-                Sink tiles = new Sink();
-                List<LowRankPart.Product> products = factorise(x, Span.all(m).shifted(offset), draw, tiles);
-                if (products.isEmpty()) {
-                    return NodeEncoder.of(signs, dimension, wire).write(x, offset, m, draw, out);
-                }
-                out.tag(Kind.LOW_RANK_SIGNS);
-                out.sink.varint(products.size());
-                out.sink.append(tiles);
-                int end = out.sink.position();
-                if (!signs.write(x, offset, m, new LowRankPart(products, RowKernels.of(dimension)), dimension, out)) {
-                    out.sink.rewind(end);
-                    out.sink.u8(LowRankSignsCode.NO_SIGNS);
-                }
-                return true;
+                // The kernels for short vectors give the same bits on every processor.
+                return LowRankSigns.this.write(
+                        StateVector.of(x)::read, Span.all(m).shifted(offset), 0, draw, out);
+            }
+
+            @Override
+            boolean write(FloatSource x, Span span, Draw draw, Output out) {
+                return LowRankSigns.this.write(x, span, dimension, draw, out);
             }
         };
     }
 
+    /** @param length chooses the kernels that find the factors and the signs */
+    private boolean write(FloatSource source, Span sent, int length, Draw draw, Output out) {
+        if (ENTRIES.get().length < sent.length()) {
+            ENTRIES.set(new float[sent.length()]);
+        }
+        float[] x = ENTRIES.get();
+        ParallelPasses.each(sent.length(), (from, to) -> source.read(sent.from() + from, to - from, x, from));
+        Sink tiles = new Sink();
+        List<LowRankPart.Product> products = factorise(x, sent, FloatProductKernels.of(length), draw, tiles);
+        LowRankPart part = new LowRankPart(products, FloatProductKernels.of(sent.length()));
+        FloatSource rest = (from, count, into, at) -> {
+            System.arraycopy(x, from, into, at, count);
+            part.addTo(into, at, -1, from, from + count);
+        };
+        if (products.isEmpty()) {
+            out.tag(Kind.BLOCK_SIGNS);
+            return signs.writeBody(rest, Span.all(sent.length()), length, out);
+        }
+        out.tag(Kind.LOW_RANK_SIGNS);
+        out.sink.varint(products.size());
+        out.sink.append(tiles);
+        int end = out.sink.position();
+        if (!signs.writeBody(rest, Span.all(sent.length()), length, out)) {
+            out.sink.rewind(end);
+            out.sink.u8(LowRankSignsCode.NO_SIGNS);
+        }
+        return true;
+    }
+
     /** Writes the tiles whose product is not zero. All workers draw the same numbers, so that equal updates stay equal for the split rule. */
-    private List<LowRankPart.Product> factorise(double[] x, Span sent, Draw draw, Sink sink) {
+    private List<LowRankPart.Product> factorise(
+            float[] x, Span sent, FloatProductKernels kernels, Draw draw, Sink sink) {
         List<LowRankPart.Product> products = new ArrayList<>();
         int end = 0;
         for (Tiling.Tile tile : tiling.tiles(sent)) {
             Sink factors = new Sink();
-            LowRankPart.Product product = new Factoriser(x, sent.from(), tile).write(draw.common(), factors);
+            LowRankPart.Product product = new Factoriser(x, tile, kernels).write(draw.common(), factors);
             if (product.rank() > 0) {
                 LowRankSignsCode.writeHead(product, end, sink);
                 sink.append(factors);

@@ -5,9 +5,8 @@ import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.Sink;
 import laconic.math.Draw;
-import laconic.math.Kernels;
+import laconic.math.FloatProductKernels;
 import laconic.math.ParallelPasses;
-import laconic.math.RowKernels;
 import laconic.math.Span;
 
 /**
@@ -30,7 +29,7 @@ final class LowRankSignsCode implements Code {
     @Override
     public double read(Input in, int m, Draw draw, double[] v, int offset, double rate) throws DecodeException {
         int begin = in.source.position();
-        Ranged sum = new Sum(lowRank(in, m, v != null), signs(in, m), Kernels.of(m));
+        Ranged sum = new Sum(lowRank(in, m, v != null), signs(in, m));
         if (v != null) {
             ParallelPasses.inBlocks(Span.all(m), (from, to) -> sum.addTo(v, offset + from, rate, from, to));
         }
@@ -39,7 +38,7 @@ final class LowRankSignsCode implements Code {
 
     @Override
     public Ranged ranged(Input in, int m) throws DecodeException {
-        return new Sum(lowRank(in, m, true), signs(in, m), Kernels.of(m));
+        return new Sum(lowRank(in, m, true), signs(in, m));
     }
 
     /** Validates the tiles. The result has them only if {@code decodes} is set. */
@@ -51,8 +50,8 @@ final class LowRankSignsCode implements Code {
             int columns = in.count(1, m - offset);
             int rows = in.count(1, (m - offset) / columns);
             int rank = in.count(1, Math.min(Tiling.RANK_MAX, Math.min(rows, columns)));
-            double[] left = decodes ? new double[rank * rows] : null;
-            double[] right = decodes ? new double[rank * columns] : null;
+            float[] left = decodes ? new float[rank * rows] : null;
+            float[] right = decodes ? new float[rank * columns] : null;
             for (int k = 0; k < rank; k++) {
                 FactorCode.read(in.source, right, k * columns, columns);
                 FactorCode.read(in.source, left, k * rows, rows);
@@ -62,7 +61,7 @@ final class LowRankSignsCode implements Code {
             }
             end = offset + rows * columns;
         }
-        return new LowRankPart(products, RowKernels.of(m));
+        return new LowRankPart(products, FloatProductKernels.of(m));
     }
 
     private static Ranged signs(Input in, int m) throws DecodeException {
@@ -73,20 +72,12 @@ final class LowRankSignsCode implements Code {
         return Kind.BLOCK_SIGNS.node().ranged(in, m);
     }
 
-    private record Sum(LowRankPart lowRank, Ranged signs, Kernels kernels) implements Ranged {
+    private record Sum(LowRankPart lowRank, Ranged signs) implements Ranged {
 
-        private static final int BLOCK = 512;
-
-        /** The default would choose its kernels by the length of v, which is only a block of the model. */
         @Override
         public void addTo(float[] v, int at, double rate, int from, int to) {
-            double[] wide = new double[BLOCK];
-            for (int done = 0; done < to - from; done += BLOCK) {
-                int count = Math.min(BLOCK, to - from - done);
-                kernels.widen(v, at + done, count, wide, 0);
-                addTo(wide, 0, rate, from + done, from + done + count);
-                kernels.narrow(wide, 0, count, v, at + done);
-            }
+            lowRank.addTo(v, at, rate, from, to);
+            signs.addTo(v, at, rate, from, to);
         }
 
         @Override

@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import laconic.math.Draw;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
 import laconic.math.Span;
 
@@ -49,6 +50,11 @@ abstract class NodeEncoder implements Compressor.Encoder {
      */
     abstract boolean write(double[] x, int offset, int m, Draw draw, Output out);
 
+    /** The same for a span of a float32 vector. */
+    boolean write(FloatSource x, Span span, Draw draw, Output out) {
+        return write(x.widened(span.from(), span.length()), 0, span.length(), draw, out);
+    }
+
     /** Writes C(x) for a whole vector that the formula computes into x. Returns false if the result is zero. */
     boolean write(Formula formula, double[] x, Draw draw, Output out) {
         formula.write(x);
@@ -87,11 +93,23 @@ abstract class NodeEncoder implements Compressor.Encoder {
         return end(write(x, span.from(), span.length(), draw, out), draw);
     }
 
+    final Payload encode(FloatSource x, Span span, Draw draw) {
+        begin();
+        if (span.length() < dimension) {
+            FragmentCode.write(span, out);
+        }
+        return end(write(x, span, draw, out), draw);
+    }
+
     private void begin(double[] x) {
         if (x.length != dimension) {
             throw new IllegalArgumentException(
                     "a vector of " + x.length + " coordinates where " + dimension + " are due");
         }
+        begin();
+    }
+
+    private void begin() {
         out.sink.rewind(0);
         out.levels = new Levels();
     }

@@ -113,6 +113,22 @@ public final class Payload {
         return ranged != null;
     }
 
+    /** This payload if it {@link #hasParts}, and else a decoded copy that has. */
+    public Payload inParts() {
+        if (hasParts()) {
+            return this;
+        }
+        double[] whole = new double[dimension];
+        addTo(whole, 1);
+        Payload decoded = new Payload(bytes, dimension, draw, levels);
+        decoded.ranged = (v, at, rate, from, to) -> {
+            for (int j = 0; j < to - from; j++) {
+                v[at + j] += rate * whole[from + j];
+            }
+        };
+        return decoded;
+    }
+
     /**
      * Adds the coordinates {@code from} … {@code to} − 1 of a payload that {@link #hasParts} to v.
      *

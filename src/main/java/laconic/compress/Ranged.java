@@ -1,7 +1,7 @@
 package laconic.compress;
 
-import laconic.math.Span;
-import laconic.math.StateVector;
+import laconic.math.Formula;
+import laconic.math.Kernels;
 
 /** An encoded vector with random access: any range of its coordinates can be decoded and added to an array. */
 interface Ranged {
@@ -15,11 +15,14 @@ interface Ranged {
 
     /** The same, with each sum rounded to float32. */
     default void addTo(float[] v, int at, double rate, int from, int to) {
-        StateVector.of(v)
-                .change(
-                        new Span(at, at + to - from),
-                        (block, first, count, index) ->
-                                addTo(block, first, rate, from + index - at, from + index - at + count));
+        Kernels kernels = Kernels.of(Math.max(v.length, to)); // v may be only a block of a long vector.
+        double[] wide = new double[Math.min(Formula.PART, to - from)];
+        for (int done = 0; done < to - from; done += wide.length) {
+            int count = Math.min(wide.length, to - from - done);
+            kernels.widen(v, at + done, count, wide, 0);
+            addTo(wide, 0, rate, from + done, from + done + count);
+            kernels.narrow(wide, 0, count, v, at + done);
+        }
     }
 
     /** The sum of those entries' squares; NaN if only decoding them can tell. */

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import laconic.math.Draw;
 import laconic.math.Formula;
-import laconic.math.Kernels;
+import laconic.math.SignKernels;
 
 /**
  * Scaled sign compression: sends each entry's sign and one scale, (‖x‖₁ / d) sign(x), with sign(0) = 0. Source: Karimireddy et al. 2019.
@@ -39,7 +39,7 @@ public record ScaledSign() implements Compressor.Contractive {
         for (int from = 0; from < m; from += Formula.PART) {
             int count = Math.min(Formula.PART, m - from);
             formula.write(x, offset + from, offset + from + count);
-            Kernels.of(x.length).signs(x, offset, from / Integer.SIZE, count / Integer.SIZE, below, zero, lane);
+            SignKernels.of(x.length).signs(x, offset, from / Integer.SIZE, count / Integer.SIZE, below, zero, lane);
         }
         int fours = m & -4;
         for (int j = whole * Integer.SIZE; j < m; j++) {

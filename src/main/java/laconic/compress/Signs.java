@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.math.Kernels;
+import laconic.math.SignKernels;
 
 /**
  * A decoded sign-compressed vector: one scale, and bit masks of the negative and the zero entries.
@@ -18,7 +18,7 @@ record Signs(double scale, int[] below, int[] zero, int end) implements Ranged {
         int words = (to - first) / 32;
         int last = first + 32 * words;
         few(v, at - from, step, from, first);
-        Kernels.of(Math.max(v.length, below.length * 32))
+        SignKernels.of(Math.max(v.length, below.length * 32))
                 .addSigns(below, zero, first / 32, words, step, v, at - from + first);
         few(v, at - from, step, last, to);
     }

@@ -82,6 +82,16 @@ public final class Ranges {
         }
     }
 
+    /** Adds such coordinates of a packed vector to {@code into}. */
+    public void addTo(int from, int count, float[] into, int at) {
+        for (int k = rangeOf(from); bounds[k] < from + count; k++) {
+            int first = Math.max(from, bounds[k]);
+            int some = Math.min(from + count, bounds[k + 1]) - first;
+            FloatProductKernels.of(length())
+                    .add(1, ranges[k].floats(), first - bounds[k], some, into, at + first - from);
+        }
+    }
+
     /** The coordinates {@code from} … {@code to} − 1, rounded to float32. */
     public float[] floats(int from, int to) {
         float[] floats = new float[to - from];

@@ -89,7 +89,7 @@ public record SeededRandomness(long seed, int server) implements Randomness {
 
         @Override
         public int[] reaching(double[] x, int offset, int from, int to, double factor) {
-            return Kernels.WIDE.reaching(x, offset, from, to, factor, key);
+            return Kernels.wide().reaching(x, offset, from, to, factor, key);
         }
 
         /** Floyd's algorithm (Bentley, Floyd 1987): k draws, with a bit set so that it comes out ascending. */

@@ -181,11 +181,12 @@ public final class Selection {
         int[] counts = new int[pieces];
         ParallelPasses.each(m, (from, to) -> {
             int piece = from / ParallelPasses.LENGTH;
-            int count = collect(Kernels.WIDE, formula, x, offset, from, to, bound, positions[piece], magnitudes[piece]);
+            int count =
+                    collect(Kernels.wide(), formula, x, offset, from, to, bound, positions[piece], magnitudes[piece]);
             if (count < 0) {
                 int[] here = new int[to - from];
                 long[] key = new long[to - from];
-                count = Kernels.WIDE.collect(x, offset, from, to, bound, here, key, 0);
+                count = Kernels.wide().collect(x, offset, from, to, bound, here, key, 0);
                 positions[piece] = Arrays.copyOf(here, Math.min(2 * count, ParallelPasses.LENGTH));
                 magnitudes[piece] = Arrays.copyOf(key, positions[piece].length);
             }

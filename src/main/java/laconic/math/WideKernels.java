@@ -1,11 +1,9 @@
 package laconic.math;
 
 import java.util.Arrays;
-import java.util.stream.IntStream;
 import jdk.incubator.vector.ByteVector;
 import jdk.incubator.vector.DoubleVector;
 import jdk.incubator.vector.FloatVector;
-import jdk.incubator.vector.IntVector;
 import jdk.incubator.vector.LongVector;
 import jdk.incubator.vector.VectorMask;
 import jdk.incubator.vector.VectorOperators;
@@ -22,9 +20,9 @@ final class WideKernels implements Kernels {
      * Four lanes, also where the registers have eight. The signs need four. With two widths in one JVM, the compiler of JDK 17 allocates
      * the vectors of both, and the passes take up to ten times as long.
      */
-    private static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
+    static final VectorSpecies<Double> DOUBLES = DoubleVector.SPECIES_256;
 
-    private static final int N = DOUBLES.length();
+    static final int N = DOUBLES.length();
     /** Whether one instruction multiplies longs, as with AVX-512. Without it products are faster one by one. */
     private static final boolean MULTIPLIES = LongVector.SPECIES_PREFERRED.length() >= 8;
     /** The shape of a float32 vector with as many lanes as {@link #DOUBLES}. */
@@ -32,8 +30,10 @@ final class WideKernels implements Kernels {
 
     private static final VectorSpecies<Float> FLOATS = HALF.withLanes(float.class);
     private static final VectorSpecies<Byte> BYTES = HALF.withLanes(byte.class);
+    /** Only for storing. {@link WideFloatSignKernels} computes with wider vectors of integers, and a second width would slow both. */
     private static final VectorSpecies<Integer> INTS = HALF.withLanes(int.class);
-    private static final VectorSpecies<Long> LONGS = DOUBLES.vectorShape().withLanes(long.class);
+
+    static final VectorSpecies<Long> LONGS = DOUBLES.vectorShape().withLanes(long.class);
     /** 2^52. Doubles of this size are spaced by 1, so their low bits hold an integer. */
     private static final double ONES = 0x1p52;
 
@@ -41,7 +41,7 @@ final class WideKernels implements Kernels {
     private static final long ONE = 0x3FF0000000000000L;
 
     private static final long LAST_BITS = (1L << 52) - 1;
-    private static final int EXPONENT_UNIT = 1 << 23;
+    private static final long EXPONENT_UNIT = 1L << 52;
     private static final long GAMMA = SeededRandomness.GAMMA;
     /** The multiples 1γ, 2γ, … of the counter's increment. */
     private static final LongVector COUNTER =
@@ -51,38 +51,17 @@ final class WideKernels implements Kernels {
      * Adding a vector to this one changes no bit. JDK 17 may not know the class of a sum that a loop carries. A call on such a sum then makes
      * it allocate the sum in every iteration, so the sum is only an argument.
      */
-    private static final DoubleVector NOTHING = DoubleVector.broadcast(DOUBLES, -0.0);
+    static final DoubleVector NOTHING = DoubleVector.broadcast(DOUBLES, -0.0);
 
-    private static final LongVector NO_BITS = LongVector.zero(LONGS);
+    static final LongVector NO_BITS = LongVector.zero(LONGS);
 
-    private static final LongVector INDICES = LongVector.zero(LONGS).addIndex(1);
+    static final LongVector INDICES = LongVector.zero(LONGS).addIndex(1);
 
     /** How far each lane is from the last. */
-    private static final LongVector TO_LAST = LongVector.broadcast(LONGS, N - 1).sub(INDICES);
-
-    /** Four factors for each four bits of zeros and four of signs: 1, −1, or −0, which changes no sum. */
-    private static final double[] FACTORS = IntStream.range(0, 4 * 256)
-            .mapToDouble(i -> (i / 64 >> i % 4 & 1) == 1 ? -0.0 : (i / 4 >> i % 4 & 1) == 1 ? -1 : 1)
-            .toArray();
-
-    /** Those without zeros, in float32. */
-    private static final float[] NARROW_FACTORS = new float[4 * 16];
-
-    static {
-        for (int i = 0; i < NARROW_FACTORS.length; i++) {
-            NARROW_FACTORS[i] = (float) FACTORS[i];
-        }
-    }
+    static final LongVector TO_LAST = LongVector.broadcast(LONGS, N - 1).sub(INDICES);
 
     /** Room for a digest's unfinished hashes. It fits the first-level cache. */
     private static final ThreadLocal<long[]> HASHES = ThreadLocal.withInitial(() -> new long[512]);
-
-    private WideKernels() {}
-
-    /** These kernels if the processor has AVX2, else {@code plain}. Without AVX2 some took twenty times as long as plain loops. */
-    static Kernels orElse(Kernels plain) {
-        return LongVector.SPECIES_PREFERRED.length() < 4 ? plain : new WideKernels();
-    }
 
     @Override
     public long put(double factor, double[] x, int from, int count, byte[] bytes, int at) {
@@ -112,17 +91,18 @@ final class WideKernels implements Kernels {
     @Override
     public long scan(byte[] bytes, int at, int count) {
         int whole = count - count % N;
-        IntVector some = IntVector.zero(INTS);
-        IntVector carry = some;
+        LongVector some = LongVector.zero(LONGS);
+        LongVector carry = some;
         for (int j = 0; j < whole; j += N) {
-            IntVector magnitude = ByteVector.fromArray(BYTES, bytes, at + 4 * j)
-                    .reinterpretAsInts()
-                    .and(Integer.MAX_VALUE);
-            some = some.or(magnitude);
-            carry = carry.or(magnitude.add(EXPONENT_UNIT));
+            DoubleVector value = (DoubleVector) ByteVector.fromArray(BYTES, bytes, at + 4 * j)
+                    .reinterpretAsFloats()
+                    .convertShape(VectorOperators.F2D, DOUBLES, 0);
+            LongVector magnitude = value.abs().reinterpretAsLongs();
+            some = magnitude.or(some);
+            carry = magnitude.add(EXPONENT_UNIT).or(carry);
         }
-        long any = some.reduceLanes(VectorOperators.OR) == 0 ? 0 : SOME;
-        long notFinite = carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE;
+        long any = NO_BITS.or(some).reduceLanes(VectorOperators.OR) == 0 ? 0 : SOME;
+        long notFinite = NO_BITS.or(carry).reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE;
         return any + notFinite + PLAIN.scan(bytes, at + 4 * whole, count - whole);
     }
 
@@ -174,13 +154,14 @@ final class WideKernels implements Kernels {
     @Override
     public long widen(float[] x, int from, int count, double[] into, int to) {
         int whole = count - count % N;
-        IntVector carry = IntVector.zero(INTS);
+        LongVector carry = LongVector.zero(LONGS);
         for (int j = 0; j < whole; j += N) {
-            FloatVector value = FloatVector.fromArray(FLOATS, x, from + j);
-            carry = carry.or(value.reinterpretAsInts().and(Integer.MAX_VALUE).add(EXPONENT_UNIT));
-            ((DoubleVector) value.convertShape(VectorOperators.F2D, DOUBLES, 0)).intoArray(into, to + j);
+            DoubleVector value = (DoubleVector)
+                    FloatVector.fromArray(FLOATS, x, from + j).convertShape(VectorOperators.F2D, DOUBLES, 0);
+            carry = value.abs().reinterpretAsLongs().add(EXPONENT_UNIT).or(carry);
+            value.intoArray(into, to + j);
         }
-        return (carry.reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE)
+        return (NO_BITS.or(carry).reduceLanes(VectorOperators.OR) >= 0 ? 0 : NOT_FINITE)
                 | PLAIN.widen(x, from + whole, count - whole, into, to + whole);
     }
 
@@ -354,235 +335,5 @@ final class WideKernels implements Kernels {
             sum = sum.add(z.lanewise(VectorOperators.XOR, z.lanewise(VectorOperators.LSHR, 31)));
         }
         return sum.reduceLanes(VectorOperators.ADD);
-    }
-
-    @Override
-    public void addSigns(int[] below, int[] zero, int from, int count, long step, double[] v, int to) {
-        double size = Math.abs(Double.longBitsToDouble(step));
-        if (!Double.isFinite(size)) {
-            PLAIN.addSigns(below, zero, from, count, step, v, to);
-            return;
-        }
-        int flip = (int) (step >> 63);
-        for (int w = 0; w < count; w++) {
-            if (zero[from + w] == 0) {
-                addSigns(below[from + w], step, v, to + w * Integer.SIZE);
-            } else {
-                addSigns(below[from + w] ^ flip, zero[from + w], size, v, to + w * Integer.SIZE);
-            }
-        }
-    }
-
-    /** Without zeros, each bit is shifted into the sign of the step. That takes half the time of a look-up. */
-    private static void addSigns(int signs, long step, double[] v, int to) {
-        LongVector bits = LongVector.broadcast(LONGS, signs).lanewise(VectorOperators.LSHR, INDICES);
-        for (int b = 0; b < Integer.SIZE; b += 4) {
-            bits.lanewise(VectorOperators.LSHL, Long.SIZE - 1)
-                    .lanewise(VectorOperators.XOR, step)
-                    .reinterpretAsDoubles()
-                    .add(DoubleVector.fromArray(DOUBLES, v, to + b))
-                    .intoArray(v, to + b);
-            bits = bits.lanewise(VectorOperators.LSHR, 4);
-        }
-    }
-
-    private static void addSigns(int signs, int zeros, double size, double[] v, int to) {
-        for (int b = 0; b < Integer.SIZE; b += 4) {
-            DoubleVector.fromArray(DOUBLES, FACTORS, (zeros >>> b << 6 | (signs >>> b & 15) << 2) & 0x3FC)
-                    .mul(size)
-                    .add(DoubleVector.fromArray(DOUBLES, v, to + b))
-                    .intoArray(v, to + b);
-        }
-    }
-
-    @Override
-    public void addSigns(byte[] below, int at, float step, float[] v, int to) {
-        for (int k = 0; k < SIGNS / Byte.SIZE; k++) {
-            int signs = below[at + k];
-            int j = to + k * Byte.SIZE;
-            FloatVector.fromArray(FLOATS, NARROW_FACTORS, signs << 2 & 0x3C)
-                    .mul(step)
-                    .add(FloatVector.fromArray(FLOATS, v, j))
-                    .intoArray(v, j);
-            FloatVector.fromArray(FLOATS, NARROW_FACTORS, signs >> 2 & 0x3C)
-                    .mul(step)
-                    .add(FloatVector.fromArray(FLOATS, v, j + N))
-                    .intoArray(v, j + N);
-        }
-    }
-
-    /** The method of {@link PlainKernels#signs}, with one lane for each of the four sums. */
-    @Override
-    public void signs(double[] x, int from, int first, int count, int[] below, int[] zero, double[] sums) {
-        DoubleVector sum = DoubleVector.fromArray(DOUBLES, sums, 0);
-        for (int w = first; w < first + count; w++) {
-            LongVector signs = LongVector.zero(LONGS);
-            LongVector less = signs;
-            for (int b = 0; b < Integer.SIZE; b += 4) {
-                DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + w * Integer.SIZE + b);
-                LongVector bits = value.reinterpretAsLongs();
-                sum = sum.add(value.abs());
-                signs = signs.lanewise(VectorOperators.LSHR, 4).or(bits.and(Long.MIN_VALUE));
-                less = less.lanewise(VectorOperators.LSHR, 4).or(bits.sub(1).and(Long.MIN_VALUE));
-            }
-            long both = signs.or(less.lanewise(VectorOperators.LSHR, Integer.SIZE))
-                    .lanewise(VectorOperators.LSHR, TO_LAST)
-                    .reduceLanes(VectorOperators.OR);
-            below[w] = (int) (both | both >>> Integer.SIZE);
-            zero[w] = (int) (both ^ both >>> Integer.SIZE);
-        }
-        sum.intoArray(sums, 0);
-    }
-
-    @Override
-    public boolean signsWithoutZeros(double[] x, int from, int[] below, double[] sums) {
-        DoubleVector sum = DoubleVector.fromArray(DOUBLES, sums, 0);
-        DoubleVector squares = sum;
-        LongVector less = sum.reinterpretAsLongs();
-        for (int w = 0; w < SIGNS / Long.SIZE; w++) {
-            LongVector signs = LongVector.zero(LONGS);
-            for (int b = 0; b < Long.SIZE; b += N) {
-                DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + w * Long.SIZE + b);
-                DoubleVector magnitude = value.abs();
-                sum = magnitude.add(sum);
-                squares = value.mul(value).add(squares);
-                signs = signs.lanewise(VectorOperators.LSHR, N)
-                        .or(value.reinterpretAsLongs().and(Long.MIN_VALUE));
-                less = magnitude.reinterpretAsLongs().sub(1).or(less);
-            }
-            long words = signs.lanewise(VectorOperators.LSHR, TO_LAST).reduceLanes(VectorOperators.OR);
-            below[2 * w] = (int) words;
-            below[2 * w + 1] = (int) (words >>> Integer.SIZE);
-        }
-        NOTHING.add(sum).intoArray(sums, 0);
-        NOTHING.add(squares).intoArray(sums, LANES);
-        return NO_BITS.or(less).reduceLanes(VectorOperators.OR) >= 0;
-    }
-
-    @Override
-    public void project(double[] matrix, int at, int stride, double[] x, int from, int count, double[] sums, int to) {
-        int whole = count - count % N;
-        DoubleVector s0 = DoubleVector.fromArray(DOUBLES, sums, to);
-        DoubleVector s1 = DoubleVector.fromArray(DOUBLES, sums, to + N);
-        DoubleVector s2 = DoubleVector.fromArray(DOUBLES, sums, to + 2 * N);
-        DoubleVector s3 = DoubleVector.fromArray(DOUBLES, sums, to + 3 * N);
-        DoubleVector s4 = DoubleVector.fromArray(DOUBLES, sums, to + 4 * N);
-        for (int j = 0; j < whole; j += N) {
-            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
-            s0 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j)).add(s0);
-            s1 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j))
-                    .add(s1);
-            s2 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j))
-                    .add(s2);
-            s3 = value.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j))
-                    .add(s3);
-            s4 = value.mul(value).add(s4);
-        }
-        NOTHING.add(s0).intoArray(sums, to);
-        NOTHING.add(s1).intoArray(sums, to + N);
-        NOTHING.add(s2).intoArray(sums, to + 2 * N);
-        NOTHING.add(s3).intoArray(sums, to + 3 * N);
-        NOTHING.add(s4).intoArray(sums, to + 4 * N);
-        if (whole < count) {
-            PLAIN.project(matrix, at + whole, stride, x, from + whole, count - whole, sums, to);
-        }
-    }
-
-    @Override
-    public void combine(
-            double[] matrix, int at, int stride, double[] weights, int first, int gap, int count, double[] v, int to) {
-        int whole = count - count % N;
-        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[first]);
-        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[first + gap]);
-        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[first + 2 * gap]);
-        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[first + 3 * gap]);
-        DoubleVector w4 = DoubleVector.broadcast(DOUBLES, weights[first + 4 * gap]);
-        DoubleVector w5 = DoubleVector.broadcast(DOUBLES, weights[first + 5 * gap]);
-        DoubleVector w6 = DoubleVector.broadcast(DOUBLES, weights[first + 6 * gap]);
-        DoubleVector w7 = DoubleVector.broadcast(DOUBLES, weights[first + 7 * gap]);
-        for (int j = 0; j < whole; j += N) {
-            DoubleVector low = w0.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j))
-                    .add(w1.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j)))
-                    .add(w2.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j)))
-                    .add(w3.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j)));
-            DoubleVector high = w4.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 4 * stride + j))
-                    .add(w5.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 5 * stride + j)))
-                    .add(w6.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 6 * stride + j)))
-                    .add(w7.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 7 * stride + j)));
-            DoubleVector.fromArray(DOUBLES, v, to + j).add(low).add(high).intoArray(v, to + j);
-        }
-        if (whole < count) {
-            PLAIN.combine(matrix, at + whole, stride, weights, first, gap, count - whole, v, to + whole);
-        }
-    }
-
-    @Override
-    public void addUnlessZero(
-            double[] matrix,
-            int at,
-            int stride,
-            double[] weights,
-            int first,
-            double rate,
-            double[] x,
-            int from,
-            int count,
-            double[] v,
-            int to) {
-        int whole = count - count % N;
-        DoubleVector w0 = DoubleVector.broadcast(DOUBLES, weights[first]);
-        DoubleVector w1 = DoubleVector.broadcast(DOUBLES, weights[first + 1]);
-        DoubleVector w2 = DoubleVector.broadcast(DOUBLES, weights[first + 2]);
-        DoubleVector w3 = DoubleVector.broadcast(DOUBLES, weights[first + 3]);
-        DoubleVector w4 = DoubleVector.broadcast(DOUBLES, weights[first + 4]);
-        DoubleVector w5 = DoubleVector.broadcast(DOUBLES, weights[first + 5]);
-        DoubleVector w6 = DoubleVector.broadcast(DOUBLES, weights[first + 6]);
-        DoubleVector w7 = DoubleVector.broadcast(DOUBLES, weights[first + 7]);
-        for (int j = 0; j < whole; j += N) {
-            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, from + j);
-            DoubleVector sum = value.mul(rate)
-                    .add(w0.mul(DoubleVector.fromArray(DOUBLES, matrix, at + j))
-                            .add(w1.mul(DoubleVector.fromArray(DOUBLES, matrix, at + stride + j))))
-                    .add(w2.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 2 * stride + j))
-                            .add(w3.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 3 * stride + j))))
-                    .add(w4.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 4 * stride + j))
-                            .add(w5.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 5 * stride + j))))
-                    .add(w6.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 6 * stride + j))
-                            .add(w7.mul(DoubleVector.fromArray(DOUBLES, matrix, at + 7 * stride + j))));
-            DoubleVector before = DoubleVector.fromArray(DOUBLES, v, to + j);
-            before.add(sum).blend(before, value.eq(0)).intoArray(v, to + j);
-        }
-        if (whole < count) {
-            PLAIN.addUnlessZero(
-                    matrix, at + whole, stride, weights, first, rate, x, from + whole, count - whole, v, to + whole);
-        }
-    }
-
-    @Override
-    public double drainSquares(double[] x, int from, int count, double[] v) {
-        int whole = count - count % LANES;
-        double[] sums = new double[LANES];
-        DoubleVector zero = DoubleVector.fromArray(DOUBLES, sums, 0);
-        DoubleVector sum = zero;
-        for (int j = from; j < from + whole; j += N) {
-            DoubleVector value = DoubleVector.fromArray(DOUBLES, x, j);
-            sum = value.mul(value).add(sum);
-            DoubleVector.fromArray(DOUBLES, v, j).add(value).intoArray(v, j);
-            zero.intoArray(x, j);
-        }
-        NOTHING.add(sum).intoArray(sums, 0);
-        return sums[0] + sums[1] + sums[2] + sums[3] + PLAIN.drainSquares(x, from + whole, count - whole, v);
-    }
-
-    @Override
-    public boolean exceeds(double[] x, int from, int count, double bound) {
-        DoubleVector bounds = DoubleVector.broadcast(DOUBLES, bound);
-        LongVector signs = bounds.abs().reinterpretAsLongs();
-        for (int j = from; j < from + count; j += N) {
-            signs = bounds.sub(DoubleVector.fromArray(DOUBLES, x, j).abs())
-                    .reinterpretAsLongs()
-                    .or(signs);
-        }
-        return NO_BITS.or(signs).reduceLanes(VectorOperators.OR) < 0;
     }
 }

@@ -1,5 +1,6 @@
 package laconic.method;
 
+import laconic.math.FloatSource;
 import laconic.method.split.SplitRule;
 import laconic.replica.Stream;
 
@@ -11,6 +12,15 @@ public interface Aggregation {
 
         /** The result may be added only once, because that updates the rule's state. */
         Estimate of(long round, Responders responders);
+
+        /**
+         * Adds the combined messages to v in float32. Returns false, and does nothing, if the rule computes only in float64.
+         *
+         * @param moved the model minus its start
+         */
+        default boolean addTo(Responders responders, float[] v, FloatSource moved) {
+            return false;
+        }
     }
 
     /** As {@link Messages#mean}. */
@@ -48,8 +58,19 @@ public interface Aggregation {
         return (ends, up) -> {
             Messages messages = new Messages(ends, up);
             double[] sketches = rule.sketchLength() == 0 ? new double[0] : ends.zeros(rule.sketchLength());
-            return (t, responders) ->
-                    (v, rate) -> rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, rate);
+            return new Combiner() {
+                @Override
+                public Estimate of(long round, Responders responders) {
+                    return (v, rate) ->
+                            rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, rate);
+                }
+
+                @Override
+                public boolean addTo(Responders responders, float[] v, FloatSource moved) {
+                    rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, moved);
+                    return true;
+                }
+            };
         };
     }
 }

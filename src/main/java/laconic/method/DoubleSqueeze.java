@@ -1,7 +1,6 @@
 package laconic.method;
 
 import laconic.compress.Compressor;
-import laconic.compress.FragmentCompressor;
 import laconic.compress.Payload;
 import laconic.math.Formula;
 import laconic.math.ParallelPasses;
@@ -82,7 +81,7 @@ public record DoubleSqueeze(
                 optimiser, downlink.inFloat32(leavesResidual()), uplink, residual, aggregation, packsResidual);
     }
 
-    /** A copy whose server rounds its residual to float32 after each round. It must have fragments, and no momentum. */
+    /** A copy that has the server's residual and all messages in float32, where the last bits depend on the processor. It must have fragments, no momentum, and a model that starts at zero. */
     public DoubleSqueeze withPackedResidual() {
         return new DoubleSqueeze(optimiser, downlink, uplink, residual, aggregation, true);
     }
@@ -94,6 +93,11 @@ public record DoubleSqueeze(
 
     @Override
     public WorkerHalf worker(int worker, WorkerEnds ends) {
+        if (leavesResidual() && packsResidual) {
+            Reader model = ends.down(downlink);
+            Writer messages = ends.up(uplink);
+            return (t, oracle) -> messages.write(t, oracle.gradientAt(model.state()));
+        }
         if (leavesResidual()) {
             return Messages.worker(ends, downlink, uplink);
         }
@@ -128,28 +132,20 @@ public record DoubleSqueeze(
         });
     }
 
-    /** Widens only the coordinates that a round touches. */
     private ServerHalf.Closing packedStep(ServerEnds ends, Writer answers) {
         StateVector stored = ends.packedZeros(downlink.width());
         Aggregation.Combiner combined = aggregation.at(ends, uplink);
         Messages messages = new Messages(ends, uplink);
-        double[] wide = ends.scratch("residual", downlink.width());
         return (t, responders) -> {
-            Span answered = ((FragmentCompressor) downlink.compressor()).span().apply(t);
-            Span span = messages.of(responders).stream().map(Payload::span).reduce(answered, Span::hull);
-            ParallelPasses.inBlocks(span, (from, to) -> stored.read(from, to - from, wide, from));
-            combined.of(t, responders).addTo(wide, 1);
-            Payload answer = answers.write(t, wide);
-            boolean byParts = answer.hasParts();
-            if (!byParts) {
-                answer.addTo(wide, -1);
+            if (!combined.addTo(responders, stored.floats(), answers.state()::read)) {
+                double[] wide = ends.scratch("residual", downlink.width());
+                Span span = messages.of(responders).stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
+                ParallelPasses.inBlocks(span, (from, to) -> stored.read(from, to - from, wide, from));
+                combined.of(t, responders).addTo(wide, 1);
+                ParallelPasses.inBlocks(span, (from, to) -> stored.write(from, to - from, wide, from));
             }
-            ParallelPasses.inBlocks(span, (from, to) -> {
-                if (byParts) {
-                    answer.addTo(wide, from, -1, from, to);
-                }
-                stored.write(from, to - from, wide, from);
-            });
+            Payload answer = answers.write(t, stored::read).inParts();
+            ParallelPasses.inBlocks(answer.span(), (from, to) -> answer.addTo(stored.floats(), from, -1, from, to));
         };
     }
 }

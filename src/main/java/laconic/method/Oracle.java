@@ -1,5 +1,7 @@
 package laconic.method;
 
+import java.util.List;
+import laconic.math.FloatSource;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
 
@@ -15,9 +17,38 @@ public interface Oracle {
 
     /** A finite gradient that is read range by range. It stays valid until its step is settled. */
     @FunctionalInterface
-    interface Gradient {
+    interface Gradient extends FloatSource {
         /** Fills {@code into} with the coordinates from {@code from} on. */
         void read(int from, double[] into);
+
+        @Override
+        default void read(int from, int count, float[] into, int at) {
+            double[] wide = new double[count];
+            read(from, wide);
+            StateVector.of(wide).read(0, count, into, at);
+        }
+
+        /** A view of the coordinates from {@code offset} on. */
+        default Gradient from(int offset) {
+            return of(
+                    (from, into) -> read(offset + from, into),
+                    (from, count, into, at) -> read(offset + from, count, into, at));
+        }
+
+        /** A gradient that has a faster way to its values in float32. */
+        static Gradient of(Gradient wide, FloatSource narrow) {
+            return new Gradient() {
+                @Override
+                public void read(int from, double[] into) {
+                    wide.read(from, into);
+                }
+
+                @Override
+                public void read(int from, int count, float[] into, int at) {
+                    narrow.read(from, count, into, at);
+                }
+            };
+        }
 
         static Gradient of(double[] whole) {
             return (from, into) -> System.arraycopy(whole, from, into, 0, into.length);
@@ -39,6 +70,11 @@ public interface Oracle {
     /** The gradient at a replica's state. An oracle for large models does not copy a packed state. */
     default void gradientAt(StateVector x, double[] into) {
         gradient(x.doubles(), into);
+    }
+
+    /** The same as a view, of which a compressor reads only what it sends. */
+    default Gradient gradientAt(StateVector x) {
+        return gradient(Ranges.of(List.of(x)));
     }
 
     /** The gradient at a point in ranges. The point must stay unchanged until the step is settled. */

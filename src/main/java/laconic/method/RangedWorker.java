@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.compress.Payload;
 import laconic.math.Draw;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
 import laconic.math.Purpose;
 import laconic.math.Ranges;
@@ -38,7 +39,12 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
     private interface RangeOracle extends Oracle {
 
         @Override
-        void gradientAt(StateVector x, double[] into);
+        Gradient gradientAt(StateVector x);
+
+        @Override
+        default void gradientAt(StateVector x, double[] into) {
+            gradientAt(x).read(0, into);
+        }
 
         @Override
         default void gradient(double[] x, int h, double[] into) {
@@ -99,7 +105,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
 
         void addPoint(List<StateVector> point) {
             try {
-                half.step(round, (RangeOracle) (x, into) -> {
+                half.step(round, (RangeOracle) x -> {
                     point.add(x);
                     throw Asked.SIGNAL;
                 });
@@ -109,7 +115,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         }
 
         void step() {
-            half.step(round, (RangeOracle) (x, into) -> gradient.read(offset, into));
+            half.step(round, (RangeOracle) x -> gradient.from(offset));
             uplinks.forEach(uplink -> uplink.pendingPayload().shrink());
             newest = this;
         }
@@ -193,6 +199,11 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
             }
             delta.write(into);
             return proposal.pendingPayload();
+        }
+
+        @Override
+        public Payload write(long t, FloatSource delta) {
+            return repeating ? proposal.pendingPayload() : proposal.write(t, delta);
         }
 
         @Override

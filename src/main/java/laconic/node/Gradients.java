@@ -70,6 +70,11 @@ public interface Gradients extends NodeFuture {
      */
     default void beforeChange(int offset, StateVector x, Span span, Payload counted) {}
 
+    /** The same before x += rate · increment. */
+    default void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+        beforeChange(offset, x, increment.span(), null);
+    }
+
     /**
      * For a worker that returns while the others train: begins the slow work before the next gradient, unless that has begun.
      *

@@ -1,6 +1,5 @@
 package laconic.node;
 
-import java.util.List;
 import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -47,7 +46,7 @@ public final class StepGradients {
         @Override
         public void gradientAt(StateVector x, double[] into) {
             if (x.isPacked()) {
-                gradient(Ranges.of(List.of(x))).read(0, into);
+                gradientAt(x).read(0, into);
             } else {
                 gradient(x.doubles(), into);
             }
@@ -156,6 +155,10 @@ public final class StepGradients {
 
     public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         source.beforeChange(offset, x, span, counted);
+    }
+
+    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+        source.beforeAdding(offset, x, increment, rate);
     }
 
     /** Resets the source to its initial state, as in a new process. */

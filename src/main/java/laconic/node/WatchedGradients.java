@@ -52,6 +52,11 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
+    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+        source.beforeAdding(offset, x, increment, rate);
+    }
+
+    @Override
     public boolean prepareReturn(long round) {
         return source.prepareReturn(round);
     }

@@ -74,11 +74,19 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     @Override
     Oracle.Gradient accept(Answer<Result> answer, boolean whole) {
         evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
-        return answer.result().copy != null ? answer.result().copy : (first, into) -> read(answer, first, into);
+        if (answer.result().copy != null) {
+            return answer.result().copy;
+        }
+        return Oracle.Gradient.of(
+                (first, into) -> read(answer, first, into),
+                (first, count, into, at) -> check(answer, vector.displacement(answer.x(), first, count, into, at)));
     }
 
     private void read(Answer<Result> answer, int first, double[] into) {
-        int coordinate = vector.displacement(answer.x(), first, into);
+        check(answer, vector.displacement(answer.x(), first, into));
+    }
+
+    private void check(Answer<Result> answer, int coordinate) {
         if (coordinate >= 0) {
             throw notFinite(answer, coordinate);
         }
@@ -121,6 +129,11 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     @Override
     public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
         vector.beforeChange(offset, x, span, counted);
+    }
+
+    @Override
+    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+        vector.beforeAdding(offset, x, increment, rate);
     }
 
     @Override

@@ -15,6 +15,7 @@ import laconic.coding.StateWriter;
 import laconic.compress.Fragments;
 import laconic.compress.Payload;
 import laconic.loop.choice.LocalStepPlan;
+import laconic.math.FloatProductKernels;
 import laconic.math.Kernels;
 import laconic.math.Ranges;
 import laconic.math.Span;
@@ -22,6 +23,7 @@ import laconic.math.StateVector;
 import laconic.node.DeclinedException;
 import laconic.process.vector.Numbers;
 import laconic.process.vector.Parameters;
+import laconic.process.vector.PayloadSum;
 import laconic.process.vector.Precision;
 import laconic.process.vector.ScratchBlock;
 import laconic.process.vector.Window;
@@ -41,7 +43,7 @@ import laconic.process.vector.Window;
  *
  * The loop owns the vector while a request is pending. Otherwise this JVM owns it, one thread at a time.
  */
-final class LoopVector {
+public final class LoopVector {
 
     /** The length of the pieces in a checkpoint. */
     private static final int CHECKPOINT_PIECE = 1 << 20;
@@ -63,6 +65,9 @@ final class LoopVector {
     /** The held spans by their first coordinates. They do not overlap. */
     private final TreeMap<Integer, Held> held = new TreeMap<>();
 
+    /** With the automatic settings these take the place of {@link #held}, while only messages change the model. The keys are the ranges' offsets. */
+    private final TreeMap<Integer, PayloadSum> sums = new TreeMap<>();
+
     private List<Span> reported = List.of();
     private Window window;
 
@@ -72,7 +77,7 @@ final class LoopVector {
     private CompletableFuture<?> pendingRequest = CompletableFuture.completedFuture(null);
 
     /** @param besideProcess the only folder that an attached process is known to share; null for a child process */
-    LoopVector(int dimension, Precision precision, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
+    public LoopVector(int dimension, Precision precision, LocalStepPlan plan, Fragments fragments, Path besideProcess) {
         this.precision = precision;
         this.dimension = dimension;
         this.plan = plan;
@@ -128,7 +133,7 @@ final class LoopVector {
     }
 
     /** Records that the request from {@link #prepare} was sent. */
-    void onRequestSent(CompletableFuture<?> answer) {
+    public void onRequestSent(CompletableFuture<?> answer) {
         pendingRequest = answer;
         valid = plan.merges();
     }
@@ -137,13 +142,18 @@ final class LoopVector {
     void invalidate() {
         valid = false;
         held.clear();
+        sums.clear();
     }
 
     /** Writes the change that the loop must add, and returns the fields of a round's request. x is the round's model, and z is x − x⁰. */
-    Map<String, Object> prepare(long round, Parameters x, Ranges z) {
+    public Map<String, Object> prepare(long round, Parameters x, Ranges z) {
         boolean merges = valid && !pendingRequest.isCompletedExceptionally();
         List<Span> changed = new ArrayList<>();
         if (merges && plan.residualInModel()) {
+            for (PayloadSum sum : sums.values()) {
+                inWindow(sum.span(), writing(sum.values()));
+                changed.add(sum.span());
+            }
             held.values().forEach(each -> changed.add(writeChange(each, Parameters.of(z))));
         } else if (merges) {
             changed.add(writeChange(new Held(Span.all(dimension), null), x));
@@ -159,6 +169,13 @@ final class LoopVector {
                 Map.entry("changed", toMerge),
                 Map.entry("report", described(reported)),
                 Map.entry("fragments", plan.residualInModel() ? fragments.period(round) : 1));
+    }
+
+    private Pass writing(Parameters values) {
+        return (block, from, count, numbers, at) -> {
+            precision.read(values, from, block, count);
+            precision.put(numbers, at, block, count);
+        };
     }
 
     /** Replaces the held values by those of {@code next}, minus the held ones. */
@@ -194,17 +211,12 @@ final class LoopVector {
      *
      * @return the first coordinate that is not finite; −1 for none
      */
-    int displacement(Parameters x, int offset, double[] into) {
+    public int displacement(Parameters x, int offset, double[] into) {
         for (Span each : reported) {
             Span span = each.and(new Span(offset, offset + into.length));
             AtomicBoolean finite = new AtomicBoolean(true);
             inWindow(span, (block, from, count, memory, at) -> {
-                if (plan.merges()) {
-                    precision.read(x, from, block, count);
-                    precision.subtract(memory, at, block, count);
-                } else {
-                    precision.get(memory, at, block, count);
-                }
+                readDisplacement(x, block, from, count, memory, at);
                 if (!precision.widen(kernels, block, count, into, from - offset)) {
                     finite.set(false);
                 }
@@ -218,9 +230,44 @@ final class LoopVector {
         return -1;
     }
 
+    /** The same in float32, for a loop that merges. {@code length} reported coordinates go to {@code into} from {@code to} on. Several threads may read at once. */
+    public int displacement(Parameters x, int first, int length, float[] into, int to) {
+        FloatProductKernels floats = FloatProductKernels.of(dimension);
+        inWindow(Span.all(length).shifted(first), (block, from, count, memory, at) -> {
+            if (precision == Precision.FLOAT32) {
+                x.read(from, count, into, to + from - first);
+                precision.get(memory, at, block, count);
+                floats.add(-1, block.narrow, 0, count, into, to + from - first);
+            } else {
+                readDisplacement(x, block, from, count, memory, at);
+                kernels.narrow(block.wide, 0, count, into, to + from - first);
+            }
+        });
+        boolean isFinite = Float.isFinite(floats.energy(into, to, length));
+        for (int j = 0; !isFinite && j < length; j++) {
+            if (!Float.isFinite(into[to + j])) {
+                return first + j;
+            }
+        }
+        return -1;
+    }
+
+    private void readDisplacement(Parameters x, ScratchBlock block, int from, int count, Numbers memory, int at) {
+        if (plan.merges()) {
+            precision.read(x, from, block, count);
+            precision.subtract(memory, at, block, count);
+        } else {
+            precision.get(memory, at, block, count);
+        }
+    }
+
     /** As {@link laconic.node.Gradients#beforeChange}. Without fragments whole ranges are held, as the checkpoint's format needs it. */
-    void beforeChange(int offset, StateVector z, Span span, Payload counted) {
+    public void beforeChange(int offset, StateVector z, Span span, Payload counted) {
         Span wanted = (plan.fragments() == 0 ? Span.all(z.length()) : span).shifted(offset);
+        if (wanted.isEmpty() || counted != null && !sums.containsKey(offset) && addsToSum(offset, z, counted, 1)) {
+            return;
+        }
+        holdSums();
         for (int from = wanted.from(); valid && from < wanted.to(); ) {
             Map.Entry<Integer, Held> before = held.floorEntry(from);
             if (before != null && before.getValue().span.to() > from) {
@@ -228,21 +275,42 @@ final class LoopVector {
             } else {
                 Integer next = held.higherKey(from);
                 Span gap = new Span(from, next == null ? wanted.to() : Math.min(next, wanted.to()));
-                hold(gap, offset, z, counted);
+                hold(gap, difference(offset, z, counted));
                 from = gap.to();
             }
         }
     }
 
-    private void hold(Span span, int offset, StateVector z, Payload counted) {
-        Numbers detached = pendingRequest.isDone() ? null : Numbers.zeros(span.length(), precision);
-        held.put(span.from(), new Held(span, detached));
+    /** As {@link laconic.node.Gradients#beforeAdding}. */
+    public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
+        if (increment.span().isEmpty() || !addsToSum(offset, z, increment, rate)) {
+            beforeChange(offset, z, increment.span(), null);
+        }
+    }
+
+    /** A sum has other last bits than a difference of models, and a run with fixed settings must keep those. */
+    private boolean addsToSum(int offset, StateVector z, Payload payload, double rate) {
+        boolean isAutomatic = plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0;
+        boolean adds = isAutomatic && valid && held.isEmpty() && z.isPacked() && precision == Precision.FLOAT32;
+        if (adds) {
+            sums.computeIfAbsent(offset, absent -> new PayloadSum(offset, z)).add(payload, rate);
+        }
+        return adds;
+    }
+
+    private void holdSums() {
+        sums.values().forEach(sum -> hold(sum.span(), writing(sum.modelWithout())));
+        sums.clear();
+    }
+
+    /** The pass that writes z − c. */
+    private Pass difference(int offset, StateVector z, Payload counted) {
         boolean byParts = counted != null && counted.hasParts();
         StateVector rest = counted == null || byParts ? z : StateVector.of(z.copy());
         if (rest != z) {
             counted.addTo(rest.doubles(), -1);
         }
-        Pass pass = (block, from, count, numbers, at) -> {
+        return (block, from, count, numbers, at) -> {
             int first = from - offset;
             if (byParts && z.isPacked() && precision == Precision.FLOAT32) {
                 z.read(first, count, block.narrow, 0);
@@ -256,6 +324,11 @@ final class LoopVector {
             }
             precision.put(numbers, at, block, count);
         };
+    }
+
+    private void hold(Span span, Pass pass) {
+        Numbers detached = pendingRequest.isDone() ? null : Numbers.zeros(span.length(), precision);
+        held.put(span.from(), new Held(span, detached));
         if (detached == null) {
             inWindow(span, pass);
         } else {
@@ -265,6 +338,7 @@ final class LoopVector {
 
     /** Writes what the next merge needs to a checkpoint, unless the loop is ahead of the checkpoint. */
     void save(StateWriter out) {
+        holdSums();
         boolean whole =
                 valid && pendingRequest.isDone() && held.values().stream().allMatch(it -> it.detached == null);
         out.flag(whole);
@@ -329,7 +403,7 @@ final class LoopVector {
         return pieces;
     }
 
-    synchronized void discard() {
+    public synchronized void discard() {
         if (window != null) {
             try {
                 window.discard();

@@ -365,14 +365,14 @@ public class Replica implements Reader {
     /**
      * Brings this copy to the version that the writer offers. It skips increments that it already has.
      *
-     * @param changing gets coordinates just before they change, if the fold {@linkplain Fold#adds adds}
+     * @param changing gets each increment just before it is applied, and null before the state is replaced
      * @return false if increments between the two versions are missing; nothing has changed then
      * @throws DecodeException if the stream's encoder does not write such an increment, or the state has another length
      */
-    public final boolean accept(CatchUp catchUp, Consumer<Span> changing) throws DecodeException {
+    public final boolean accept(CatchUp catchUp, Consumer<Payload> changing) throws DecodeException {
         if (catchUp instanceof CatchUp.Snapshot snapshot) {
             if (snapshot.version() > version || suspect) {
-                changing.accept(Span.all(state.length()));
+                changing.accept(null);
                 restore(snapshot);
             }
             return true;
@@ -384,7 +384,7 @@ public class Replica implements Reader {
         for (int k = (int) (version - replay.from()); k < replay.increments().size(); k++) {
             Increment increment = replay.increments().get(k);
             Payload payload = decode(increment);
-            changing.accept(payload.span());
+            changing.accept(payload);
             fold(increment, payload);
         }
         return true;

@@ -1,6 +1,7 @@
 package laconic.replica;
 
 import laconic.compress.Payload;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
 import laconic.math.StateVector;
 
@@ -38,6 +39,11 @@ public interface Writer {
 
     /** Like {@link #write(long, double[])}, but computes delta while compressing it, and stores it in {@code into}. */
     Payload write(long round, Formula delta, double[] into);
+
+    /** Like {@link #write(long, double[])} in float32, where the payload may depend on the processor. */
+    default Payload write(long round, FloatSource delta) {
+        return write(round, delta.widened(0, state().length()));
+    }
 
     /** Sends the compressed difference x − {@link #now}, as {@link #write} does. The readers' copies move towards x. */
     Payload approach(long round, double[] x);

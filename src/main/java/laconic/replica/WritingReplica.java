@@ -5,6 +5,7 @@ import laconic.compress.Compressor;
 import laconic.compress.Identity;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
 import laconic.math.Randomness;
 
@@ -44,6 +45,11 @@ abstract class WritingReplica extends Replica implements Writer {
     @Override
     public final Payload write(long round, Formula delta, double[] into) {
         return append(round, compressed.get().encode(delta, into, draw(round)));
+    }
+
+    @Override
+    public final Payload write(long round, FloatSource delta) {
+        return append(round, compressed.get().encode(delta, stream().width(), draw(round)));
     }
 
     @Override

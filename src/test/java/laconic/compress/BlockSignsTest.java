@@ -1,6 +1,7 @@
 package laconic.compress;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import java.util.Arrays;
@@ -11,6 +12,7 @@ import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,7 +114,7 @@ public class BlockSignsTest {
         return x;
     }
 
-    /** {@code WideKernelsTest} repeats this test and the next in a JVM in which the long vector has the SIMD kernels. */
+    /** {@code WideKernelsTest} repeats this test and the next two in a JVM in which the long vector has the SIMD kernels. */
     @ParameterizedTest
     @CsvSource({"1", "2"})
     public void aLongVectorHasTheValuesOfItsBlocksAlone(int bits) throws DecodeException {
@@ -124,6 +126,23 @@ public class BlockSignsTest {
         }
 
         assertThat(values(sent(new BlockSigns(bits, true), x, 0))).isEqualTo(expected);
+    }
+
+    /** With multiples of 2⁻⁸, a block's sum is exact in float32, whatever its order. */
+    @ParameterizedTest
+    @CsvSource({"1", "2"})
+    public void aFloat32VectorHasTheSameMessage(int bits) throws DecodeException {
+        double[] x = Arrays.stream(uneven())
+                .map(value -> Math.rint(256 * value) / 256)
+                .toArray();
+        Compressor fragment =
+                new FragmentCompressor(round -> new Span(77, x.length - 5), round -> new BlockSigns(bits, true));
+        Compressor.Encoder encoder = fragment.encoder(x.length, Wire.FLOAT32);
+
+        assertThat(encoder.encode(StateVector.of(x)::read, x.length, draw(0))).isEqualTo(sent(fragment, x, 0));
+        x[500] = Double.NaN;
+        assertThatThrownBy(() -> encoder.encode(StateVector.of(x)::read, x.length, draw(0)))
+                .isInstanceOf(NonFiniteException.class);
     }
 
     @ParameterizedTest

@@ -103,6 +103,19 @@ public class LowRankSignsTest {
         assertThat(meanSquaredError(sent(new BlockSigns(1), x), x)).isGreaterThan(7 * ofNoise);
     }
 
+    /** Updates can be tiny, and the power step squares them twice. */
+    @ParameterizedTest
+    @CsvSource({"-50", "50"})
+    void theFactorsDoNotDependOnTheScale(int exponent) throws DecodeException {
+        Compressor compressor = compressor(1, new Matrix(0, 100, 120));
+        double[] x = noise(100 * 120);
+        double[] expected = values(sent(compressor, x));
+        Vectors.scale(Math.scalb(1.0, exponent), x);
+        Vectors.scale(Math.scalb(1.0, exponent), expected);
+
+        assertThat(values(sent(compressor, x))).isEqualTo(expected);
+    }
+
     /** A direction has 34 bytes for each 64 rows or columns. The message begins and ends within a row. */
     @ParameterizedTest
     @CsvSource({"768, 4, 816", "64, 4, 442", "32, 2, 426", "8, 1, 414", "3, 0, 0"})

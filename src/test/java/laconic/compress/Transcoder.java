@@ -141,7 +141,7 @@ final class Transcoder {
             varint();
             int[] sides = {varint(), varint()};
             for (int factors = 2 * varint(); factors > 0; factors--) {
-                double[] factor = new double[sides[factors % 2]];
+                float[] factor = new float[sides[factors % 2]];
                 FactorCode.read(in.source, factor, 0, factor.length);
                 FactorCode.write(factor, 0, factor.length, out.sink);
             }

@@ -12,7 +12,8 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import laconic.compress.BlockSignsTest;
 import laconic.compress.LowRankSignsTest;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests that the SIMD and scalar kernels give identical bits. It starts a JVM, with the launcher's option for the vector module. */
 class WideKernelsTest {
@@ -35,14 +36,16 @@ class WideKernelsTest {
         1 + 0x1p-24
     };
 
-    @Test
-    void wideAndPlainPassesGiveTheSameBits() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {32, 64})
+    void wideAndPlainPassesGiveTheSameBits(int registerBytes) throws Exception {
         assumeTrue(ModuleFinder.ofSystem().find(MODULE).isPresent(), "this JDK has no " + MODULE);
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "wide passes are for amd64");
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "--add-exports=java.base/jdk.internal.module=ALL-UNNAMED",
-                        "-XX:TieredStopAtLevel=1",
+                        "-XX:TieredStopAtLevel=4",
+                        "-XX:MaxVectorSize=" + registerBytes,
                         "-cp",
                         System.getProperty("java.class.path"),
                         WideKernelsTest.class.getName())
@@ -54,19 +57,8 @@ class WideKernelsTest {
         assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
     }
 
-    private static void compareRows(SplittableRandom random, int count, int from, boolean odd) {
-        int rows = random.nextInt(1, 2 * RowKernels.ROWS + 1);
-        double[] matrix = vector(random, rows * (count + 1), odd);
-        double[] weights = vector(random, rows, false);
-        double[] plain = vector(random, from + count, odd);
-        double[] wide = plain.clone();
-        RowKernels.PLAIN.add(matrix, 1, count + 1, rows, weights, count, plain, from);
-        RowKernels.WIDE.add(matrix, 1, count + 1, rows, weights, count, wide, from);
-        assertThat(wide).isEqualTo(plain);
-    }
-
     public static void main(String[] none) throws Exception {
-        if (Kernels.WIDE == Kernels.PLAIN) {
+        if (Kernels.wide() == Kernels.PLAIN) {
             Class.forName(MODULE + ".DoubleVector"); // The module must be loaded even so.
             System.out.print("none\n");
             return;
@@ -74,8 +66,11 @@ class WideKernelsTest {
         for (int bits = 1; bits <= 2; bits++) {
             new BlockSignsTest().aLongVectorHasTheValuesOfItsBlocksAlone(bits);
             new BlockSignsTest().aSumInFloat32IsTheFloat64SumRounded(bits, -1, 1);
+            new BlockSignsTest().aFloat32VectorHasTheSameMessage(bits);
         }
         new LowRankSignsTest().aFragmentOfALongVectorHasTheBitsOfAShortVectorAlsoInParts();
+        new FloatProductKernelsTest().productsOfSmallIntegersAreExact();
+        new FloatProductKernelsTest().addedRowsHaveTheBitsOfThePortableKernels();
         int compared = 0;
         for (int seed = 0; seed < 600; seed++) {
             SplittableRandom random = new SplittableRandom(seed);
@@ -89,14 +84,14 @@ class WideKernelsTest {
             byte[] wide = plain.clone();
             same(
                     Kernels.PLAIN.put(0.3, x, from, count, plain, at),
-                    Kernels.WIDE.put(0.3, x, from, count, wide, at),
+                    Kernels.wide().put(0.3, x, from, count, wide, at),
                     plain,
                     wide,
                     x,
                     x);
             same(
                     Kernels.PLAIN.put(x, y, from, count, plain, at),
-                    Kernels.WIDE.put(x, y, from, count, wide, at),
+                    Kernels.wide().put(x, y, from, count, wide, at),
                     plain,
                     wide,
                     x,
@@ -104,23 +99,22 @@ class WideKernelsTest {
             double[] z = y.clone();
             same(
                     Kernels.PLAIN.scan(plain, at, count) + Kernels.PLAIN.add(plain, at, count, -0.7, y, from),
-                    Kernels.WIDE.scan(wide, at, count) + Kernels.WIDE.add(wide, at, count, -0.7, z, from),
+                    Kernels.wide().scan(wide, at, count) + Kernels.wide().add(wide, at, count, -0.7, z, from),
                     plain,
                     wide,
                     y,
                     z);
-            compareRows(new SplittableRandom(seed), count, from, odd);
             int[] position = new int[count + 10];
             int[] positionToo = new int[count + 10];
             long[] magnitude = new long[count + 10];
             long[] magnitudeToo = new long[count + 10];
             long bound = Double.doubleToRawLongBits(0.4);
             long found = Kernels.PLAIN.collect(x, from, 1, count, bound, position, magnitude, 3);
-            long foundToo = Kernels.WIDE.collect(x, from, 1, count, bound, positionToo, magnitudeToo, 3);
+            long foundToo = Kernels.wide().collect(x, from, 1, count, bound, positionToo, magnitudeToo, 3);
             if (found != foundToo
                     || !Arrays.equals(position, 0, (int) found, positionToo, 0, (int) found)
                     || !Arrays.equals(magnitude, 0, (int) found, magnitudeToo, 0, (int) found)
-                    || Kernels.PLAIN.digest(x, from, x.length) != Kernels.WIDE.digest(x, from, x.length)) {
+                    || Kernels.PLAIN.digest(x, from, x.length) != Kernels.wide().digest(x, from, x.length)) {
                 throw new AssertionError(found + " " + foundToo);
             }
             int[] zero = random.ints(count / 32)
@@ -131,8 +125,8 @@ class WideKernelsTest {
             long step = Double.doubleToRawLongBits(seed % 5 == 0 ? ODD[seed % ODD.length] : random.nextDouble(-1, 1));
             double[] moved = x.clone();
             double[] movedToo = x.clone();
-            Kernels.PLAIN.addSigns(below, zero, 0, count / 32, step, moved, from);
-            Kernels.WIDE.addSigns(below, zero, 0, count / 32, step, movedToo, from);
+            SignKernels.PLAIN.addSigns(below, zero, 0, count / 32, step, moved, from);
+            Simd.SIGNS.addSigns(below, zero, 0, count / 32, step, movedToo, from);
             if (!Arrays.equals(moved, movedToo)) {
                 throw new AssertionError("signs of " + count);
             }
@@ -142,8 +136,8 @@ class WideKernelsTest {
             int[] noneToo = new int[count / 32];
             double[] sums = {1, 2, 3, 4};
             double[] sumsToo = sums.clone();
-            Kernels.PLAIN.signs(x, from, 0, count / 32, negative, nought, sums);
-            Kernels.WIDE.signs(x, from, 0, count / 32, negativeToo, noneToo, sumsToo);
+            SignKernels.PLAIN.signs(x, from, 0, count / 32, negative, nought, sums);
+            Simd.SIGNS.signs(x, from, 0, count / 32, negativeToo, noneToo, sumsToo);
             if (!Arrays.equals(negative, negativeToo)
                     || !Arrays.equals(nought, noneToo)
                     || !Arrays.equals(sums, sumsToo)) {
@@ -152,7 +146,7 @@ class WideKernelsTest {
             long[] uniform = random.longs(count, 0, 1L << 53).toArray();
             int[] level = new int[from + count];
             double[] z1 = vector(random, from + count, false);
-            Kernels.WIDE.even(z1, from, count, 7, 8, uniform, level, from);
+            Kernels.wide().even(z1, from, count, 7, 8, uniform, level, from);
             for (int j = from; j < level.length; j++) {
                 double expected = Math.min(Math.floor(Math.abs(z1[j]) * 7 + uniform[j - from] * 0x1p-53), 8);
                 if (level[j] != (int) (Math.signum(z1[j]) * expected)) {
@@ -161,7 +155,7 @@ class WideKernelsTest {
             }
             long key = random.nextLong();
             int[] near = Kernels.PLAIN.reaching(z1, from, 1, count, 0.4, key);
-            int[] nearToo = Kernels.WIDE.reaching(z1, from, 1, count, 0.4, key);
+            int[] nearToo = Kernels.wide().reaching(z1, from, 1, count, 0.4, key);
             for (int j = 1; j < count; j++) {
                 double u = SeededRandomness.unit(SeededRandomness.mix(key + (j + 1) * SeededRandomness.GAMMA));
                 boolean due = Math.abs(z1[from + j]) * 0.4 + u >= 1;
@@ -178,23 +172,24 @@ class WideKernelsTest {
 
     private static void multiply(SplittableRandom random, int count, int from) {
         int stride = count + from;
-        double[] matrix = vector(random, 1 + Kernels.RANK * stride, false);
+        double[] matrix = vector(random, 1 + ProductKernels.RANK * stride, false);
         double[] x = vector(random, stride, false);
         x[random.nextInt(stride)] = 0;
         double[] start = vector(random, 40 + count, false);
-        List<double[]> results = Stream.of(Kernels.PLAIN, Kernels.WIDE)
+        List<double[]> results = Stream.of(ProductKernels.PLAIN, Simd.PRODUCTS)
                 .map(kernels -> {
                     double[] v = start.clone();
                     kernels.project(matrix, 1, stride, x, from, count, v, 2);
                     kernels.combine(matrix, 1, stride, start, 3, 2, count, v, 1);
                     kernels.addUnlessZero(matrix, 1, stride, start, 2, 0.3, x, from, count, v, 3);
-                    int whole = count - count % Kernels.LANES;
+                    int whole = count - count % SignKernels.LANES;
+                    SignKernels signs = kernels == Simd.PRODUCTS ? Simd.SIGNS : SignKernels.PLAIN;
                     double most = Arrays.stream(x, from, from + whole)
                             .map(Math::abs)
                             .max()
                             .orElse(0);
-                    assertThat(kernels.exceeds(x, from, whole, most)).isFalse();
-                    assertThat(kernels.exceeds(x, from, whole, most / 2)).isEqualTo(most > 0);
+                    assertThat(signs.exceeds(x, from, whole, most)).isFalse();
+                    assertThat(signs.exceeds(x, from, whole, most / 2)).isEqualTo(most > 0);
                     double[] drained = x.clone();
                     v[v.length - 1] = kernels.drainSquares(drained, from, count, v) + Vectors.squaredNorm(drained);
                     return v;
@@ -211,12 +206,12 @@ class WideKernelsTest {
         double[] sum = y.clone();
         Arrays.fill(start, 0.1f);
         System.arraycopy(start, from, narrow, from, x.length - from);
-        Kernels.WIDE.addRounded(x, from, x.length - from, narrow, from);
-        boolean finite = new Float32Summary(Kernels.WIDE.widen(narrow, from, x.length - from, wide, from)).finite();
-        Kernels.WIDE.drain(part, x.length - from, 0.25, -0.3, sum, from);
+        Kernels.wide().addRounded(x, from, x.length - from, narrow, from);
+        boolean finite = new Float32Summary(Kernels.wide().widen(narrow, from, x.length - from, wide, from)).finite();
+        Kernels.wide().drain(part, x.length - from, 0.25, -0.3, sum, from);
         double[] rounded = x.clone();
-        Kernels.WIDE.round(rounded, from, x.length);
-        Kernels.WIDE.narrow(x, from, x.length - from, start, 0);
+        Kernels.wide().round(rounded, from, x.length);
+        Kernels.wide().narrow(x, from, x.length - from, start, 0);
         for (int j = from; j < x.length; j++) {
             if (Double.compare(wide[j], (float) (0.1f + x[j])) != 0
                     || Float.compare(start[j - from], (float) x[j]) != 0

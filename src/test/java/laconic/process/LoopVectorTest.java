@@ -99,8 +99,11 @@ class LoopVectorTest {
             Parameters point = x;
             if (point != null) {
                 reported = true;
-                return (first, into) ->
-                        assertThat(vector.displacement(point, first, into)).isNegative();
+                return Oracle.Gradient.of(
+                        (first, into) -> assertThat(vector.displacement(point, first, into))
+                                .isNegative(),
+                        (first, count, into, at) -> assertThat(vector.displacement(point, first, count, into, at))
+                                .isNegative());
             }
             x = Parameters.of(z.floats(0, DIMENSION));
             Parameters model = x;
@@ -144,6 +147,16 @@ class LoopVectorTest {
         }
 
         @Override
+        public void beforeAdding(int offset, StateVector z, Payload increment, double rate) {
+            changedWhilePending +=
+                    increment.span().isEmpty() || vector.pendingRequest().isDone() ? 0 : 1;
+            if (random.nextInt(20) == 0) { // as for a snapshot, which can follow any message
+                vector.beforeChange(offset, z, Span.all(z.length()), null);
+            }
+            vector.beforeAdding(offset, z, increment, rate);
+        }
+
+        @Override
         public void settle(boolean counted) {
             rejected += reported && !counted ? 1 : 0;
             reported = false;
@@ -167,7 +180,7 @@ class LoopVectorTest {
     private void run(int seed) {
         int slices = 1 + seed % 3;
         LocalStepPlan plan = new LocalStepPlan(
-                1,
+                seed / 12 % 2 == 0 ? LocalStepPlan.AUTO : 1,
                 1,
                 true,
                 1 + seed % 4,

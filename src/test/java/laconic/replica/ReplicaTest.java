@@ -60,7 +60,7 @@ class ReplicaTest {
         for (long round = 0; round < 512; round++) {
             first[0] = round + 1;
             writer.write(round, first);
-            assertThat(reader.accept(writer.since(round), span -> {})).isTrue();
+            assertThat(reader.accept(writer.since(round), payload -> {})).isTrue();
             if (round == 300) {
                 reader.now()[D - 1] = Double.MIN_VALUE;
             }
@@ -85,7 +85,7 @@ class ReplicaTest {
         for (long round = 0; round < 20; round++) {
             writer.write(
                     round, new SplittableRandom(round).doubles(length, -1, 1).toArray());
-            reader.accept(writer.since(round), span -> {});
+            reader.accept(writer.since(round), payload -> {});
 
             assertThat(Arrays.mismatch(writer.now(), reader.now()))
                     .as("round %d", round)
@@ -103,7 +103,7 @@ class ReplicaTest {
         for (long round = 0; round < 12; round++) {
             writer.write(
                     round, new SplittableRandom(round).doubles(length, -1, 1).toArray());
-            reader.accept(writer.since(round), span -> {});
+            reader.accept(writer.since(round), payload -> {});
             if (round == 8) {
                 reader.now()[length - 1] += 1;
             }
@@ -119,7 +119,7 @@ class ReplicaTest {
         assertThat(writer.now()).containsExactly(3, -2);
         assertThat(writer.version()).isEqualTo(1);
         Replica reader = reader(stream);
-        assertThat(reader.accept(writer.since(0), span -> {})).isTrue();
+        assertThat(reader.accept(writer.since(0), payload -> {})).isTrue();
         assertThat(reader.now()).containsExactly(3, -2);
 
         Stream start = Stream.broadcast("h", new double[2], Fold.addAfterStart(0.5), new Identity());
@@ -158,14 +158,14 @@ class ReplicaTest {
                     }
                     if (random.nextInt(6) == 0) {
                         old = random.nextBoolean() ? old : writer.since(reader.version());
-                        assertThat(reader.accept(writer.since(reader.version()), span -> {}))
+                        assertThat(reader.accept(writer.since(reader.version()), payload -> {}))
                                 .isTrue();
                         long digest = reader.digest();
                         assertThat(digest).isEqualTo(writer.digest());
                         assertThat(digest)
                                 .as("kept up under sparse increments")
                                 .isEqualTo(Vectors.digest(writer.now()));
-                        assertThat(reader.accept(old, span -> {})).isTrue();
+                        assertThat(reader.accept(old, payload -> {})).isTrue();
                         assertThat(reader.version())
                                 .as("an old offer changes nothing")
                                 .isEqualTo(writer.version());
@@ -213,7 +213,7 @@ class ReplicaTest {
             writer.write(round, delta(round));
         }
         Replica reader = reader(stream);
-        assertThat(reader.accept(writer.since(1), span -> {})).isFalse();
+        assertThat(reader.accept(writer.since(1), payload -> {})).isFalse();
         assertThat(reader.version()).isZero();
         assertThat(reader.now()).containsOnly(0);
     }
@@ -223,12 +223,12 @@ class ReplicaTest {
         Stream stream = stream(new TopK(Size.count(2)));
         Replica reader = reader(stream);
         CatchUp garbage = new CatchUp.Replay(0, List.of(new Increment(0, new byte[] {1, 2, 3})));
-        assertThatThrownBy(() -> reader.accept(garbage, span -> {})).isInstanceOf(DecodeException.class);
+        assertThatThrownBy(() -> reader.accept(garbage, payload -> {})).isInstanceOf(DecodeException.class);
         double[] infinite = new double[D];
         infinite[3] = Double.POSITIVE_INFINITY;
         for (double[] state : new double[][] {new double[D + 1], infinite}) {
             CatchUp bad = new CatchUp.Snapshot(4, state, null);
-            assertThatThrownBy(() -> reader.accept(bad, span -> {})).isInstanceOf(DecodeException.class);
+            assertThatThrownBy(() -> reader.accept(bad, payload -> {})).isInstanceOf(DecodeException.class);
         }
         assertThat(reader.version()).isZero();
     }

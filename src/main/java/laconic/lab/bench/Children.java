@@ -1,6 +1,7 @@
 package laconic.lab.bench;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -69,6 +70,14 @@ final class Children {
             if (!answered.complete(null)) {
                 throw new IOException(name + " has not answered within " + limit.toSeconds() + " s, and was killed");
             }
+        }
+    }
+
+    /** The numbers that a benchmark's Python script prints. The script is a resource with the benchmark's name. */
+    static double[] numbersOfScript(String name, int first, int second) throws IOException, InterruptedException {
+        try (InputStream script = Children.class.getResourceAsStream(name + ".py")) {
+            return numbersOfPython(
+                    name, "-c", new String(script.readAllBytes(), StandardCharsets.UTF_8), first, second);
         }
     }
 }

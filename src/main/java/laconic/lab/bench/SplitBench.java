@@ -1,19 +1,20 @@
 package laconic.lab.bench;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.IntStream;
 import laconic.compress.BlockSigns;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
-import laconic.math.Kernels;
+import laconic.math.FloatProductKernels;
 import laconic.math.Purpose;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
+import laconic.method.split.Arithmetic;
 import laconic.method.split.Directions;
 import laconic.method.split.SplitRule;
 import laconic.objective.Layer;
@@ -33,7 +34,7 @@ public final class SplitBench {
     /** A larger tile would take several threads. */
     private static final int ENTRIES = 10 * 8 * 3072;
 
-    private static final long NANOS = 3_000_000_000L;
+    private static final long NANOS = 5_000_000_000L;
 
     private static final String TABLE = "%8s %10s %10s %14s %14s %12s %12s%n";
     private static final String JSON =
@@ -52,41 +53,34 @@ public final class SplitBench {
                 .map(draw ->
                         new BlockSigns(1).encoder(ENTRIES, Wire.FLOAT32).encode(Normal.vector(draw, ENTRIES), draw))
                 .toList();
-        double[] v = new double[ENTRIES];
+        float[] v = new float[ENTRIES];
         for (int columns : COLUMNS) {
-            double[] torch = torch(columns);
+            double[] torch = Children.numbersOfScript("split", ENTRIES / columns, columns);
             SplitRule rule = new SplitRule(List.of(new Layer("w", 0, ENTRIES / columns, columns)), Span.all(ENTRIES));
             double[] sketch = new double[rule.sketchLength()];
-            String whole = best(() -> rule.addTo(signs, Double.NaN, sketch, v, 1));
+            String whole = best(() -> rule.addTo(signs, Double.NaN, sketch, v, StateVector.of(v)::read));
             String sum = best(() -> signs.forEach(each -> each.addTo(v, 0, 1, 0, ENTRIES)));
-            String wide = products(columns, Kernels.WIDE);
-            String plain = products(columns, Kernels.PLAIN);
+            String wide = products(columns, FloatProductKernels.of(ENTRIES));
+            String plain = products(columns, FloatProductKernels.PLAIN);
             out.printf(json ? JSON : TABLE, columns, wide, plain, text(torch[0]), text(torch[1]), whole, sum);
         }
     }
 
     /** The rule decodes each block of rows just before its products, so the block is in the cache. */
-    private static String products(int columns, Kernels kernels) {
-        int rows = Kernels.RANK;
-        double[] block = Sample.GAUSSIAN.of(rows * columns);
+    private static String products(int columns, FloatProductKernels kernels) {
+        int rows = Directions.FEW;
+        float[] block = Ranges.of(Sample.GAUSSIAN.of(rows * columns)).floats(0, rows * columns);
         double[] projections = new double[rows * Directions.PROJECTION];
-        Directions directions =
-                new Directions(new double[Directions.MOST * columns], 0, Directions.MOST, columns, kernels);
-        double[] result = new double[Directions.MOST * columns];
+        Directions<float[]> directions = new Arithmetic.Float32(kernels)
+                .directions(new double[Directions.MOST * columns], 0, Directions.MOST, columns);
+        float[] result = new float[block.length];
         return best(() -> {
             for (int done = 0; done < ENTRIES; done += block.length) {
                 directions.project(block, rows, projections);
-                directions.addProduct(projections, block, rows, result);
+                directions.addProduct(projections, block, rows);
                 directions.addUnlessZero(new double[rows], block, projections, result, 0);
             }
         });
-    }
-
-    private static double[] torch(int columns) throws IOException, InterruptedException {
-        try (InputStream script = SplitBench.class.getResourceAsStream("split.py")) {
-            String source = new String(script.readAllBytes(), StandardCharsets.UTF_8);
-            return Children.numbersOfPython("split", "-c", source, ENTRIES / columns, columns);
-        }
     }
 
     private static String best(Runnable pass) {

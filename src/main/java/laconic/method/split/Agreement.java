@@ -69,8 +69,14 @@ final class Agreement {
         if (ofSum == 0 || lengths == 0) {
             return 1;
         }
+        return Math.sqrt(largest()) / lengths + difference();
+    }
+
+    /** 0 for parallel updates or a single one, and 2 − 2/n for n unrelated ones of equal length. */
+    double difference() {
+        double lengths = lengths();
         double energies = energies();
-        return Math.sqrt(largest()) / lengths + 2 * Math.max(0, energies / ofSum - energies / (lengths * lengths));
+        return ofSum == 0 || lengths == 0 ? 0 : 2 * Math.max(0, energies / ofSum - energies / (lengths * lengths));
     }
 
     private double largest() {

@@ -17,6 +17,9 @@ final class Factors {
 
     private static final double EXTRAPOLATION_MAX = 3;
 
+    /** On a straight way, fewer workers may go as many times their mean as four do. Further than that, SGD with a high rate has diverged. */
+    private static final double REACH = 4 * SplitRule.outerRate(4);
+
     private final Agreement whole;
     private final double workers;
     private final double outerRate;
@@ -26,6 +29,9 @@ final class Factors {
      * their sum is too short, and gets a larger factor, as in FedExP (2301.09604).
      */
     private final double extrapolation;
+
+    /** A further factor on the flat parts. A much slower second worker adds little, and raises it as little. */
+    private final double stride;
 
     /** The factor of a mean. A slow worker that goes as far as a fast one has reached the bottom, too, and counts fully. */
     private final double mean;
@@ -37,11 +43,15 @@ final class Factors {
      * @param whole the agreement on all these entries
      * @param workers the effective workers among the senders
      * @param allWorkers those of the whole round
+     * @param straightness as {@link Straightness#of}
      */
-    Factors(Agreement whole, double workers, double allWorkers, boolean hasOwnData) {
+    Factors(Agreement whole, double workers, double allWorkers, boolean hasOwnData, double straightness) {
         this.whole = whole;
         this.workers = workers;
+
         outerRate = SplitRule.outerRate(workers);
+        double longest = Math.max(1, REACH / (outerRate * workers));
+        stride = 1 + (longest - 1) * straightness * Math.min(1, workers - 1);
         double cancellation = hasOwnData ? whole.cancellation() : 1;
         extrapolation =
                 Math.max(hasOwnData ? EXTRAPOLATION_MIN : 1, Math.min(EXTRAPOLATION_MAX, cancellation * cancellation));
@@ -60,7 +70,13 @@ final class Factors {
     /** The most that any row's flat part gets, from the agreement on the tile's flat parts. */
     double flatMax(Agreement flat) {
         double unrelated = unrelated(flat);
-        return outerRate * (mean + (extrapolation - mean) * unrelated * unrelated);
+        return outerRate * (mean + (stride * extrapolation - mean) * unrelated * unrelated);
+    }
+
+    /** The stride raises the guard only as far as the workers' flat parts of the row differ. */
+    double flat(double flatMax, Agreement row) {
+        double difference = row.difference();
+        return Math.min(flatMax, presence * (row.limit() + 1.5 * (stride - 1) * difference * difference));
     }
 
     boolean hasOvershot(Agreement flat) {
@@ -73,7 +89,7 @@ final class Factors {
     }
 
     /** Lowers a factor until a change that all workers have made arrives once. */
-    double guarded(double factor, Agreement agreement) {
+    private double guarded(double factor, Agreement agreement) {
         return Math.min(factor, presence * agreement.limit());
     }
 }

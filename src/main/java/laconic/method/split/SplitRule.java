@@ -3,7 +3,9 @@ package laconic.method.split;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.compress.Payload;
-import laconic.math.Kernels;
+import laconic.math.FloatProductKernels;
+import laconic.math.FloatSource;
+import laconic.math.ProductKernels;
 import laconic.math.Span;
 import laconic.objective.Layer;
 
@@ -53,7 +55,7 @@ public final class SplitRule {
             if (!span.isEmpty()) {
                 Span rows = span.wholeRows(layer.offset(), layer.cols());
                 int side = Math.min(layer.cols(), rows.length() / layer.cols());
-                int rank = side <= NARROW ? 0 : side < 4 * Directions.MOST ? Kernels.RANK : Directions.MOST;
+                int rank = side <= NARROW ? 0 : side < 4 * Directions.MOST ? Directions.FEW : Directions.MOST;
                 pieces.add(new Piece(
                         span.shifted(-range.from()),
                         rank > 0 ? rows.shifted(-range.from()) : Span.EMPTY,
@@ -82,7 +84,25 @@ public final class SplitRule {
      * @param effectiveWorkers all workers' steps in a second, divided by those of the fastest; NaN without a dealer
      */
     public void addTo(List<Payload> messages, double effectiveWorkers, double[] sketches, double[] v, double rate) {
-        Updates all = new Updates(messages, effectiveWorkers, hasOwnData, Kernels.of(v.length));
+        Arithmetic<double[]> arithmetic = new Arithmetic.Float64(ProductKernels.of(v.length));
+        addTo(new Updates<>(messages, effectiveWorkers, hasOwnData, arithmetic), sketches, v, rate, 0);
+    }
+
+    /**
+     * The rule of the automatic settings. It has a rate of 1, follows the {@link Straightness}, and computes in float32.
+     *
+     * @param moved the model minus its start
+     */
+    public void addTo(
+            List<Payload> messages, double effectiveWorkers, double[] sketches, float[] v, FloatSource moved) {
+        FloatProductKernels kernels = FloatProductKernels.of(v.length);
+        Updates<float[]> all = new Updates<>(messages, effectiveWorkers, hasOwnData, new Arithmetic.Float32(kernels));
+        if (!all.span().isEmpty()) {
+            addTo(all, sketches, v, 1, hasOwnData ? 0 : Straightness.of(all, moved, kernels));
+        }
+    }
+
+    private <A> void addTo(Updates<A> all, double[] sketches, A v, double rate, double straightness) {
         Span sent = all.span();
         for (Piece piece : pieces) {
             Span span = piece.span.and(sent);
@@ -94,19 +114,20 @@ public final class SplitRule {
             }
             addUnsplit(all, new Span(span.from(), rows.from()), v, rate);
             // The sum of two updates overshoots in fewer directions.
-            int rank = senders == 2 ? Kernels.RANK : piece.rank;
-            Directions directions = new Directions(sketches, piece.sketch, rank, piece.columns, all.kernels());
-            new Tile(all.of(rows), rows, directions).addTo(v, rate, hasOwnData ? piece.caution(sketches, rows) : null);
+            int rank = senders == 2 ? Directions.FEW : piece.rank;
+            Directions<A> directions = all.arithmetic().directions(sketches, piece.sketch, rank, piece.columns);
+            new Tile<>(all.of(rows), rows, directions)
+                    .addTo(v, rate, straightness, hasOwnData ? piece.caution(sketches, rows) : null);
             addUnsplit(all, new Span(rows.to(), span.to()), v, rate);
         }
     }
 
-    private static void addUnsplit(Updates all, Span span, double[] v, double rate) {
+    private static <A> void addUnsplit(Updates<A> all, Span span, A v, double rate) {
         if (!span.isEmpty()) {
-            Updates updates = all.of(span);
+            Updates<A> updates = all.of(span);
             double factor = updates.count() <= 1
                     ? 1
-                    : updates.factors(updates.agreement(span)).unsplit();
+                    : updates.factors(updates.agreement(span), 0).unsplit();
             updates.addSum(span, v, span.from(), rate * factor);
         }
     }

@@ -1,7 +1,7 @@
 package laconic.method.split;
 
-import static laconic.math.Kernels.RANK;
 import static laconic.method.split.Directions.ENERGY;
+import static laconic.method.split.Directions.FEW;
 import static laconic.method.split.Directions.PROJECTION;
 
 import java.util.Arrays;
@@ -13,7 +13,7 @@ import laconic.math.Vectors;
  * Splits one round's updates of some whole rows of a matrix. Three passes learn the directions, measure the agreement, and add the result. Each
  * pass decodes the updates anew, a <b>block</b> of rows at a time. Of a large tile the first two passes take only a sample of the blocks.
  */
-final class Tile {
+final class Tile<A> {
 
     /** The entries from which on a tile is large. */
     private static final int LARGE = 200_000;
@@ -24,29 +24,29 @@ final class Tile {
     /** The fewest rows from which a large tile learns, for each direction. */
     private static final int SAMPLE_ROWS = 4;
 
-    private final Updates updates;
+    private final Updates<A> updates;
     private final Span span;
-    private final Directions directions;
+    private final Directions<A> directions;
     private final int columns;
     private final int rows;
     private final int blockRows;
 
-    Tile(Updates updates, Span span, Directions directions) {
+    Tile(Updates<A> updates, Span span, Directions<A> directions) {
         this.updates = updates;
         this.span = span;
         this.directions = directions;
-        columns = directions.columns();
+        columns = directions.columns;
         rows = span.length() / columns;
-        blockRows = Math.max(4, Updates.BLOCK / columns);
+        blockRows = updates.arithmetic().blockRows(columns);
     }
 
     /** @param caution null unless the workers are sites with data of their own */
-    void addTo(double[] v, double rate, Caution caution) {
+    void addTo(A v, double rate, double straightness, Caution caution) {
         learn();
         Agreement whole = new Agreement(updates.count());
         Agreement flat = new Agreement(updates.count());
         measure(whole, flat);
-        Factors factors = updates.factors(whole);
+        Factors factors = updates.factors(whole, straightness);
         double flatMax = factors.flatMax(flat) * (caution == null ? 1 : caution.after(factors.hasOvershot(flat)));
         ParallelPasses.each(
                 rows, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / columns / blockRows), (from, to) -> {
@@ -57,23 +57,22 @@ final class Tile {
     }
 
     private void learn() {
-        int some = RANK * Math.max(1, blockRows / RANK);
-        int gap = some * blocksPerSample(Math.max(SAMPLE, SAMPLE_ROWS * directions.rank() * columns));
-        double[] product = new double[directions.rank() * columns];
+        int some = FEW * Math.max(1, blockRows / FEW);
+        int gap = some * blocksPerSample(Math.max(SAMPLE, SAMPLE_ROWS * directions.rank * columns));
         double[] projected = new double[some * PROJECTION];
         double energy = 0;
         for (int first = 0; first < rows; first += gap) {
             int count = Math.min(some, rows - first);
-            double[] sum = zeros(0, some);
+            A sum = zeros(0, some);
             updates.addSum(entries(first, count), sum, 0, 1);
             directions.project(sum, count, projected);
-            directions.addProduct(projected, sum, count, product);
+            directions.addProduct(projected, sum, count);
             for (int row = 0; row < count; row++) {
                 energy += projected[row * PROJECTION + ENERGY];
             }
         }
         if (energy > 0) {
-            directions.learn(product, energy);
+            directions.learn(energy);
         }
     }
 
@@ -81,29 +80,29 @@ final class Tile {
     private void measure(Agreement whole, Agreement flat) {
         int gap = blockRows * blocksPerSample(SAMPLE / 2);
         double[] projected = new double[blockRows * PROJECTION];
-        double[] one = zeros(1, blockRows);
+        A one = zeros(1, blockRows);
         for (int first = 0; first < rows; first += gap) {
             int count = Math.min(blockRows, rows - first);
-            double[] sum = zeros(0, count);
+            A sum = zeros(0, count);
             double[] projectedSum = new double[projected.length];
             for (int update = 0; update < updates.count(); update++) {
                 updates.add(update, entries(first, count), one);
                 directions.project(one, count, projected);
                 Vectors.add(projected, projectedSum);
-                double energy = updates.kernels().drainSquares(one, 0, count * columns, sum);
+                double energy = updates.arithmetic().drainSquares(one, 0, count * columns, sum);
                 whole.addToUpdate(update, energy);
                 flat.addToUpdate(update, Math.max(0, energy - steepEnergy(projected, 0, count)));
             }
-            double energy = updates.kernels().drainSquares(sum, 0, count * columns, sum);
+            double energy = updates.arithmetic().drainSquares(sum, 0, count * columns, sum);
             whole.addToSum(energy);
             flat.addToSum(Math.max(0, energy - steepEnergy(projectedSum, 0, count)));
         }
     }
 
     /** Adds a · steep + b · flat of a block, as b · sum + (a − b) · steep. An entry whose sum is zero stays as it is. */
-    private void add(Span block, Factors factors, double flatMax, double[] v, double rate) {
+    private void add(Span block, Factors factors, double flatMax, A v, double rate) {
         int count = block.length() / columns;
-        double[] sum = zeros(0, count);
+        A sum = zeros(0, count);
         Agreement[] agreements = new Agreement[count];
         Arrays.setAll(agreements, row -> new Agreement(updates.count()));
         for (int update = 0; update < updates.count(); update++) {
@@ -116,9 +115,9 @@ final class Tile {
             Agreement whole = agreements[row];
             whole.addToSum(projected[row * PROJECTION + ENERGY]);
             double a = factors.steep(whole);
-            double b = Math.max(a, factors.guarded(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
+            double b = Math.max(a, factors.flat(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
             rates[row] = rate * b;
-            for (int k = 0; k < directions.rank(); k++) {
+            for (int k = 0; k < directions.rank; k++) {
                 projected[row * PROJECTION + k] *= rate * (a - b);
             }
         }
@@ -128,7 +127,7 @@ final class Tile {
     private double steepEnergy(double[] projected, int fromRow, int toRow) {
         double energy = 0;
         for (int at = fromRow * PROJECTION; at < toRow * PROJECTION; at += PROJECTION) {
-            for (int k = at; k < at + directions.rank(); k++) {
+            for (int k = at; k < at + directions.rank; k++) {
                 energy += projected[k] * projected[k];
             }
         }
@@ -140,8 +139,8 @@ final class Tile {
         return span.length() < LARGE ? 1 : Math.max(1, span.length() / entries);
     }
 
-    private double[] zeros(int which, int count) {
-        return Updates.zeros(which, count * columns);
+    private A zeros(int which, int count) {
+        return updates.arithmetic().zeros(which, count * columns);
     }
 
     private Span entries(int firstRow, int count) {

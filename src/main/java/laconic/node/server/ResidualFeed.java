@@ -9,6 +9,7 @@ import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.ServerMethod;
 import laconic.node.StepGradients;
+import laconic.replica.Fold;
 import laconic.replica.Proposal;
 import laconic.replica.Replica;
 import laconic.replica.Stream;
@@ -51,15 +52,20 @@ final class ResidualFeed {
         }
     }
 
-    void beforeChange(Replica replica, Span span) {
+    /** @param increment null if the state will be replaced */
+    void beforeChange(Replica replica, Payload increment) {
         Range range = ranges.get(replica);
-        if (range != null) {
-            gradients.beforeChange(range.offset, range.x, span, null);
+        if (range != null && increment != null && replica.stream().fold() instanceof Fold.Rounded fold) {
+            gradients.beforeAdding(
+                    range.offset, range.x, increment, fold.add().rate().applyAsDouble(replica.version()));
+        } else if (range != null) {
+            gradients.beforeChange(
+                    range.offset, range.x, increment == null ? Span.all(range.x.length()) : increment.span(), null);
         }
     }
 
     /** All replicas are about to be replaced. */
     void beforeReplacing() {
-        ends.forEach(end -> beforeChange(end, Span.all(end.state().length())));
+        ends.forEach(end -> beforeChange(end, null));
     }
 }

@@ -440,7 +440,8 @@ public final class WorkerNode implements Node {
             Replica end = streams.ends().get(s);
             CatchUp offer = downlink.offers().get(s);
             try {
-                if (!end.accept(offer, span -> feed.beforeChange(end, span)) || end.version() != offer.version()) {
+                if (!end.accept(offer, payload -> feed.beforeChange(end, payload))
+                        || end.version() != offer.version()) {
                     if (end.version() > offer.version()) {
                         setSuspect(true);
                     }

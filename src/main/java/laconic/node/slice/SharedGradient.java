@@ -121,8 +121,7 @@ final class SharedGradient {
                 if (refusal != null) {
                     throw refusal;
                 }
-                Oracle.Gradient all = gradient;
-                return all == null ? null : (from, into) -> all.read(offset + from, into);
+                return gradient == null ? null : gradient.from(offset);
             }
 
             /** The first slice to settle notifies the source, before any part of the model changes. */
@@ -140,6 +139,11 @@ final class SharedGradient {
             @Override
             public void beforeChange(int from, StateVector x, Span span, Payload counted) {
                 source.beforeChange(offset + from, x, span, counted);
+            }
+
+            @Override
+            public void beforeAdding(int from, StateVector x, Payload increment, double rate) {
+                source.beforeAdding(offset + from, x, increment, rate);
             }
 
             @Override

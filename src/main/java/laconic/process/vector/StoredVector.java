@@ -115,8 +115,17 @@ public final class StoredVector {
 
     /** A lazy view of this vector plus z. */
     public Parameters plus(Ranges z) {
-        if (precision == Precision.FLOAT64 || z.isPacked()) {
+        if (precision == Precision.FLOAT64) {
             return plus(Parameters.of(z));
+        }
+        if (z.isPacked()) {
+            return (from, count, into, at) -> {
+                for (int done = 0; done < count; done += ScratchBlock.LENGTH) {
+                    int some = Math.min(ScratchBlock.LENGTH, count - done);
+                    readFloats(from + done, some, into, at + done);
+                    z.addTo(from + done, some, into, at + done);
+                }
+            };
         }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
             readFloats(from + start, end - start, into, at + start);

@@ -20,6 +20,7 @@ import laconic.compress.Wire;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.objective.Layer;
 import org.junit.jupiter.api.Test;
@@ -64,9 +65,18 @@ class SplitRuleTest {
         return sent(new Identity(), update, Wire.FLOAT32);
     }
 
+    /** Also checks that float32 gives nearly the same, with the same zeros. */
     private double[] combined(double workers, List<Payload> messages) {
         double[] result = new double[messages.get(0).dimension()];
+        float[] narrow = new float[result.length];
+        rule.addTo(messages, workers, sketch.clone(), narrow, StateVector.packedZeros(result.length)::read);
         rule.addTo(messages, workers, sketch, result, 1);
+        // A large tile's samples depend on the type.
+        double share = result.length < 200_000 ? 1e-5 : 0.05;
+        assertThat(Vectors.squaredNorm(vector(result.length, j -> narrow[j] - result[j])))
+                .isLessThanOrEqualTo(share * Vectors.squaredNorm(result));
+        assertThat(IntStream.range(0, result.length).filter(j -> result[j] == 0 && narrow[j] != 0))
+                .isEmpty();
         return result;
     }
 
@@ -134,6 +144,31 @@ class SplitRuleTest {
         assertThat(factorOfSites(0) / common).isCloseTo(0.62, within(0.05));
         IntStream.range(0, 14).forEach(turn -> factorOfSites(0));
         assertThat(factorOfSites(0) / common).isCloseTo(1.15, within(0.1));
+    }
+
+    /** The factor on the sum of two updates, if the model's way from its start has this cosine with their step. */
+    private double factorOnAWay(double cosine, double[] one, double[] other) {
+        takeMatrix(200, 800);
+        double[] sum = vector(one.length, j -> one[j] + other[j]);
+        double size = Math.sqrt(Vectors.squaredNorm(sum) / sum.length);
+        double[] moved = vector(
+                sum.length, j -> Math.sqrt(1 - cosine * cosine) * random.nextGaussian() - cosine * sum[j] / size);
+        float[] result = new float[sum.length];
+        rule.addTo(List.of(sent(one), sent(other)), 2, sketch, result, StateVector.of(moved)::read);
+        return Vectors.dot(StateVector.of(result).copy(), sum) / Vectors.squaredNorm(sum);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-0.5, 1", "0, 1", "0.07, 1.79", "0.5, 2.57"})
+    void aStraightWayLengthensTheFlatStepsButNoChangeByHand(double cosine, double stride) {
+        double[] one = normal(200 * 800);
+        double[] other = normal(one.length);
+        double[] nearlyOne = vector(one.length, j -> one[j] + other[j] / 10);
+
+        assertThat(factorOnAWay(cosine, one, other) / (7.0 / 6) / stride).isCloseTo(1, within(0.2));
+        assertThat(factorOnAWay(cosine, one, nearlyOne)).isCloseTo(0.5, within(0.01));
+        assertThat(factorOnAWay(cosine, one, vector(one.length, j -> other[j] / 100)))
+                .isCloseTo(0.5, within(0.03));
     }
 
     @Test
