@@ -44,7 +44,7 @@ power-sgd 2 520 rank=4
 power-sgd 0.2-unequal 620 rank=2
 """
 
-LACONIC_STEPS = {"0.04": 7200, "0.2": 2560, "2": 2160, UNEQUAL: 2560}  # of all hosts together
+LACONIC_STEPS = {"0.04": 3800, "0.2": 2560, "2": 2160, UNEQUAL: 2560}  # of all hosts together
 
 
 def _orders(lines: str, seed: int) -> list[Order]:

@@ -20,7 +20,6 @@ from terms import FREE, HOSTS, LINKS, ONE_PORT
 HERE = Path(__file__).resolve().parent
 START_TIMEOUT, EXIT_TIMEOUT = 600, 60
 PORT = 2551
-START_RATE_MIN = LINKS["0.2"]  # On the slowest link the hosts' handshakes would outlast their time-outs.
 
 
 class RunFailed(Exception):
@@ -96,7 +95,7 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
         subprocess.run([_launcher(), "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
     with switch.hosts(HOSTS):
         if order.link != FREE and order.side == "laconic":  # It measures the links as it starts. The rivals start without a limit.
-            switch.limit(HOSTS, max(LINKS[order.link], START_RATE_MIN))
+            switch.limit(HOSTS, LINKS[order.link])
         processes = [_start(order, folder, rank) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)
         if order.link != FREE:

@@ -49,6 +49,7 @@ import laconic.node.Durable;
 import laconic.node.Epoch;
 import laconic.node.EvaluatingNode;
 import laconic.node.Evaluator;
+import laconic.node.MeasuredLinks;
 import laconic.node.Message;
 import laconic.node.ModelRetention;
 import laconic.node.Node;
@@ -112,6 +113,8 @@ final class MainJob {
     final int steps;
     final long[] stepNanos;
     final SliceLayout layout;
+    MeasuredLinks links = MeasuredLinks.UNKNOWN;
+    int boards;
 
     /** Null for common data. */
     final SiteChecks sites;
@@ -190,6 +193,12 @@ final class MainJob {
         layout = experiment.sliceLayout();
         plan = new Plan(
                 n, new SeededRandomness(seed, n), Wire.FLOAT32, RetryBounds.fixed(RETRY_NANOS), Plan.Lost.LEAVE);
+    }
+
+    /** The machines believe in this rate, whatever their network carries. */
+    MainJob withMeasuredRate(double bitsPerSecond) {
+        links = new MeasuredLinks(bitsPerSecond, bitsPerSecond, bitsPerSecond, 0.1);
+        return this;
     }
 
     MainJob withParticipation(double share) {

@@ -48,6 +48,25 @@ class MainJobTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRareNotesOfASlowLinkLoseNoStep(boolean hasOwnData) {
+        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData).withMeasuredRate(30_000);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @Test
+    void aSlowLinkCarriesFewerNotes() {
+        MainJob slow = new MainJob(5).withMeasuredRate(30_000);
+        MainJob fast = new MainJob(5).withMeasuredRate(1e6);
+
+        assertThat(slow.violation()).isNull();
+        assertThat(fast.violation()).isNull();
+        assertThat(slow.boards).isLessThan(fast.boards / 2);
+    }
+
     @Test
     void aPeerThatReturnsAtTheVeryEndDoesNotReplaceTheOthersModels() {
         assertThat(new MainJob(601).withGossip().violation()).isNull();

@@ -97,6 +97,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         this.worker = worker;
         this.process = process;
         settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE);
+        settings.expectLinks(() -> job.links);
         peers = new Peers(job.n, this, other -> other == worker ? this : null);
     }
 
@@ -301,7 +302,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public boolean isUrgent() {
+        return hand.isUrgent();
+    }
+
+    @Override
     public void onBoards(Map<Integer, Hand.Board> boards) {
+        job.boards++;
         boards.values().forEach(hand::onBoard);
     }
 

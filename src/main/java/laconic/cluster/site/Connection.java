@@ -164,13 +164,17 @@ final class Connection implements AutoCloseable {
         return kinds[kind];
     }
 
-    /** Reads a length, and that many bytes. */
-    byte[] readBytes(int most) throws IOException {
+    static int readLength(DataInputStream in, int most) throws IOException {
         int length = in.readInt();
         if (length < 0 || length > most) {
             throw new IOException("a message of " + length + " bytes");
         }
-        byte[] bytes = new byte[length];
+        return length;
+    }
+
+    /** Reads a length, and that many bytes. */
+    byte[] readBytes(int most) throws IOException {
+        byte[] bytes = new byte[readLength(in, most)];
         in.readFully(bytes);
         return bytes;
     }
@@ -191,6 +195,11 @@ final class Connection implements AutoCloseable {
     /** Makes a read fail after {@code millis} without data. */
     void expectHeartbeats(int millis) throws IOException {
         plain.setSoTimeout(millis);
+    }
+
+    /** Bounds the bytes that are under way, to between this number and its double. */
+    void limitWindow(int bytes) throws IOException {
+        plain.setSendBufferSize(bytes);
     }
 
     byte[] peerFingerprint() throws IOException {

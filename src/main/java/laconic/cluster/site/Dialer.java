@@ -14,6 +14,12 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
     /** A link has one bulk connection for each 3 ms of its round trip: TCP's rate under loss falls as the round trip grows. */
     private static final long NANOS_PER_CONNECTION = 3_000_000;
 
+    /** A handshake takes about 6 kB. A link must carry so many bytes for each further one, so that handshakes never fill a slow link. */
+    private static final int BYTES_PER_CONNECTION = 12_000;
+
+    /** A slow link carries less before its measurement shows that it is slow. */
+    private static final int BYTES_BEFORE_SECOND = 60_000;
+
     /**
      * Opens the control connection. The bulk connections follow in the background.
      *
@@ -38,9 +44,13 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
     }
 
     /** A link needs only its first bulk connection, so the others may fail, as behind a router that limits connections. */
-    private void addBulks(Link link, HostPort at, Proxy proxy, String name) throws IOException {
+    private void addBulks(Link link, HostPort at, Proxy proxy, String name) throws IOException, InterruptedException {
         long count = Math.min(Link.BULK_CONNECTIONS_MAX, 1 + addBulk(link, at, proxy, name) / NANOS_PER_CONNECTION);
         for (int k = 1; k < count; k++) {
+            link.bulk().awaitCarried(k == 1 ? BYTES_BEFORE_SECOND : BYTES_PER_CONNECTION);
+            if (link.bulk().isSlow()) {
+                return;
+            }
             link.threads().start(() -> {
                 try {
                     addBulk(link, at, proxy, name);

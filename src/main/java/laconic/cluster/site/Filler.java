@@ -24,6 +24,12 @@ final class Filler {
     private static final long ONE_MILLIS = 3000;
     private static final long ALL_MILLIS = 2000;
 
+    /** A link is slow below so many bits a second in both directions. Only a few packets then arrive in a phase, so a long phase follows. */
+    private static final double SLOW = 128_000;
+
+    /** Its first half outlasts the gossip after a member has joined, which takes a third of such a link. */
+    private static final long SLOW_MILLIS = 11_000;
+
     /** One connection suffices if it has this share of the rate of all. */
     private static final double SUFFICES = 0.6;
 
@@ -44,7 +50,12 @@ final class Filler {
     private static final int ACKNOWLEDGEMENT_BYTES = Integer.BYTES + 2 * Long.BYTES;
 
     /** In bits a second. */
-    private record Rates(double sent, double received) {}
+    private record Rates(double sent, double received) {
+
+        boolean areSlow() {
+            return Math.max(sent, received) < SLOW;
+        }
+    }
 
     private record Count(long nanos, long sent, long received) {
 
@@ -74,7 +85,7 @@ final class Filler {
     synchronized CompletableFuture<Double> measure() {
         if (measurement == null) {
             bulk.useAtMost(1);
-            measurement = phase(ONE_MILLIS).thenCompose(this::compareWithAll);
+            measurement = phase(ONE_MILLIS).thenCompose(one -> one.areSlow() ? measureSlow(one) : compareWithAll(one));
             fill();
         }
         return measurement;
@@ -84,6 +95,9 @@ final class Filler {
     synchronized void assume(double bitsPerSecond) {
         if (measurement == null && bitsPerSecond > 0) {
             bulk.useAtMost(connections(bitsPerSecond, ASSUMED_ROUND_TRIP));
+            if (bitsPerSecond < SLOW) {
+                bulk.slowDown();
+            }
         }
     }
 
@@ -95,6 +109,19 @@ final class Filler {
     /** The seconds of the shortest round trip; infinite if nothing was measured. */
     synchronized double roundTrip() {
         return roundTrip;
+    }
+
+    /** The first phase may have met a busy processor or a lost packet, so the long phase decides. */
+    private CompletableFuture<Double> measureSlow(Rates first) {
+        return phase(SLOW_MILLIS).thenCompose(rates -> {
+            // The other end may have taken the link for faster, and stopped sooner.
+            double received = rates.received > first.received / 2 ? rates.received : first.received;
+            if (!rates.areSlow()) {
+                return compareWithAll(new Rates(rates.sent, received));
+            }
+            bulk.slowDown();
+            return CompletableFuture.completedFuture(received);
+        });
     }
 
     private CompletableFuture<Double> compareWithAll(Rates one) {

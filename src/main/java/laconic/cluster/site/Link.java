@@ -3,7 +3,10 @@ package laconic.cluster.site;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -32,16 +35,21 @@ final class Link {
 
     private static final int HEARTBEAT_MILLIS = 2000;
     private static final int SILENCE_MILLIS = 12_000;
-    private static final int CONTROL_BYTES_MAX = 2 << 20;
     private static final int FRAME_BYTES_MAX = 1 << 30;
+    private static final int COMPARED_MAX = 8 << 20;
     private static final int SMALL_QUEUE = 1 << 14;
     private static final int LARGE_QUEUE = 1 << 10;
+
+    /** On a slow link Akka's packets wait so long for others. TLS, TCP and the acknowledgement add 170 bytes to a heartbeat of 30. */
+    private static final long GATHER_NANOS = 300_000_000;
 
     private static final Outgoing HEARTBEAT =
             new Outgoing(new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]), sent -> {});
 
     /** @param done is told whether the packet was written */
     private record Outgoing(Packet packet, Consumer<Boolean> done) {}
+
+    private record Unsent(String from, String to, ByteBuffer content) {}
 
     private final String peer;
     private final long number;
@@ -50,6 +58,8 @@ final class Link {
     private final Threads threads;
     private final StripedStream bulk;
     private final Filler filler;
+    private final PacketCodec codec = new PacketCodec();
+    private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
     private final AtomicInteger bulkConnections = new AtomicInteger();
     private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
     private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
@@ -65,6 +75,7 @@ final class Link {
         threads = new Threads("link-" + peer);
         bulk = new StripedStream(threads);
         filler = new Filler(bulk, packet -> send(packet, sent -> {}));
+        send(PacketCodec.OFFER, sent -> {});
         threads.onEnd(control::close);
         threads.onEnd(this::dropQueued);
     }
@@ -93,6 +104,10 @@ final class Link {
         return filler;
     }
 
+    StripedStream bulk() {
+        return bulk;
+    }
+
     void addBulk(Connection connection) throws IOException {
         if (bulkConnections.incrementAndGet() > BULK_CONNECTIONS_MAX) {
             throw new IOException("a link has too many connections");
@@ -104,7 +119,26 @@ final class Link {
     void send(Packet packet, Consumer<Boolean> done) {
         boolean isLarge = packet.kind() == Packet.Kind.FILLER
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
-        if (!(isLarge ? large : small).offer(new Outgoing(packet, done))) {
+        if (isLarge && bulk.isSlow() && packet.content().length() <= COMPARED_MAX) {
+            queueOnce(packet, done);
+        } else {
+            queue(isLarge ? large : small, packet, done);
+        }
+    }
+
+    /** On a slow link a node may retry while its frame has not left yet. Each copy would delay the next frame, and cause more retries. */
+    private void queueOnce(Packet packet, Consumer<Boolean> done) {
+        byte[] bytes = packet.content().toBytes();
+        Unsent key = new Unsent(packet.from(), packet.to(), ByteBuffer.wrap(bytes));
+        if (unsent.add(key)) {
+            queue(large, packet, done.andThen(written -> unsent.remove(key)));
+        } else {
+            done.accept(true);
+        }
+    }
+
+    private void queue(BlockingQueue<Outgoing> queue, Packet packet, Consumer<Boolean> done) {
+        if (!queue.offer(new Outgoing(packet, done))) {
             done.accept(false);
         }
         if (threads.ended().isDone()) {
@@ -124,14 +158,16 @@ final class Link {
     private void writeSmall() throws IOException, InterruptedException {
         while (true) {
             Outgoing queued = small.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
+            long flushAt = System.nanoTime() + GATHER_NANOS;
+            boolean gathers = bulk.isSlow();
             Outgoing next = queued == null ? HEARTBEAT : queued;
-            write(
-                    next,
-                    control.out(),
-                    () -> control.writeBytes(next.packet.content().toBytes()));
-            if (small.isEmpty()) {
-                control.out().flush();
+            while (next != null) {
+                Packet packet = next.packet;
+                write(next, () -> codec.write(packet, control.out()));
+                gathers &= packet.kind() == Packet.Kind.AKKA;
+                next = small.poll(gathers ? flushAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
             }
+            control.out().flush();
         }
     }
 
@@ -141,13 +177,13 @@ final class Link {
         while (true) {
             Outgoing next = large.take();
             bulk.expect(next.packet.content().length());
-            write(
-                    next,
-                    out,
-                    () -> frames.write(next.packet.content(), () -> {
-                        Outgoing after = large.peek();
-                        return after == null ? null : after.packet.content();
-                    }));
+            write(next, () -> {
+                next.packet.writeHeader(out);
+                frames.write(next.packet.content(), () -> {
+                    Outgoing after = large.peek();
+                    return after == null ? null : after.packet.content();
+                });
+            });
             if (large.isEmpty()) {
                 out.flush();
             }
@@ -160,15 +196,11 @@ final class Link {
         }
     }
 
-    private void write(Outgoing next, DataOutputStream out, Threads.Work content)
-            throws IOException, InterruptedException {
+    private void write(Outgoing next, Threads.Work writing) throws IOException, InterruptedException {
         boolean written = false;
         try {
             awaitNetwork();
-            out.write(next.packet.kind().ordinal());
-            out.writeUTF(next.packet.from());
-            out.writeUTF(next.packet.to());
-            content.run();
+            writing.run();
             written = true;
         } finally {
             next.done.accept(written);
@@ -179,13 +211,8 @@ final class Link {
     private void readSmall() throws IOException, InterruptedException {
         WaitingFrames waiting = new WaitingFrames();
         control.expectHeartbeats(SILENCE_MILLIS);
-        DataInputStream in = control.in();
         while (true) {
-            Packet packet = new Packet(
-                    Connection.readKind(in, Packet.Kind.values()),
-                    in.readUTF(),
-                    in.readUTF(),
-                    control.readBytes(CONTROL_BYTES_MAX));
+            Packet packet = codec.read(control.in());
             awaitNetwork();
             Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
             if (taken != null) {

@@ -1,5 +1,7 @@
 package laconic.cluster.site;
 
+import java.io.DataOutputStream;
+import java.io.IOException;
 import laconic.frame.CompositeBuffer;
 
 /**
@@ -32,6 +34,12 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
 
     Packet(Kind kind, String from, String to, byte[] bytes) {
         this(kind, from, to, CompositeBuffer.of(bytes));
+    }
+
+    void writeHeader(DataOutputStream out) throws IOException {
+        out.write(kind.ordinal());
+        out.writeUTF(from);
+        out.writeUTF(to);
     }
 
     String site() {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,6 +37,9 @@ final class StripedStream {
     private static final int HEARTBEAT_MILLIS = 15_000;
 
     private static final int SILENCE_MILLIS = 4 * HEARTBEAT_MILLIS;
+
+    /** On a slow link TCP would queue many seconds of a model in a router, and the heartbeats behind them. */
+    private static final int SLOW_WINDOW = 8 << 10;
 
     private record Chunk(long number, byte[] bytes) {}
 
@@ -88,6 +92,8 @@ final class StripedStream {
     private final Inboxes inboxes = new Inboxes();
 
     private final Map<Long, byte[]> arrived = new HashMap<>();
+    private final Semaphore carried = new Semaphore(0);
+    private volatile boolean isSlow;
     private long wanted;
     private long receivedBytes;
     /** The size at which the sending end closes a chunk. */
@@ -114,14 +120,38 @@ final class StripedStream {
         inboxes.useAtMost(connections);
     }
 
+    /** From now on, each connection has only a few packets under way. */
+    void slowDown() {
+        isSlow = true;
+    }
+
+    boolean isSlow() {
+        return isSlow;
+    }
+
+    /** Waits until the stream has carried so many further bytes, in both directions together. */
+    void awaitCarried(int bytes) throws InterruptedException {
+        carried.acquire(bytes);
+    }
+
+    private void onCarried(Chunk chunk) {
+        if (carried.availablePermits() < Integer.MAX_VALUE / 2) {
+            carried.release(chunk.bytes.length);
+        }
+    }
+
     private void write(Connection connection, BlockingQueue<Chunk> inbox) throws IOException, InterruptedException {
         while (true) {
             Chunk next = inbox.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
             Chunk chunk = next == null ? HEARTBEAT : next;
+            if (isSlow) {
+                connection.limitWindow(SLOW_WINDOW);
+            }
             connection.out().writeLong(chunk.number);
             connection.writeBytes(chunk.bytes);
             connection.out().flush();
             if (next != null) {
+                onCarried(next);
                 inboxes.onReady(inbox);
             }
         }
@@ -129,6 +159,7 @@ final class StripedStream {
 
     /** Each connection's chunks are in order, so the wanted chunk never waits behind a later one. */
     private synchronized void put(Chunk chunk) throws InterruptedException {
+        onCarried(chunk);
         receivedBytes += chunk.bytes.length;
         while (chunk.number - wanted >= WINDOW) {
             wait();

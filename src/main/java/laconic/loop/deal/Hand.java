@@ -251,6 +251,11 @@ public final class Hand {
         return done.isEmpty() && returned.isEmpty() && leftOut.isEmpty();
     }
 
+    /** Whether the script or another worker may soon wait for the next note. */
+    public boolean isUrgent() {
+        return isUrgent || hasLeft != sent.hasLeft;
+    }
+
     public boolean isDue(long nanos) {
         return sent == null
                 || hasLeft != sent.hasLeft

@@ -173,10 +173,7 @@ public final class RemoteCalls {
 
     /** A vector of this length, whose spans are encoded on demand. */
     public static Bulk vector(int length, int bytesEach, Function<Span, byte[]> encoded) {
-        return inPieces(length, PIECE / bytesEach, encoded);
-    }
-
-    private static Bulk inPieces(int length, int some, Function<Span, byte[]> encoded) {
+        int some = Math.max(FIRST_PIECE / bytesEach, Math.min(PIECE / bytesEach, length / MODEL_PIECES));
         IntFunction<Span> span = k -> new Span(k * some, (int) Math.min(length, (k + 1L) * some));
         return new Bulk(0, onDemand((length - 1) / some + 1, k -> encoded.apply(span.apply(k))));
     }
@@ -184,8 +181,7 @@ public final class RemoteCalls {
     /** The model of a round, as little-endian numbers. */
     public static Bulk model(long round, Ranges model, boolean isFloat64) {
         int size = isFloat64 ? Double.BYTES : Float.BYTES;
-        int each = Math.max(FIRST_PIECE / size, Math.min(PIECE / size, model.length() / MODEL_PIECES));
-        Bulk numbers = inPieces(model.length(), each, span -> {
+        Bulk numbers = vector(model.length(), size, span -> {
             ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
             DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
             model.each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)

@@ -24,6 +24,9 @@ public interface Loop {
         /** Empty if no note is due. */
         Map<Integer, Hand.Note> takeNotes();
 
+        /** As {@link Hand#isUrgent}. */
+        boolean isUrgent();
+
         void onBoards(Map<Integer, Hand.Board> boards);
 
         /** As {@link Hand#isReported}. */

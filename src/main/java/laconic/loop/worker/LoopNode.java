@@ -34,6 +34,14 @@ public final class LoopNode extends NodeWrapper {
     private static final long TICK_NANOS = 500_000_000;
     private static final long FINAL_MODEL_NANOS = 600_000_000_000L;
 
+    /** Between two notes the slowest link can carry so many bits. A note then takes about a twentieth of that link. */
+    private static final double NOTE_GAP_BITS = 50_000;
+
+    /** A shorter gap would save little. After a much longer one the hub would take the worker for silent. */
+    private static final double NOTE_GAP_SECONDS_MIN = 0.15;
+
+    private static final double NOTE_GAP_SECONDS_MAX = 1.2;
+
     private final BiFunction<Node, RemoteCalls, Loop> connect;
     private final Plan plan;
     private final boolean isSliced;
@@ -51,6 +59,8 @@ public final class LoopNode extends NodeWrapper {
     private Loop loop;
     private boolean refused;
     private boolean isNoteOpen;
+    private long noteGapNanos;
+    private long noteNanos;
     private boolean isHubSilent;
     private Note.Status told = Note.Status.NONE;
 
@@ -228,11 +238,27 @@ public final class LoopNode extends NodeWrapper {
         while (!tasks.isEmpty()) {
             tasks.remove().run();
         }
-        if (!isNoteOpen) { // So a slow link carries only the newest state.
+        if (!isNoteOpen && isNoteDue()) { // So a slow link carries only the newest state.
             sendNote();
         }
         sendReports(out);
         calls.flush(out);
+    }
+
+    private boolean isNoteDue() {
+        Loop.Hands hands = loop.hands();
+        return noteGapNanos == 0
+                || nanos() - noteNanos >= noteGapNanos
+                || hands == null
+                || hands.isUrgent()
+                || loop.isLeaving()
+                || !told.equals(loop.status());
+    }
+
+    /** @param bitsPerSecond of the slowest link; NaN if unknown */
+    private static long noteGapNanos(double bitsPerSecond) {
+        double seconds = Math.min(NOTE_GAP_SECONDS_MAX, NOTE_GAP_BITS / bitsPerSecond);
+        return seconds > NOTE_GAP_SECONDS_MIN ? (long) (1e9 * seconds) : 0;
     }
 
     /** Null if the note would have no news, unless it is the last one. */
@@ -261,12 +287,15 @@ public final class LoopNode extends NodeWrapper {
             return;
         }
         isNoteOpen = true;
-        long sent = nanos();
+        noteNanos = nanos();
+        if (note.timings() != null) {
+            noteGapNanos = noteGapNanos(note.timings().links().slowest());
+        }
         calls.call(plan.hub(), note).thenAccept(board -> {
             isNoteOpen = false;
             isHubSilent = board == null;
             if (board != null) {
-                roundTrip = (nanos() - sent) / 1e9;
+                roundTrip = (nanos() - noteNanos) / 1e9;
                 arrivedRound = board.arrivedRound();
                 loop.onBoard(note, board);
                 Optional.ofNullable(hands).ifPresent(each -> each.onBoards(board.hands()));

@@ -186,6 +186,11 @@ public final class DealChannel implements Loop.Hands, Closeable {
         return isOpen && hands.values().stream().anyMatch(hand -> hand.isDue(now));
     }
 
+    @Override
+    public synchronized boolean isUrgent() {
+        return isOpen && hands.values().stream().anyMatch(Hand::isUrgent);
+    }
+
     /** The script's last line with its position. */
     public JsonNode position() {
         return position;

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -149,6 +150,37 @@ class SiteTest {
         assertThat(inbox.next().bytes()).isEqualTo(random(10));
         assertThat(System.nanoTime() - began).isGreaterThan(cut.backNanos());
         assertThat(notices).anyMatch(each -> each.endsWith("a partition of worker 1 from 0 s to 0.4 s"));
+    }
+
+    @Test
+    void aSlowLinkDropsARetryOnlyWhileItsFrameHasNotLeft() throws Exception {
+        JoinedSite site = join();
+        site.links().get(first.name()).filler().assume(100_000);
+        Inbox inbox = inboxOf(first);
+        CompletableFuture<Void> free = new CompletableFuture<>();
+        site.sendFrame(first.name() + ":7", "node", CompositeBuffer.of(random(20_000)), sent -> free.join());
+
+        for (int length : new int[] {20_001, 20_001, 20_002}) {
+            send(site, first, random(length));
+        }
+        free.complete(null);
+
+        for (int length : new int[] {20_000, 20_001, 20_002}) {
+            assertThat(inbox.next().bytes).isEqualTo(random(length));
+        }
+        send(site, first, random(20_001));
+        assertThat(inbox.next().bytes).hasSize(20_001);
+    }
+
+    @Test
+    void aSlowLinkDeliversAPacketOfAkkaThatNoOtherFollows() throws Exception {
+        JoinedSite site = join();
+        site.links().get(first.name()).filler().assume(100_000);
+        Inbox inbox = inboxOf(first);
+
+        site.sendAkka(first.name() + ":7", random(30));
+
+        assertThat(inbox.next().bytes).isEqualTo(random(30));
     }
 
     @Test

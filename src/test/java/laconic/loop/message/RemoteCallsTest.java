@@ -162,9 +162,9 @@ class RemoteCallsTest {
         List<Integer> lengths = new ArrayList<>();
         CompletableFuture<?> call =
                 nodes.get(0).call(1, new LoopRequest.State(new byte[0]), piece -> lengths.add(piece.length));
-        run(200, 0.15, new Random(1));
+        run(1000, 0.15, new Random(1));
 
         assertThat(call).isCompleted();
-        assertThat(lengths).containsExactly(131_072, 131_072, 37_856);
+        assertThat(lengths).hasSize(16).containsOnly(300_000 / 16);
     }
 }
