@@ -24,8 +24,11 @@ final class Filler {
     private static final long ONE_MILLIS = 3000;
     private static final long ALL_MILLIS = 2000;
 
-    /** A link is slow below so many bits a second in both directions. Only a few packets then arrive in a phase, so a long phase follows. */
+    /** A link is slow below so many bits a second in both directions. */
     private static final double SLOW = 128_000;
+
+    /** Below this rate only a few packets arrive in a phase, so a long phase follows. */
+    private static final double FEW_PACKETS = 75_000;
 
     /** Its first half outlasts the gossip after a member has joined, which takes a third of such a link. */
     private static final long SLOW_MILLIS = 11_000;
@@ -52,8 +55,8 @@ final class Filler {
     /** In bits a second. */
     private record Rates(double sent, double received) {
 
-        boolean areSlow() {
-            return Math.max(sent, received) < SLOW;
+        boolean areBelow(double rate) {
+            return Math.max(sent, received) < rate;
         }
     }
 
@@ -85,7 +88,7 @@ final class Filler {
     synchronized CompletableFuture<Double> measure() {
         if (measurement == null) {
             bulk.useAtMost(1);
-            measurement = phase(ONE_MILLIS).thenCompose(one -> one.areSlow() ? measureSlow(one) : compareWithAll(one));
+            measurement = phase(ONE_MILLIS).thenCompose(this::prolong).thenCompose(this::compareWithAll);
             fill();
         }
         return measurement;
@@ -112,20 +115,21 @@ final class Filler {
     }
 
     /** The first phase may have met a busy processor or a lost packet, so the long phase decides. */
-    private CompletableFuture<Double> measureSlow(Rates first) {
-        return phase(SLOW_MILLIS).thenCompose(rates -> {
+    private CompletableFuture<Rates> prolong(Rates first) {
+        if (!first.areBelow(FEW_PACKETS)) {
+            return CompletableFuture.completedFuture(first);
+        }
+        return phase(SLOW_MILLIS).thenApply(rates -> {
             // The other end may have taken the link for faster, and stopped sooner.
-            double received = rates.received > first.received / 2 ? rates.received : first.received;
-            if (!rates.areSlow()) {
-                return compareWithAll(new Rates(rates.sent, received));
-            }
-            bulk.slowDown();
-            return CompletableFuture.completedFuture(received);
+            return rates.received > first.received / 2 ? rates : new Rates(rates.sent, first.received);
         });
     }
 
     private CompletableFuture<Double> compareWithAll(Rates one) {
-        if (roundTrip() < SHORT_ROUND_TRIP) {
+        if (one.areBelow(SLOW)) {
+            bulk.slowDown();
+        }
+        if (bulk.isSlow() || roundTrip() < SHORT_ROUND_TRIP) {
             return CompletableFuture.completedFuture(one.received);
         }
         bulk.useAtMost(Link.BULK_CONNECTIONS_MAX);

@@ -25,7 +25,7 @@ public final class FirstSite extends Site {
     /** How long the reports of a measurement may take. While a site has no rate, that time begins again up to this often. */
     private static final long REPORTS_MILLIS = 700;
 
-    private static final int REPORTS_WAITS = 4;
+    private static final int REPORTS_WAITS = 12;
 
     /** How long the other sites get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
