@@ -197,11 +197,6 @@ final class Connection implements AutoCloseable {
         plain.setSoTimeout(millis);
     }
 
-    /** Bounds the bytes that are under way, to between this number and its double. */
-    void limitWindow(int bytes) throws IOException {
-        plain.setSendBufferSize(bytes);
-    }
-
     byte[] peerFingerprint() throws IOException {
         return Identity.fingerprint(secured.getSession().getPeerCertificates()[0]);
     }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -46,6 +47,11 @@ final class Link {
     private static final Outgoing HEARTBEAT =
             new Outgoing(new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]), sent -> {});
 
+    /** Heartbeats are told apart by their lengths. */
+    private static final Packet PING = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[2]);
+
+    private static final Packet PONG = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[3]);
+
     /** @param done is told whether the packet was written */
     private record Outgoing(Packet packet, Consumer<Boolean> done) {}
 
@@ -60,6 +66,7 @@ final class Link {
     private final Filler filler;
     private final PacketCodec codec = new PacketCodec();
     private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
+    private final Semaphore pongs = new Semaphore(1);
     private final AtomicInteger bulkConnections = new AtomicInteger();
     private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
     private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
@@ -73,7 +80,7 @@ final class Link {
         this.control = control;
         this.receiver = receiver;
         threads = new Threads("link-" + peer);
-        bulk = new StripedStream(threads);
+        bulk = new StripedStream(threads, this::paceChunk);
         filler = new Filler(bulk, packet -> send(packet, sent -> {}));
         send(PacketCodec.OFFER, sent -> {});
         threads.onEnd(control::close);
@@ -190,6 +197,27 @@ final class Link {
         }
     }
 
+    /**
+     * On a slow link TCP would queue many seconds of a model in a router, and Akka's heartbeats behind them. So a ping follows each chunk
+     * on the control connection, and at most two pings are unanswered.
+     */
+    private void paceChunk() throws IOException, InterruptedException {
+        if (codec.hasOffer()) {
+            send(PING, sent -> {});
+            if (!pongs.tryAcquire(1, TimeUnit.MINUTES)) {
+                throw new IOException("a ping got no answer");
+            }
+        }
+    }
+
+    private void onHeartbeat(int length) {
+        if (length == PING.content().length()) {
+            send(PONG, sent -> {});
+        } else if (length == PONG.content().length()) {
+            pongs.release();
+        }
+    }
+
     private void awaitNetwork() throws IOException, InterruptedException {
         if (!outage.endsWithin(SILENCE_MILLIS)) {
             throw new IOException("an injected fault has cut the network");
@@ -214,6 +242,9 @@ final class Link {
         while (true) {
             Packet packet = codec.read(control.in());
             awaitNetwork();
+            if (packet.kind() == Packet.Kind.HEARTBEAT) {
+                onHeartbeat(packet.content().length());
+            }
             Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
             if (taken != null) {
                 receiver.onPacket(this, packet, taken);

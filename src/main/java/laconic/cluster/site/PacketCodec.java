@@ -38,6 +38,11 @@ final class PacketCodec {
     private final byte[] inflated = new byte[2 * DEFLATED_CONTENT_MAX];
     private volatile boolean deflates;
 
+    /** False for an earlier release. */
+    boolean hasOffer() {
+        return deflates;
+    }
+
     void write(Packet packet, DataOutputStream out) throws IOException {
         byte[] content = packet.content().toBytes();
         ByteArrayOutputStream header = new ByteArrayOutputStream();

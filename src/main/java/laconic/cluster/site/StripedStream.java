@@ -38,9 +38,6 @@ final class StripedStream {
 
     private static final int SILENCE_MILLIS = 4 * HEARTBEAT_MILLIS;
 
-    /** On a slow link TCP would queue many seconds of a model in a router, and the heartbeats behind them. */
-    private static final int SLOW_WINDOW = 8 << 10;
-
     private record Chunk(long number, byte[] bytes) {}
 
     private static final Chunk HEARTBEAT = new Chunk(-1, new byte[0]);
@@ -89,6 +86,7 @@ final class StripedStream {
     }
 
     private final Threads threads;
+    private final Threads.Work pace;
     private final Inboxes inboxes = new Inboxes();
 
     private final Map<Long, byte[]> arrived = new HashMap<>();
@@ -99,7 +97,9 @@ final class StripedStream {
     /** The size at which the sending end closes a chunk. */
     private int chunkBytes = CHUNK;
 
-    StripedStream(Threads threads) {
+    /** @param pace runs after each chunk of a slow link, and may wait */
+    StripedStream(Threads threads, Threads.Work pace) {
+        this.pace = pace;
         this.threads = threads;
     }
 
@@ -120,7 +120,7 @@ final class StripedStream {
         inboxes.useAtMost(connections);
     }
 
-    /** From now on, each connection has only a few packets under way. */
+    /** From now on, the chunks are small and paced. */
     void slowDown() {
         isSlow = true;
     }
@@ -144,13 +144,13 @@ final class StripedStream {
         while (true) {
             Chunk next = inbox.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
             Chunk chunk = next == null ? HEARTBEAT : next;
-            if (isSlow) {
-                connection.limitWindow(SLOW_WINDOW);
-            }
             connection.out().writeLong(chunk.number);
             connection.writeBytes(chunk.bytes);
             connection.out().flush();
             if (next != null) {
+                if (isSlow) {
+                    pace.run();
+                }
                 onCarried(next);
                 inboxes.onReady(inbox);
             }
@@ -190,7 +190,7 @@ final class StripedStream {
      * frames would travel side by side, and the first would arrive only with the last.
      */
     void expect(long bytes) {
-        chunkBytes = (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
+        chunkBytes = isSlow ? CHUNK_MIN : (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
     }
 
     /** The sending end of the stream. Only one thread may use it. */
