@@ -179,7 +179,7 @@ final class Connection implements AutoCloseable {
         return bytes;
     }
 
-    void writeBytes(byte[] bytes) throws IOException {
+    private void writeBytes(byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
     }

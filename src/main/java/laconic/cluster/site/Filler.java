@@ -36,6 +36,9 @@ final class Filler {
     /** One connection suffices if it has this share of the rate of all. */
     private static final double SUFFICES = 0.6;
 
+    /** From this share on, one connection is measured again. Its first phase has met handshakes, and code that was not compiled yet. */
+    private static final double DOUBTFUL = 0.25;
+
     /** With a round trip of fewer seconds, one connection recovers from losses soon enough, and needs no comparison. */
     private static final double SHORT_ROUND_TRIP = 0.005;
 
@@ -133,14 +136,23 @@ final class Filler {
             return CompletableFuture.completedFuture(one.received);
         }
         bulk.useAtMost(Link.BULK_CONNECTIONS_MAX);
-        return phase(ALL_MILLIS).thenApply(all -> {
-            bulk.useAtMost(one.sent > SUFFICES * all.sent ? 1 : connections(all.sent, roundTrip()));
-            LOG.debug(
-                    "a link has sent {} kbit/s over one connection, and {} over all",
-                    Math.round(one.sent / 1e3),
-                    Math.round(all.sent / 1e3));
-            return Math.max(one.received, all.received);
+        return phase(ALL_MILLIS).thenCompose(all -> {
+            if (one.sent > SUFFICES * all.sent || one.sent < DOUBTFUL * all.sent) {
+                return CompletableFuture.completedFuture(choose(one, all));
+            }
+            bulk.useAtMost(1);
+            return phase(ALL_MILLIS).thenApply(again -> choose(new Rates(again.sent, one.received), all));
         });
+    }
+
+    /** Sets the number of connections, and returns the rate at which this site has received. */
+    private double choose(Rates one, Rates all) {
+        bulk.useAtMost(one.sent > SUFFICES * all.sent ? 1 : connections(all.sent, roundTrip()));
+        LOG.debug(
+                "a link has sent {} kbit/s over one connection, and {} over all",
+                Math.round(one.sent / 1e3),
+                Math.round(all.sent / 1e3));
+        return Math.max(one.received, all.received);
     }
 
     private CompletableFuture<Rates> phase(long millis) {

@@ -38,7 +38,16 @@ final class StripedStream {
 
     private static final int SILENCE_MILLIS = 4 * HEARTBEAT_MILLIS;
 
-    private record Chunk(long number, byte[] bytes) {}
+    /** A single connection's writer takes so many chunks at once. Waking it costs more than encrypting a chunk. */
+    private static final int BATCH = 8;
+
+    /** One chunk, or at the sending end a batch of them. */
+    private record Chunk(long number, byte[] bytes) {
+
+        int count() {
+            return (bytes.length - 1) / CHUNK + 1;
+        }
+    }
 
     private static final Chunk HEARTBEAT = new Chunk(-1, new byte[0]);
 
@@ -144,9 +153,13 @@ final class StripedStream {
         while (true) {
             Chunk next = inbox.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
             Chunk chunk = next == null ? HEARTBEAT : next;
-            connection.out().writeLong(chunk.number);
-            connection.writeBytes(chunk.bytes);
-            connection.out().flush();
+            for (int k = 0; k < chunk.count(); k++) {
+                int length = Math.min(CHUNK, chunk.bytes.length - k * CHUNK);
+                connection.out().writeLong(chunk.number + k);
+                connection.out().writeInt(length);
+                connection.out().write(chunk.bytes, k * CHUNK, length);
+                connection.out().flush();
+            }
             if (next != null) {
                 if (isSlow) {
                     pace.run();
@@ -190,13 +203,14 @@ final class StripedStream {
      * frames would travel side by side, and the first would arrive only with the last.
      */
     void expect(long bytes) {
-        chunkBytes = isSlow ? CHUNK_MIN : (int) Math.min(CHUNK, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
+        int most = inboxes.inUse() == 1 ? BATCH * CHUNK : CHUNK;
+        chunkBytes = isSlow ? CHUNK_MIN : (int) Math.min(most, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
     }
 
     /** The sending end of the stream. Only one thread may use it. */
     OutputStream output() {
         return new OutputStream() {
-            private final byte[] buffer = new byte[CHUNK];
+            private final byte[] buffer = new byte[BATCH * CHUNK];
             private int length;
             private long number;
 
@@ -222,7 +236,9 @@ final class StripedStream {
             public void flush() throws IOException {
                 try {
                     if (length > 0) {
-                        inboxes.takeReady().add(new Chunk(number++, Arrays.copyOf(buffer, length)));
+                        Chunk next = new Chunk(number, Arrays.copyOf(buffer, length));
+                        inboxes.takeReady().add(next);
+                        number += next.count();
                         length = 0;
                     }
                 } catch (InterruptedException e) {
