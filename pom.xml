@@ -716,6 +716,8 @@
                   <jvmFlag>-XX:-G1UseAdaptiveIHOP</jvmFlag>
                   <jvmFlag>-XX:InitiatingHeapOccupancyPercent=60</jvmFlag>
                   <jvmFlag>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</jvmFlag>
+                  <jvmFlag>-XX:CompileCommand=quiet</jvmFlag>
+                  <jvmFlag>-XX:CompileCommand=dontinline,laconic.math.WideFloat*::*</jvmFlag>
                 </jvmFlags>
                 <user>10001:10001</user>
                 <workingDirectory>/var/lib/laconic</workingDirectory>

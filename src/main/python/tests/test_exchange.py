@@ -5,7 +5,7 @@ import pytest
 
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
-from laconic._exchange.exchange import Exchange
+from laconic._exchange.exchange import CACHED, Exchange
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._exchange.trained_parameters import TrainedParameters
@@ -31,6 +31,20 @@ def opened(model, folder, merges=True):
 
 def numbers(model):
     return torch.cat([p.detach().reshape(-1).float() for p in model.parameters()])
+
+
+@pytest.mark.parametrize("threads", [1, 2])
+@pytest.mark.parametrize("last", [1e25, float("inf"), float("nan")])  # The square of the first one overflows.
+def test_a_long_report_is_whole_and_knows_whether_it_is_finite(tmp_path, monkeypatch, threads, last):
+    monkeypatch.setattr(torch, "get_num_threads", lambda: threads)
+    model = torch.nn.Linear(2 * CACHED + 5, 1, bias=False)
+    model.weight.data[0, -1] = last
+    exchange, vector = opened(model, tmp_path)
+
+    exchange.report([(0, len(vector))])
+
+    np.testing.assert_array_equal(vector, numbers(model).numpy())
+    assert exchange.is_finite == np.isfinite(last)
 
 
 def test_a_fragment_touches_no_other_coordinate(tmp_path):

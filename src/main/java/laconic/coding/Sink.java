@@ -5,7 +5,9 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import laconic.math.Float32Summary;
+import laconic.math.FloatSignKernels;
 import laconic.math.Kernels;
+import laconic.math.SignKernels;
 
 /**
  * A growing output buffer for the wire format: writes little-endian numbers, minimal varints, and bits from the lowest up. Reused from
@@ -110,6 +112,11 @@ public final class Sink {
             bits(words[count / Integer.SIZE] & (1 << count) - 1, count % Integer.SIZE);
             align();
         }
+    }
+
+    /** Adds ± a step to a block of v, by the mask that was written last. */
+    public void addLastSigns(FloatSignKernels kernels, float step, float[] v, int to) {
+        kernels.addSigns(bytes, position - SignKernels.SIGNS / Byte.SIZE, step, v, to);
     }
 
     /** The bytes that another sink has. */

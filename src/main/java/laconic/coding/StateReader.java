@@ -187,7 +187,7 @@ public final class StateReader {
     public void state(StateVector into) throws DecodeException {
         if (!into.isPacked()) {
             vector(into.doubles());
-        } else if (isBefore(5)) {
+        } else if (isBefore(5) || !into.isSavedPacked()) {
             double[] wide = new double[into.length()];
             vector(wide);
             into.set(StateVector.of(wide));

@@ -126,7 +126,7 @@ public final class StateWriter {
 
     /** A packed vector is a sequence of blobs with float32 numbers. */
     public StateWriter state(StateVector value) {
-        if (!value.isPacked()) {
+        if (!value.isSavedPacked()) {
             return vector(value.doubles());
         }
         for (int at = 0; at < value.length(); at += BORROWED_NUMBERS) {

@@ -31,7 +31,9 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
     private static final double OUTLIER = 16;
 
     /** Each thread's entries of a {@link FloatSource}. They stay in the processor's cache. */
-    private static final ThreadLocal<float[]> READ = ThreadLocal.withInitial(() -> new float[32 * BLOCK]);
+    private static final ThreadLocal<float[]> READ = ThreadLocal.withInitial(() -> new float[128 * BLOCK]);
+
+    private static final ThreadLocal<double[][]> WIDE = ThreadLocal.withInitial(() -> new double[2][BLOCK]);
 
     public BlockSigns(int bits) {
         this(bits, false);
@@ -73,6 +75,14 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
      * @param length chooses the kernels, as in {@link FloatSignKernels#of}
      */
     boolean writeBody(FloatSource x, Span span, int length, Output out) {
+        if (x instanceof Unsent unsent) {
+            unsent.isSubtracted = true;
+            return inPieces(
+                    span.length(),
+                    length,
+                    out,
+                    (piece, part) -> piece.takeBlocks(unsent.entries, part.shifted(span.from())));
+        }
         return inPieces(span.length(), length, out, (piece, part) -> piece.writeBlocks(x, part.shifted(span.from())));
     }
 
@@ -99,8 +109,8 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
         private final FloatSignKernels.Magnitudes magnitudes = new FloatSignKernels.Magnitudes();
         private final Output out;
         private final Sink sink = new Sink();
-        private final double[] rest = new double[BLOCK];
-        private final double[] largest = new double[BLOCK];
+        private final double[] rest = WIDE.get()[0];
+        private final double[] largest = WIDE.get()[1];
         private final double[] sums = new double[2 * SignKernels.LANES];
         private final int[] below = new int[BlockSignsCode.WORDS];
         private final int[] zero = new int[BlockSignsCode.WORDS];
@@ -131,13 +141,27 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
                 source.read(from, count, x, 0);
                 Arrays.fill(x, count, count + BLOCK - 1 & -BLOCK, 0);
                 for (int at = 0; at < count; at += BLOCK) {
-                    write(x, at, Math.min(BLOCK, count - at));
+                    write(x, at, Math.min(BLOCK, count - at), false);
                 }
             }
         }
 
+        /** Also subtracts from x what it writes. */
+        void takeBlocks(float[] x, Span span) {
+            int left = span.length() % BLOCK;
+            for (int from = span.from(); from < span.to() - left; from += BLOCK) {
+                write(x, from, BLOCK, true);
+            }
+            if (left > 0) {
+                float[] last = new float[BLOCK];
+                System.arraycopy(x, span.to() - left, last, 0, left);
+                write(last, 0, left, true);
+                System.arraycopy(last, 0, x, span.to() - left, left);
+            }
+        }
+
         /** As the method for float64. x has a whole block at {@code from}, zero beyond {@code count} entries, and is overwritten. */
-        private void write(float[] x, int from, int count) {
+        private void write(float[] x, int from, int count, boolean leavesRest) {
             for (int bit = 0; bit < bits; bit++) {
                 double mean = findSigns(x, from);
                 if (sendsOutliers && magnitudes.largest > OUTLIER * mean) {
@@ -148,8 +172,12 @@ public record BlockSigns(int bits, boolean sendsOutliers) implements Compressor.
                     mean = findSigns(kept, 0);
                 }
                 float scale = (float) writePlane(mean, count);
-                if (scale == 0 || bit == bits - 1) {
+                if (scale == 0 || bit == bits - 1 && !leavesRest) {
                     return;
+                }
+                if (nonZeros == BLOCK) {
+                    sink.addLastSigns(floatKernels, -scale, x, from);
+                    continue;
                 }
                 for (int j = 0; j < count; j++) {
                     if ((zero[j / Integer.SIZE] >>> j & 1) == 0) {

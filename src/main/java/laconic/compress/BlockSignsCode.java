@@ -23,6 +23,7 @@ final class BlockSignsCode implements Code {
     static final int WORDS = BLOCK / Integer.SIZE;
 
     private static final int HAS_ZEROS = 0x8000;
+    private static final int INFINITY = 0x7F80;
     private static final int[] NO_ZEROS = new int[WORDS];
 
     private static final ThreadLocal<float[]> TERMS = ThreadLocal.withInitial(() -> new float[BLOCK]);
@@ -73,6 +74,9 @@ final class BlockSignsCode implements Code {
         int[] starts = new int[blocks + 1];
         boolean any = false;
         for (int b = 0; b < blocks; b++) {
+            int next = bits == 1 ? skipUsual(source, starts, b, blocks - 1) : b;
+            any |= next > b;
+            b = next;
             starts[b] = source.position();
             int count = Math.min(BLOCK, m - b * BLOCK);
             for (int bit = 0; bit < bits && skipPlane(in, count); bit++) {
@@ -82,6 +86,25 @@ final class BlockSignsCode implements Code {
         Input.refuseIf(!any, "a zero vector written out");
         starts[blocks] = source.position();
         return new Planes(source.here(), starts, m, bits);
+    }
+
+    /**
+     * Skips whole blocks of one plane while they have a valid scale and no zeros, and returns the first other block. These have one length,
+     * so the processor can read many heads at once.
+     */
+    private static int skipUsual(Source source, int[] starts, int first, int limit) {
+        int length = Short.BYTES + maskBytes(BLOCK);
+        int at = source.position();
+        int b = first;
+        for (int end = Math.min(limit, first + source.remaining() / length); b < end; b++, at += length) {
+            int head = head(source, at);
+            if (head == 0 || head >= INFINITY) {
+                break;
+            }
+            starts[b] = at;
+        }
+        source.position(at);
+        return b;
     }
 
     /** Skips one plane. Returns false for a scale of 0, which ends the block. */
@@ -122,16 +145,31 @@ final class BlockSignsCode implements Code {
     private record Planes(Source source, int[] starts, int m, int bits) implements Ranged {
 
         @Override
-        public double squaredNorm(int from, int to) {
+        public double squaredNorm(int from, int to, boolean countsZeros) {
             double sum = 0;
             for (int b = from / BLOCK; (long) b * BLOCK < to; b++) {
                 int head = head(source, starts[b]);
-                if (bits > 1 || head >= HAS_ZEROS) {
+                if (bits > 1 || head >= HAS_ZEROS && !countsZeros) {
                     return Double.NaN;
                 }
-                sum += scale(head) * scale(head) * (Math.min(to - b * BLOCK, BLOCK) - Math.max(from - b * BLOCK, 0));
+                int begin = Math.max(from - b * BLOCK, 0);
+                int end = Math.min(to - b * BLOCK, BLOCK);
+                sum += scale(head) * scale(head) * (end - begin - (head >= HAS_ZEROS ? zeros(b, begin, end) : 0));
             }
             return sum;
+        }
+
+        /** Counts the zeros among the entries from {@code begin} to {@code end} − 1 of a block that has some. */
+        private int zeros(int b, int begin, int end) {
+            int mask = starts[b + 1] - maskBytes(Math.min(BLOCK, m - b * BLOCK));
+            int count = 0;
+            for (int k = begin / Byte.SIZE; k < maskBytes(end); k++) {
+                for (int left = source.u8At(mask + k); left != 0; left &= left - 1) {
+                    int j = k * Byte.SIZE + Integer.numberOfTrailingZeros(left);
+                    count += j >= begin && j < end ? 1 : 0;
+                }
+            }
+            return count;
         }
 
         /** The sum of two float32 numbers has the same bits as their float64 sum, rounded. So one plane needs no float64. */

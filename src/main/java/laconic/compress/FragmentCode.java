@@ -63,9 +63,11 @@ final class FragmentCode implements Code {
         }
 
         @Override
-        public double squaredNorm(int from, int to) {
+        public double squaredNorm(int from, int to, boolean countsZeros) {
             Span both = span.and(new Span(from, to));
-            return both.isEmpty() ? 0 : part.squaredNorm(both.from() - span.from(), both.to() - span.from());
+            return both.isEmpty()
+                    ? 0
+                    : part.squaredNorm(both.from() - span.from(), both.to() - span.from(), countsZeros);
         }
     }
 }

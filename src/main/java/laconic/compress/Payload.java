@@ -145,7 +145,12 @@ public final class Payload {
 
     /** The sum of those coordinates' squares; NaN if only decoding them can tell. */
     public double squaredNorm(int from, int to) {
-        return ranged.squaredNorm(from, to);
+        return squaredNorm(from, to, false);
+    }
+
+    /** @param countsZeros whether signs with zeros tell their sum, too. Its last bits can differ from those of the decoded squares */
+    public double squaredNorm(int from, int to, boolean countsZeros) {
+        return ranged.squaredNorm(from, to, countsZeros);
     }
 
     /**

@@ -25,8 +25,8 @@ interface Ranged {
         }
     }
 
-    /** The sum of those entries' squares; NaN if only decoding them can tell. */
-    default double squaredNorm(int from, int to) {
+    /** As {@link Payload#squaredNorm(int, int, boolean)}. */
+    default double squaredNorm(int from, int to, boolean countsZeros) {
         return Double.NaN;
     }
 }

@@ -1,6 +1,6 @@
 package laconic.math;
 
-/** A lasting vector of a node, stored in float64, or <b>packed</b> in float32 to halve its memory. Arithmetic on it is float64 either way. */
+/** A lasting vector of a node, stored in float64, or <b>packed</b> in float32 to halve its memory. */
 public final class StateVector {
 
     /** So many widened entries fit the processor's first-level cache. */
@@ -8,6 +8,7 @@ public final class StateVector {
 
     private final double[] wide;
     private final float[] packed;
+    private boolean isSavedWide;
 
     private StateVector(double[] wide, float[] packed) {
         this.wide = wide;
@@ -38,6 +39,16 @@ public final class StateVector {
 
     public boolean isPacked() {
         return packed != null;
+    }
+
+    /** Makes checkpoints have this vector in float64, because a released format has it so. Returns this vector. */
+    public StateVector saveWide() {
+        isSavedWide = true;
+        return this;
+    }
+
+    public boolean isSavedPacked() {
+        return isPacked() && !isSavedWide;
     }
 
     /** The size of one entry. */

@@ -1,6 +1,10 @@
 package laconic.method;
 
+import laconic.compress.Payload;
 import laconic.math.FloatSource;
+import laconic.math.ParallelPasses;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.split.SplitRule;
 import laconic.replica.Stream;
 
@@ -12,15 +16,13 @@ public interface Aggregation {
 
         /** The result may be added only once, because that updates the rule's state. */
         Estimate of(long round, Responders responders);
+    }
 
-        /**
-         * Adds the combined messages to v in float32. Returns false, and does nothing, if the rule computes only in float64.
-         *
-         * @param moved the model minus its start
-         */
-        default boolean addTo(Responders responders, float[] v, FloatSource moved) {
-            return false;
-        }
+    /** The rule at a server whose residual is in float32. */
+    interface PackedCombiner {
+
+        /** @param moved the model minus its start */
+        void addTo(long round, Responders responders, StateVector residual, FloatSource moved);
     }
 
     /** As {@link Messages#mean}. */
@@ -37,6 +39,19 @@ public interface Aggregation {
 
     /** Call it after the method has requested its own vectors. */
     Combiner at(ServerMethod.ServerEnds ends, Stream up);
+
+    /** The same for a packed residual. By default it widens the coordinates that a round touches. */
+    default PackedCombiner packedAt(ServerMethod.ServerEnds ends, Stream up) {
+        Combiner combined = at(ends, up);
+        Messages messages = new Messages(ends, up);
+        double[] wide = ends.scratch("residual", up.width());
+        return (t, responders, residual, moved) -> {
+            Span span = messages.of(responders).stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
+            ParallelPasses.inBlocks(span, (from, to) -> residual.read(from, to - from, wide, from));
+            combined.of(t, responders).addTo(wide, 1);
+            ParallelPasses.inBlocks(span, (from, to) -> residual.write(from, to - from, wide, from));
+        };
+    }
 
     /**
      * The plain mean, unless the workers train at their own pace. A slow worker's short update would then dilute the others'. So the sum is
@@ -55,22 +70,25 @@ public interface Aggregation {
     }
 
     static Aggregation split(SplitRule rule) {
-        return (ends, up) -> {
-            Messages messages = new Messages(ends, up);
-            double[] sketches = rule.sketchLength() == 0 ? new double[0] : ends.zeros(rule.sketchLength());
-            return new Combiner() {
-                @Override
-                public Estimate of(long round, Responders responders) {
-                    return (v, rate) ->
-                            rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, rate);
-                }
+        int length = rule.sketchLength();
+        return new Aggregation() {
+            @Override
+            public Combiner at(ServerMethod.ServerEnds ends, Stream up) {
+                Messages messages = new Messages(ends, up);
+                double[] sketches = length == 0 ? new double[0] : ends.zeros(length);
+                return (t, responders) -> (v, rate) ->
+                        rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, rate);
+            }
 
-                @Override
-                public boolean addTo(Responders responders, float[] v, FloatSource moved) {
-                    rule.addTo(messages.of(responders), responders.effectiveWorkers(), sketches, v, moved);
-                    return true;
-                }
-            };
+            @Override
+            public PackedCombiner packedAt(ServerMethod.ServerEnds ends, Stream up) {
+                Messages messages = new Messages(ends, up);
+                float[] sketches = length == 0
+                        ? new float[0]
+                        : ends.packedZeros(length).saveWide().floats();
+                return (t, responders, residual, moved) -> rule.addTo(
+                        messages.of(responders), responders.effectiveWorkers(), sketches, residual.floats(), moved);
+            }
         };
     }
 }

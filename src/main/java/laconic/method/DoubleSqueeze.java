@@ -1,10 +1,9 @@
 package laconic.method;
 
 import laconic.compress.Compressor;
-import laconic.compress.Payload;
+import laconic.compress.Unsent;
+import laconic.math.FloatSource;
 import laconic.math.Formula;
-import laconic.math.ParallelPasses;
-import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.math.Vectors;
 import laconic.replica.Fold;
@@ -134,18 +133,12 @@ public record DoubleSqueeze(
 
     private ServerHalf.Closing packedStep(ServerEnds ends, Writer answers) {
         StateVector stored = ends.packedZeros(downlink.width());
-        Aggregation.Combiner combined = aggregation.at(ends, uplink);
-        Messages messages = new Messages(ends, uplink);
+        Aggregation.PackedCombiner combined = aggregation.packedAt(ends, uplink);
+        FloatSource moved = answers.state()::read;
         return (t, responders) -> {
-            if (!combined.addTo(responders, stored.floats(), answers.state()::read)) {
-                double[] wide = ends.scratch("residual", downlink.width());
-                Span span = messages.of(responders).stream().map(Payload::span).reduce(Span.EMPTY, Span::hull);
-                ParallelPasses.inBlocks(span, (from, to) -> stored.read(from, to - from, wide, from));
-                combined.of(t, responders).addTo(wide, 1);
-                ParallelPasses.inBlocks(span, (from, to) -> stored.write(from, to - from, wide, from));
-            }
-            Payload answer = answers.write(t, stored::read).inParts();
-            ParallelPasses.inBlocks(answer.span(), (from, to) -> answer.addTo(stored.floats(), from, -1, from, to));
+            combined.addTo(t, responders, stored, moved);
+            Unsent unsent = new Unsent(stored.floats());
+            unsent.subtract(answers.write(t, unsent));
         };
     }
 }

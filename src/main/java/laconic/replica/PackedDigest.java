@@ -2,16 +2,21 @@ package laconic.replica;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.FloatBuffer;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 import laconic.math.ParallelPasses;
 import laconic.math.SeededRandomness;
+import laconic.math.SignKernels;
 import laconic.math.Span;
 
 /** The checksum of a state in float32. It is a sum over pieces, so a change of one span reads no other coordinate. */
 final class PackedDigest {
 
     private static final int PIECE = 4096;
+
+    private static final ThreadLocal<ByteBuffer> BYTES = ThreadLocal.withInitial(() ->
+            ByteBuffer.allocateDirect(Float.BYTES * PIECE + 64).alignedSlice(64).order(ByteOrder.LITTLE_ENDIAN));
 
     private final float[] state;
     private final long[] pieces;
@@ -30,13 +35,20 @@ final class PackedDigest {
     long after(Span changed, ParallelPasses.Pass change) {
         int first = changed.from() / PIECE * PIECE;
         ParallelPasses.each(changed.to() - first, (start, end) -> {
-            change.over(Math.max(changed.from(), first + start), first + end);
-            ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * PIECE).order(ByteOrder.LITTLE_ENDIAN);
+            ByteBuffer bytes = BYTES.get();
+            FloatBuffer floats = bytes.clear().asFloatBuffer();
+            int done = Math.max(changed.from(), first + start);
             for (int from = first + start; from < first + end; from += PIECE) {
                 int count = Math.min(PIECE, state.length - from);
-                bytes.asFloatBuffer().put(state, from, count);
+                // A message's blocks are counted from the span's start, and whole blocks are added faster.
+                int next = Math.min(first + end, from + PIECE + changed.from() % SignKernels.SIGNS);
+                if (done < next) {
+                    change.over(done, next);
+                    done = next;
+                }
+                floats.put(0, state, from, count);
                 CRC32C crc = new CRC32C();
-                crc.update(bytes.array(), 0, Float.BYTES * count);
+                crc.update(bytes.clear().limit(Float.BYTES * count));
                 pieces[from / PIECE] = SeededRandomness.mix(crc.getValue() << Integer.SIZE | from);
             }
         });

@@ -92,6 +92,9 @@ class Exchange:
         self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
+        if self.merges and len(values) > CACHED and values.dtype == part.dtype and torch.get_num_threads() == 1:
+            self.is_finite &= _copy_finite(values.detach().numpy(), part.numpy())
+            return
         length = CACHED * torch.get_num_threads()
         for block, own in zip(torch.split(part, length), torch.split(values, length)):
             written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
@@ -231,6 +234,16 @@ class Exchange:
             tensor.copy_(sharded.part(value, p))
             if index in saved["lost"]:
                 self._rounding_errors[index] = sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
+
+
+def _copy_finite(values: np.ndarray, target: np.ndarray) -> bool:
+    """Returns whether all values are finite. On one thread NumPy takes a fifth less time for this than PyTorch."""
+    is_finite = True
+    with np.errstate(all="ignore"):
+        for start in range(0, len(values), CACHED):
+            block = target[start : start + CACHED] = values[start : start + CACHED]
+            is_finite &= math.isfinite(block.dot(block)) or bool(np.isfinite(block).all())
+    return is_finite
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

@@ -10,9 +10,11 @@ import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.math.Draw;
 import laconic.math.Purpose;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.math.StateVector;
+import laconic.math.Vectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -140,6 +142,16 @@ public class BlockSignsTest {
         Compressor.Encoder encoder = fragment.encoder(x.length, Wire.FLOAT32);
 
         assertThat(encoder.encode(StateVector.of(x)::read, x.length, draw(0))).isEqualTo(sent(fragment, x, 0));
+        float[] residual = Ranges.of(x).floats(0, x.length);
+        Unsent unsent = new Unsent(residual);
+        Payload message = encoder.encode(unsent, x.length, draw(0));
+        unsent.subtract(message);
+        assertThat(message).isEqualTo(sent(fragment, x, 0));
+        message.addTo(x, -1);
+        assertThat(residual).isEqualTo(Ranges.of(x).floats(0, x.length));
+        double energy = Vectors.squaredNorm(Arrays.copyOfRange(values(message), 5003, 70_001));
+        assertThat(message.inParts().squaredNorm(5003, 70_001, true))
+                .isCloseTo(bits == 1 ? energy : Double.NaN, within(1e-6));
         x[500] = Double.NaN;
         assertThatThrownBy(() -> encoder.encode(StateVector.of(x)::read, x.length, draw(0)))
                 .isInstanceOf(NonFiniteException.class);

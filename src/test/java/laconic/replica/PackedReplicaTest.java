@@ -19,6 +19,7 @@ import laconic.compress.NaturalCompression;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import org.junit.jupiter.api.Test;
 
 class PackedReplicaTest {
@@ -61,5 +62,18 @@ class PackedReplicaTest {
             }
             assertThat(saved(wide).length() - saved(packed).length()).isBetween(4L * LENGTH - 100, 4L * LENGTH);
         }
+    }
+
+    /** The format "laconic 5" has the split rule's sketches in float64. */
+    @Test
+    void aPackedVectorThatIsSavedWideKeepsTheFormatOfFloat64() throws DecodeException {
+        SavedState released = new StateWriter().vector(new double[] {0.5, -3}).saved();
+        StateVector sketches = StateVector.packedZeros(2).saveWide();
+
+        new StateReader(released).state(sketches);
+
+        assertThat(sketches.floats()).containsExactly(0.5f, -3f);
+        assertThat(new StateReader(new StateWriter().state(sketches).saved()).vector())
+                .containsExactly(0.5, -3);
     }
 }

@@ -12,18 +12,17 @@ import laconic.compress.LowRankSigns;
 import laconic.compress.Payload;
 import laconic.compress.Senders;
 import laconic.compress.Tiling;
+import laconic.compress.Unsent;
 import laconic.compress.Wire;
 import laconic.loop.choice.LocalStepPlan;
 import laconic.loop.choice.ServerRule;
 import laconic.loop.choice.UplinkFactors;
 import laconic.math.Draw;
-import laconic.math.ParallelPasses;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
-import laconic.math.StateVector;
 import laconic.method.split.SplitRule;
 import laconic.node.slice.SliceLayout;
 import laconic.objective.Layer;
@@ -50,9 +49,8 @@ final class FragmentPasses implements AutoCloseable {
         UPLINK("worker: subtracts the window from the model, compresses"),
         CHECK("server: checks the uplinks"),
         RULE("server: adds the split rule's result to its residual"),
-        ANSWER("server: compresses the residual"),
+        ANSWER("server: compresses the residual, subtracts that answer"),
         SERVER_REPLICA("server: adds the answer to its model, checksum"),
-        RESIDUAL("server: subtracts the answer from its residual"),
         WORKER_REPLICA("worker: adds the answer to its model, checksum"),
         CHANGE("worker: writes the change to the window"),
         COPY("a plain copy");
@@ -164,7 +162,8 @@ final class FragmentPasses implements AutoCloseable {
         private final Replica ofWorker = new Replica(stream, 0, randomness);
         private final float[] residual = new float[RANGE];
         private final double[] wideResidual = new double[RANGE];
-        private final double[] sketches = new double[rule.sketchLength()];
+        private final float[] sketches = new float[rule.sketchLength()];
+        private final double[] wideSketches = new double[rule.sketchLength()];
         private Payload uplink;
         private Increment increment;
 
@@ -191,25 +190,25 @@ final class FragmentPasses implements AutoCloseable {
                     List.of(Payload.decode(uplink.bytes(), RANGE, draw), Payload.decode(other.bytes(), RANGE, draw));
             lap(Pass.CHECK);
             if (isFixed) {
-                rule.addTo(messages, 2, sketches, wideResidual, 1);
+                rule.addTo(messages, 2, wideSketches, wideResidual, 1);
             } else {
                 rule.addTo(messages, 2, sketches, residual, ofServer.state()::read);
             }
             lap(Pass.RULE);
-            Payload answer = isFixed
-                    ? encoder(SIGNS).encode(wideResidual, draw)
-                    : encoder(SIGNS).encode(StateVector.of(residual)::read, RANGE, draw);
+            Payload answer;
+            if (isFixed) {
+                answer = encoder(SIGNS).encode(wideResidual, draw);
+                answer.addTo(wideResidual, -1);
+            } else {
+                Unsent unsent = new Unsent(residual);
+                answer = encoder(SIGNS).encode(unsent, RANGE, draw);
+                unsent.subtract(answer);
+            }
             increment = new Increment(round, answer.bytes());
             lap(Pass.ANSWER);
             ofServer.fold(increment, answer);
             ofServer.digest();
             lap(Pass.SERVER_REPLICA);
-            if (isFixed) {
-                answer.addTo(wideResidual, -1);
-            } else {
-                ParallelPasses.inBlocks(answer.span(), (from, to) -> answer.addTo(residual, from, -1, from, to));
-            }
-            lap(Pass.RESIDUAL);
         }
 
         void receive() throws DecodeException {

@@ -34,7 +34,7 @@ public final class SplitBench {
     /** A larger tile would take several threads. */
     private static final int ENTRIES = 10 * 8 * 3072;
 
-    private static final long NANOS = 5_000_000_000L;
+    private static final long NANOS = 3_000_000_000L;
 
     private static final String TABLE = "%8s %10s %10s %14s %14s %12s %12s%n";
     private static final String JSON =
@@ -57,10 +57,10 @@ public final class SplitBench {
         for (int columns : COLUMNS) {
             double[] torch = Children.numbersOfScript("split", ENTRIES / columns, columns);
             SplitRule rule = new SplitRule(List.of(new Layer("w", 0, ENTRIES / columns, columns)), Span.all(ENTRIES));
-            double[] sketch = new double[rule.sketchLength()];
+            float[] sketch = new float[rule.sketchLength()];
+            String wide = products(columns, FloatProductKernels.of(ENTRIES));
             String whole = best(() -> rule.addTo(signs, Double.NaN, sketch, v, StateVector.of(v)::read));
             String sum = best(() -> signs.forEach(each -> each.addTo(v, 0, 1, 0, ENTRIES)));
-            String wide = products(columns, FloatProductKernels.of(ENTRIES));
             String plain = products(columns, FloatProductKernels.PLAIN);
             out.printf(json ? JSON : TABLE, columns, wide, plain, text(torch[0]), text(torch[1]), whole, sum);
         }
@@ -72,7 +72,7 @@ public final class SplitBench {
         float[] block = Ranges.of(Sample.GAUSSIAN.of(rows * columns)).floats(0, rows * columns);
         double[] projections = new double[rows * Directions.PROJECTION];
         Directions<float[]> directions = new Arithmetic.Float32(kernels)
-                .directions(new double[Directions.MOST * columns], 0, Directions.MOST, columns);
+                .directions(new float[Directions.MOST * columns], 0, Directions.MOST, columns);
         float[] result = new float[block.length];
         return best(() -> {
             for (int done = 0; done < ENTRIES; done += block.length) {

@@ -5,6 +5,7 @@ import laconic.compress.Payload;
 import laconic.math.FloatProductKernels;
 import laconic.math.ProductKernels;
 import laconic.math.Span;
+import laconic.math.StateVector;
 
 /**
  * The type of number in which the rule computes.
@@ -25,10 +26,15 @@ public interface Arithmetic<A> {
     /** Adds a multiple of a payload's part to v, where the part begins at the index {@code at}. */
     void add(Payload payload, Span part, double rate, A v, int at);
 
+    /** The energy of a payload's part; NaN if it must be decoded for that. */
+    double energy(Payload payload, int from, int to);
+
+    StateVector view(A array);
+
     /** As {@link ProductKernels#drainSquares}. */
     double drainSquares(A x, int from, int count, A v);
 
-    Directions<A> directions(double[] sketches, int at, int rank, int columns);
+    Directions<A> directions(A sketches, int at, int rank, int columns);
 
     /** For fixed settings: every processor gives the same bits. */
     record Float64(ProductKernels kernels) implements Arithmetic<double[]> {
@@ -51,6 +57,16 @@ public interface Arithmetic<A> {
         @Override
         public void add(Payload payload, Span part, double rate, double[] v, int at) {
             payload.addTo(v, at, rate, part.from(), part.to());
+        }
+
+        @Override
+        public double energy(Payload payload, int from, int to) {
+            return payload.squaredNorm(from, to);
+        }
+
+        @Override
+        public StateVector view(double[] array) {
+            return StateVector.of(array);
         }
 
         @Override
@@ -88,6 +104,16 @@ public interface Arithmetic<A> {
         }
 
         @Override
+        public double energy(Payload payload, int from, int to) {
+            return payload.squaredNorm(from, to, true);
+        }
+
+        @Override
+        public StateVector view(float[] array) {
+            return StateVector.of(array);
+        }
+
+        @Override
         public double drainSquares(float[] x, int from, int count, float[] v) {
             double energy = kernels.energy(x, from, count);
             kernels.add(1, x, from, count, v, from);
@@ -96,7 +122,7 @@ public interface Arithmetic<A> {
         }
 
         @Override
-        public Directions<float[]> directions(double[] sketches, int at, int rank, int columns) {
+        public Directions<float[]> directions(float[] sketches, int at, int rank, int columns) {
             return new Float32Directions(sketches, at, rank, columns, kernels);
         }
     }

@@ -1,5 +1,7 @@
 package laconic.method.split;
 
+import laconic.math.StateVector;
+
 /**
  * Remembers that the sum of the sites' updates has overshot in a matrix. Sites with different targets disagree even then, so their agreement
  * shows an overshoot only when that is large. Without a memory it would return in the next turn.
@@ -7,7 +9,7 @@ package laconic.method.split;
  * @param state has at the index {@code at} how often the factor of the flat parts is halved
  * @param share of the matrix's rows that the tile has
  */
-record Caution(double[] state, int at, double share) {
+record Caution(StateVector state, int at, double share) {
 
     private static final double HALVINGS_MAX = 4;
 
@@ -16,7 +18,10 @@ record Caution(double[] state, int at, double share) {
 
     /** Takes a tile's result, and returns the factor for its flat parts. */
     double after(boolean hasOvershot) {
-        state[at] = Math.min(HALVINGS_MAX, Math.max(0, state[at] + (hasOvershot ? share : -share / TURNS)));
-        return StrictMath.pow(2, -state[at]);
+        double[] halvings = new double[1];
+        state.read(at, 1, halvings, 0);
+        halvings[0] = Math.min(HALVINGS_MAX, Math.max(0, halvings[0] + (hasOvershot ? share : -share / TURNS)));
+        state.write(at, 1, halvings, 0);
+        return StrictMath.pow(2, -halvings[0]);
     }
 }

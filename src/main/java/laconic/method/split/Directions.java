@@ -27,7 +27,7 @@ public abstract class Directions<A> {
     /** A row of the sketch adds no direction if less than this share of its energy is new. */
     static final double NEW_ENERGY_MIN = 1e-8;
 
-    final double[] sketches;
+    final A sketches;
     final int at;
     final int rank;
     final int columns;
@@ -39,7 +39,7 @@ public abstract class Directions<A> {
      * @param at the index in {@code sketches} of this matrix's K
      * @param rank the leading rows of K that are used, a multiple of {@link #FEW}
      */
-    Directions(double[] sketches, int at, int rank, int columns) {
+    Directions(A sketches, int at, int rank, int columns) {
         this.sketches = sketches;
         this.at = at;
         this.rank = rank;

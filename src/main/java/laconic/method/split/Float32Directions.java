@@ -3,18 +3,16 @@ package laconic.method.split;
 import java.util.Arrays;
 import laconic.math.FloatProductKernels;
 import laconic.math.Rows;
+import laconic.math.StateVector;
 
 /** The {@link Directions} in float32. */
 final class Float32Directions extends Directions<float[]> {
-
-    /** Each thread's steep parts of a block. They are zero between calls. */
-    private static final ThreadLocal<float[]> STEEP = ThreadLocal.withInitial(() -> new float[0]);
 
     private final FloatProductKernels kernels;
     private final Rows basis;
     private final Rows product;
 
-    Float32Directions(double[] sketches, int at, int rank, int columns, FloatProductKernels kernels) {
+    Float32Directions(float[] sketches, int at, int rank, int columns, FloatProductKernels kernels) {
         super(sketches, at, rank, columns);
         this.kernels = kernels;
         basis = new Rows(new float[rank * stride], 0, stride, rank, columns);
@@ -36,14 +34,14 @@ final class Float32Directions extends Directions<float[]> {
 
     @Override
     public void addUnlessZero(double[] rates, float[] rows, double[] projections, float[] v, int to) {
-        if (STEEP.get().length < rates.length * columns) {
-            STEEP.set(new float[rates.length * columns]);
-        }
-        float[] steep = STEEP.get();
-        kernels.addProduct(weights(projections, rates.length), basis, Rows.of(steep, 0, rates.length, columns));
-        for (int row = 0; row < rates.length; row++) {
-            kernels.drainUnlessZero((float) rates[row], rows, steep, row * columns, columns, v, to + row * columns);
-        }
+        float[] narrow = new float[rates.length];
+        StateVector.of(rates).read(0, rates.length, narrow, 0);
+        kernels.addUnlessZero(
+                narrow,
+                Rows.of(rows, 0, rates.length, columns),
+                weights(projections, rates.length),
+                basis,
+                Rows.of(v, to, rates.length, columns));
     }
 
     @Override
@@ -63,11 +61,11 @@ final class Float32Directions extends Directions<float[]> {
 
     @Override
     void learn(double energy) {
-        float[] added = product.array();
-        double inverse = 1 / energy;
-        for (int j = 0; j < added.length; j++) {
-            sketches[at + j] = MEMORY * sketches[at + j] + added[j] * inverse;
+        if (energy < Float.MIN_NORMAL) {
+            return;
         }
+        kernels.add((float) MEMORY - 1, sketches, at, rank * columns, sketches, at);
+        kernels.add((float) (1 / energy), product.array(), 0, rank * columns, sketches, at);
         orthonormalise();
     }
 
@@ -75,9 +73,7 @@ final class Float32Directions extends Directions<float[]> {
         float[] array = basis.array();
         for (int k = 0; k < Math.min(rank, columns / 4); k++) {
             int first = basis.start(k);
-            for (int j = 0; j < columns; j++) {
-                array[first + j] = (float) sketches[at + k * columns + j];
-            }
+            System.arraycopy(sketches, at + k * columns, array, first, columns);
             if (kernels.orthonormalise(basis, k, NEW_ENERGY_MIN)) {
                 continue;
             }

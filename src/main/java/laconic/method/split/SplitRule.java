@@ -7,6 +7,7 @@ import laconic.math.FloatProductKernels;
 import laconic.math.FloatSource;
 import laconic.math.ProductKernels;
 import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.objective.Layer;
 
 /**
@@ -32,7 +33,7 @@ public final class SplitRule {
      */
     private record Piece(Span span, Span rows, int columns, int rank, int sketch) {
 
-        Caution caution(double[] state, Span tile) {
+        Caution caution(StateVector state, Span tile) {
             return new Caution(state, sketch + rank * columns, (double) tile.length() / rows.length());
         }
     }
@@ -93,8 +94,7 @@ public final class SplitRule {
      *
      * @param moved the model minus its start
      */
-    public void addTo(
-            List<Payload> messages, double effectiveWorkers, double[] sketches, float[] v, FloatSource moved) {
+    public void addTo(List<Payload> messages, double effectiveWorkers, float[] sketches, float[] v, FloatSource moved) {
         FloatProductKernels kernels = FloatProductKernels.of(v.length);
         Updates<float[]> all = new Updates<>(messages, effectiveWorkers, hasOwnData, new Arithmetic.Float32(kernels));
         if (!all.span().isEmpty()) {
@@ -102,7 +102,7 @@ public final class SplitRule {
         }
     }
 
-    private <A> void addTo(Updates<A> all, double[] sketches, A v, double rate, double straightness) {
+    private <A> void addTo(Updates<A> all, A sketches, A v, double rate, double straightness) {
         Span sent = all.span();
         for (Piece piece : pieces) {
             Span span = piece.span.and(sent);
@@ -117,7 +117,11 @@ public final class SplitRule {
             int rank = senders == 2 ? Directions.FEW : piece.rank;
             Directions<A> directions = all.arithmetic().directions(sketches, piece.sketch, rank, piece.columns);
             new Tile<>(all.of(rows), rows, directions)
-                    .addTo(v, rate, straightness, hasOwnData ? piece.caution(sketches, rows) : null);
+                    .addTo(
+                            v,
+                            rate,
+                            straightness,
+                            hasOwnData ? piece.caution(all.arithmetic().view(sketches), rows) : null);
             addUnsplit(all, new Span(rows.to(), span.to()), v, rate);
         }
     }

@@ -80,7 +80,7 @@ final class Updates<A> {
         double[] energies = new double[rows.length];
         boolean known = true;
         for (int row = 0, from = span.from(); row < rows.length; row++, from += columns) {
-            energies[row] = one.payload.squaredNorm(from, from + columns);
+            energies[row] = arithmetic.energy(one.payload, from, from + columns);
             known &= !Double.isNaN(energies[row]);
         }
         A decoded = known ? sum : arithmetic.zeros(1, span.length());

@@ -8,7 +8,7 @@ import laconic.math.ParallelPasses;
  */
 public final class ScratchBlock {
 
-    static final int LENGTH = 1 << 13;
+    static final int LENGTH = 1 << 15;
 
     private static final ThreadLocal<ScratchBlock> OWN = ThreadLocal.withInitial(ScratchBlock::new);
 

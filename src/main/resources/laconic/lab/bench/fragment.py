@@ -9,7 +9,7 @@ import time
 
 import torch
 
-CACHED, TURNS = 1 << 17, 3
+BLOCK, TURNS = 1 << 17, 3
 
 torch.set_num_threads(1)
 fragments = torch.ones(int(sys.argv[1])).chunk(int(sys.argv[2]))
@@ -17,8 +17,10 @@ window = torch.ones_like(fragments[0])
 reports, merges = [], []
 for fragment in TURNS * fragments:
     began = time.perf_counter()
-    for block, own in zip(torch.split(window, CACHED), torch.split(fragment, CACHED)):
-        block.copy_(own).sum()
+    values, target = fragment.numpy(), window.numpy()
+    for start in range(0, len(values), BLOCK):
+        block = target[start : start + BLOCK] = values[start : start + BLOCK]
+        block.dot(block)
     reported = time.perf_counter()
     fragment.add_(window)
     merges.append(time.perf_counter() - reported)

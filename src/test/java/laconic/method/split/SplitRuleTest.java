@@ -18,6 +18,7 @@ import laconic.compress.Identity;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
 import laconic.math.Purpose;
+import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
 import laconic.math.StateVector;
@@ -69,7 +70,12 @@ class SplitRuleTest {
     private double[] combined(double workers, List<Payload> messages) {
         double[] result = new double[messages.get(0).dimension()];
         float[] narrow = new float[result.length];
-        rule.addTo(messages, workers, sketch.clone(), narrow, StateVector.packedZeros(result.length)::read);
+        rule.addTo(
+                messages,
+                workers,
+                Ranges.of(sketch).floats(0, sketch.length),
+                narrow,
+                StateVector.packedZeros(result.length)::read);
         rule.addTo(messages, workers, sketch, result, 1);
         // A large tile's samples depend on the type.
         double share = result.length < 200_000 ? 1e-5 : 0.05;
@@ -154,7 +160,7 @@ class SplitRuleTest {
         double[] moved = vector(
                 sum.length, j -> Math.sqrt(1 - cosine * cosine) * random.nextGaussian() - cosine * sum[j] / size);
         float[] result = new float[sum.length];
-        rule.addTo(List.of(sent(one), sent(other)), 2, sketch, result, StateVector.of(moved)::read);
+        rule.addTo(List.of(sent(one), sent(other)), 2, new float[sketch.length], result, StateVector.of(moved)::read);
         return Vectors.dot(StateVector.of(result).copy(), sum) / Vectors.squaredNorm(sum);
     }
 
