@@ -59,29 +59,6 @@ public class FloatProductKernels {
         }
     }
 
-    /** Adds each row of x times its rate, and weights · matrix, to v. Where x is zero, v stays as it is. The matrix has a multiple of 8 rows. */
-    public final void addUnlessZero(float[] rates, Rows x, Rows weights, Rows matrix, Rows v) {
-        for (int from = 0; from < v.columns(); from += COLUMNS) {
-            int count = Math.min(COLUMNS, v.columns() - from);
-            for (int k = 0; k < matrix.count(); k += 8) {
-                for (int i = 0; i < v.count(); i++) {
-                    addEightUnlessZero(
-                            k == 0 ? rates[i] : 0,
-                            x.array(),
-                            x.start(i) + from,
-                            weights.array(),
-                            weights.start(i) + k,
-                            matrix.array(),
-                            matrix.start(k) + from,
-                            matrix.stride(),
-                            count,
-                            v.array(),
-                            v.start(i) + from);
-                }
-            }
-        }
-    }
-
     /** Adds the rows to v from {@code to} on. Row k has the factor {@code weights[first + k]}. All kernels give the same bits. */
     public final void addRows(float[] weights, int first, Rows rows, float[] v, int to) {
         int k = 0;
@@ -144,24 +121,13 @@ public class FloatProductKernels {
         }
     }
 
-    void addEightUnlessZero(
-            float rate,
-            float[] x,
-            int from,
-            float[] weights,
-            int first,
-            float[] matrix,
-            int at,
-            int stride,
-            int count,
-            float[] v,
-            int to) {
+    /** Adds rate · x + y to v, except where x is zero, and sets y to zero. x and y begin at {@code from}, and v at {@code to}. */
+    public void drainUnlessZero(float rate, float[] x, float[] y, int from, int count, float[] v, int to) {
         for (int j = 0; j < count; j++) {
-            float sum = rate * x[from + j];
-            for (int k = 0; k < 8; k++) {
-                sum += weights[first + k] * matrix[at + k * stride + j];
+            if (x[from + j] != 0) {
+                v[to + j] += rate * x[from + j] + y[from + j];
             }
-            v[to + j] += x[from + j] == 0 ? 0 : sum;
+            y[from + j] = 0;
         }
     }
 

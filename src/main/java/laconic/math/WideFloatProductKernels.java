@@ -4,7 +4,10 @@ import jdk.incubator.vector.FloatVector;
 import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
-/** The SIMD {@link FloatProductKernels}. The products take two rows at once, so that each load serves two multiplications. */
+/**
+ * The SIMD {@link FloatProductKernels}. The products take two rows at once, so that each load serves two multiplications. In a kernel with
+ * more operations than these, the compiler of JDK 17 stops inlining, and allocates the vectors.
+ */
 final class WideFloatProductKernels extends FloatProductKernels {
 
     private static final VectorSpecies<Float> FLOATS = FloatVector.SPECIES_PREFERRED;
@@ -39,45 +42,19 @@ final class WideFloatProductKernels extends FloatProductKernels {
     }
 
     @Override
-    void addEightUnlessZero(
-            float rate,
-            float[] x,
-            int from,
-            float[] weights,
-            int first,
-            float[] matrix,
-            int at,
-            int stride,
-            int count,
-            float[] v,
-            int to) {
+    public void drainUnlessZero(float rate, float[] x, float[] y, int from, int count, float[] v, int to) {
         int whole = count & -N;
+        FloatVector rates = FloatVector.broadcast(FLOATS, rate);
         FloatVector zero = FloatVector.broadcast(FLOATS, 0f);
-        FloatVector w0 = FloatVector.broadcast(FLOATS, weights[first]);
-        FloatVector w1 = FloatVector.broadcast(FLOATS, weights[first + 1]);
-        FloatVector w2 = FloatVector.broadcast(FLOATS, weights[first + 2]);
-        FloatVector w3 = FloatVector.broadcast(FLOATS, weights[first + 3]);
-        FloatVector w4 = FloatVector.broadcast(FLOATS, weights[first + 4]);
-        FloatVector w5 = FloatVector.broadcast(FLOATS, weights[first + 5]);
-        FloatVector w6 = FloatVector.broadcast(FLOATS, weights[first + 6]);
-        FloatVector w7 = FloatVector.broadcast(FLOATS, weights[first + 7]);
         for (int j = 0; j < whole; j += N) {
             FloatVector value = FloatVector.fromArray(FLOATS, x, from + j);
-            FloatVector sum = value.mul(rate);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + j).fma(w0, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + stride + j).fma(w1, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 2 * stride + j).fma(w2, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 3 * stride + j).fma(w3, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 4 * stride + j).fma(w4, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 5 * stride + j).fma(w5, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 6 * stride + j).fma(w6, sum);
-            sum = FloatVector.fromArray(FLOATS, matrix, at + 7 * stride + j).fma(w7, sum);
-            FloatVector.fromArray(FLOATS, v, to + j)
-                    .add(sum.blend(zero, value.eq(zero)))
+            value.fma(rates, FloatVector.fromArray(FLOATS, y, from + j))
+                    .blend(zero, value.eq(zero))
+                    .add(FloatVector.fromArray(FLOATS, v, to + j))
                     .intoArray(v, to + j);
+            zero.intoArray(y, from + j);
         }
-        super.addEightUnlessZero(
-                rate, x, from + whole, weights, first, matrix, at + whole, stride, count - whole, v, to + whole);
+        super.drainUnlessZero(rate, x, y, from + whole, count - whole, v, to + whole);
     }
 
     @Override

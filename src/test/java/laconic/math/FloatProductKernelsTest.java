@@ -25,7 +25,7 @@ class FloatProductKernelsTest {
     void productsOfSmallIntegersAreExact() {
         for (int trial = 0; trial < 40; trial++) {
             int columns = trial % 10 == 0 ? 1100 : random.nextInt(1, 100);
-            int rank = trial % 4 == 0 ? 8 * random.nextInt(1, 3) : random.nextInt(1, 18);
+            int rank = random.nextInt(1, 18);
             Rows x = integers(random.nextInt(1, 6), columns);
             Rows basis = integers(rank, columns);
             Rows weights = integers(x.count(), rank);
@@ -42,29 +42,25 @@ class FloatProductKernelsTest {
             }
 
             assertThat(kernels.project(x, basis).array()).isEqualTo(projected);
-            if (rank % 8 == 0) {
-                checkUnlessZero(x, weights, basis, sum);
-            }
             kernels.addProduct(weights, basis, x);
             assertThat(x.array()).isEqualTo(sum);
+            checkDrain(columns);
         }
     }
 
-    /** @param sum x + weights · basis */
-    private void checkUnlessZero(Rows x, Rows weights, Rows basis, float[] sum) {
-        float[] rates = integers(1, x.count()).array();
-        Rows v = integers(x.count(), x.columns());
-        float[] expected = v.array().clone();
-        for (int i = 0; i < x.count(); i++) {
-            for (int j = 0; j < x.columns(); j++) {
-                float value = x.array()[x.start(i) + j];
-                expected[v.start(i) + j] += value == 0 ? 0 : (rates[i] - 1) * value + sum[x.start(i) + j];
-            }
+    private void checkDrain(int count) {
+        float[] x = integers(1, count).array();
+        float[] y = integers(1, count).array();
+        float[] v = integers(1, count).array();
+        float[] expected = v.clone();
+        for (int j = 0; j < count; j++) {
+            expected[1 + j] += x[2 + j] == 0 ? 0 : 3 * x[2 + j] + y[2 + j];
         }
 
-        kernels.addUnlessZero(rates, x, weights, basis, v);
+        kernels.drainUnlessZero(3, x, y, 2, count, v, 1);
 
-        assertThat(v.array()).isEqualTo(expected);
+        assertThat(v).isEqualTo(expected);
+        assertThat(kernels.energy(y, 2, count)).isZero();
     }
 
     @Test

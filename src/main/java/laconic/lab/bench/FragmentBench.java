@@ -17,7 +17,7 @@ public final class FragmentBench {
     /** The vectors of such a model do not fit the processor's cache. */
     public static final int DIMENSION = 100_000_000;
 
-    private static final long WARM_UP_NANOS = 6_000_000_000L;
+    private static final long WARM_UP_NANOS = 10_000_000_000L;
     private static final int ROUNDS = 9;
 
     private static final String TABLE = "%-58s %10s %10s %10s%n";

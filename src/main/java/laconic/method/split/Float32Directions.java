@@ -3,10 +3,12 @@ package laconic.method.split;
 import java.util.Arrays;
 import laconic.math.FloatProductKernels;
 import laconic.math.Rows;
-import laconic.math.StateVector;
 
 /** The {@link Directions} in float32. */
 final class Float32Directions extends Directions<float[]> {
+
+    /** Each thread's steep parts of a block. They are zero between calls. */
+    private static final ThreadLocal<float[]> STEEP = ThreadLocal.withInitial(() -> new float[0]);
 
     private final FloatProductKernels kernels;
     private final Rows basis;
@@ -34,14 +36,14 @@ final class Float32Directions extends Directions<float[]> {
 
     @Override
     public void addUnlessZero(double[] rates, float[] rows, double[] projections, float[] v, int to) {
-        float[] narrow = new float[rates.length];
-        StateVector.of(rates).read(0, rates.length, narrow, 0);
-        kernels.addUnlessZero(
-                narrow,
-                Rows.of(rows, 0, rates.length, columns),
-                weights(projections, rates.length),
-                basis,
-                Rows.of(v, to, rates.length, columns));
+        if (STEEP.get().length < rates.length * columns) {
+            STEEP.set(new float[rates.length * columns]);
+        }
+        float[] steep = STEEP.get();
+        kernels.addProduct(weights(projections, rates.length), basis, Rows.of(steep, 0, rates.length, columns));
+        for (int row = 0; row < rates.length; row++) {
+            kernels.drainUnlessZero((float) rates[row], rows, steep, row * columns, columns, v, to + row * columns);
+        }
     }
 
     @Override
