@@ -5,8 +5,7 @@ import jdk.incubator.vector.VectorOperators;
 import jdk.incubator.vector.VectorSpecies;
 
 /**
- * The SIMD {@link FloatProductKernels}. The products take two rows at once, so that each load serves two multiplications. In a kernel with
- * more operations than these, the compiler of JDK 17 stops inlining, and allocates the vectors.
+ * The SIMD {@link FloatProductKernels}. The products take two rows at once, so that each load serves two multiplications.
  */
 final class WideFloatProductKernels extends FloatProductKernels {
 
@@ -16,14 +15,22 @@ final class WideFloatProductKernels extends FloatProductKernels {
     /** As {@link WideKernels#NOTHING}. */
     private static final FloatVector NOTHING = FloatVector.broadcast(FLOATS, -0f);
 
+    /**
+     * A cast to this class tells the compiler a vector's width. In a long kernel it would else also expect the narrow vectors of
+     * {@link WideKernels}, and allocate each vector that is stored.
+     */
+    static final Class<? extends FloatVector> EXACT = NOTHING.getClass();
+
     @Override
     public float dot(float[] x, int from, float[] y, int at, int count) {
         int whole = count & -2 * N;
         FloatVector even = FloatVector.broadcast(FLOATS, 0f);
         FloatVector odd = even;
         for (int j = 0; j < whole; j += 2 * N) {
-            even = FloatVector.fromArray(FLOATS, x, from + j).fma(FloatVector.fromArray(FLOATS, y, at + j), even);
-            odd = FloatVector.fromArray(FLOATS, x, from + N + j).fma(FloatVector.fromArray(FLOATS, y, at + N + j), odd);
+            even = EXACT.cast(FloatVector.fromArray(FLOATS, x, from + j))
+                    .fma(EXACT.cast(FloatVector.fromArray(FLOATS, y, at + j)), even);
+            odd = EXACT.cast(FloatVector.fromArray(FLOATS, x, from + N + j))
+                    .fma(EXACT.cast(FloatVector.fromArray(FLOATS, y, at + N + j)), odd);
         }
         float sum = NOTHING.add(even).add(odd).reduceLanes(VectorOperators.ADD);
         return sum + super.dot(x, from + whole, y, at + whole, count - whole);
@@ -33,9 +40,9 @@ final class WideFloatProductKernels extends FloatProductKernels {
     public void add(float weight, float[] x, int from, int count, float[] v, int to) {
         int whole = count & -N;
         for (int j = 0; j < whole; j += N) {
-            FloatVector.fromArray(FLOATS, x, from + j)
-                    .mul(weight)
-                    .add(FloatVector.fromArray(FLOATS, v, to + j))
+            EXACT.cast(EXACT.cast(FloatVector.fromArray(FLOATS, x, from + j))
+                            .mul(weight)
+                            .add(EXACT.cast(FloatVector.fromArray(FLOATS, v, to + j))))
                     .intoArray(v, to + j);
         }
         super.add(weight, x, from + whole, count - whole, v, to + whole);
@@ -47,12 +54,12 @@ final class WideFloatProductKernels extends FloatProductKernels {
         FloatVector rates = FloatVector.broadcast(FLOATS, rate);
         FloatVector zero = FloatVector.broadcast(FLOATS, 0f);
         for (int j = 0; j < whole; j += N) {
-            FloatVector value = FloatVector.fromArray(FLOATS, x, from + j);
-            value.fma(rates, FloatVector.fromArray(FLOATS, y, from + j))
-                    .blend(zero, value.eq(zero))
-                    .add(FloatVector.fromArray(FLOATS, v, to + j))
+            FloatVector value = EXACT.cast(FloatVector.fromArray(FLOATS, x, from + j));
+            EXACT.cast(value.fma(rates, EXACT.cast(FloatVector.fromArray(FLOATS, y, from + j)))
+                            .blend(zero, value.eq(zero))
+                            .add(EXACT.cast(FloatVector.fromArray(FLOATS, v, to + j))))
                     .intoArray(v, to + j);
-            zero.intoArray(y, from + j);
+            EXACT.cast(zero).intoArray(y, from + j);
         }
         super.drainUnlessZero(rate, x, y, from + whole, count - whole, v, to + whole);
     }
@@ -65,11 +72,11 @@ final class WideFloatProductKernels extends FloatProductKernels {
         FloatVector w2 = FloatVector.broadcast(FLOATS, weights[first + 2]);
         FloatVector w3 = FloatVector.broadcast(FLOATS, weights[first + 3]);
         for (int j = 0; j < whole; j += N) {
-            w0.mul(FloatVector.fromArray(FLOATS, matrix, at + j))
-                    .add(w1.mul(FloatVector.fromArray(FLOATS, matrix, at + stride + j)))
-                    .add(w2.mul(FloatVector.fromArray(FLOATS, matrix, at + 2 * stride + j)))
-                    .add(w3.mul(FloatVector.fromArray(FLOATS, matrix, at + 3 * stride + j)))
-                    .add(FloatVector.fromArray(FLOATS, v, to + j))
+            EXACT.cast(w0.mul(EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + j)))
+                            .add(w1.mul(EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + stride + j))))
+                            .add(w2.mul(EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 2 * stride + j))))
+                            .add(w3.mul(EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 3 * stride + j))))
+                            .add(EXACT.cast(FloatVector.fromArray(FLOATS, v, to + j))))
                     .intoArray(v, to + j);
         }
         super.addFour(weights, first, matrix, at + whole, stride, count - whole, v, to + whole);
@@ -106,18 +113,18 @@ final class WideFloatProductKernels extends FloatProductKernels {
         FloatVector b2 = a0;
         FloatVector b3 = a0;
         for (int j = 0; j < count; j += N) {
-            FloatVector ofA = FloatVector.fromArray(FLOATS, x, a + j);
-            FloatVector ofB = FloatVector.fromArray(FLOATS, x, b + j);
-            FloatVector d0 = FloatVector.fromArray(FLOATS, basis, at + j);
+            FloatVector ofA = EXACT.cast(FloatVector.fromArray(FLOATS, x, a + j));
+            FloatVector ofB = EXACT.cast(FloatVector.fromArray(FLOATS, x, b + j));
+            FloatVector d0 = EXACT.cast(FloatVector.fromArray(FLOATS, basis, at + j));
             a0 = ofA.fma(d0, a0);
             b0 = ofB.fma(d0, b0);
-            FloatVector d1 = FloatVector.fromArray(FLOATS, basis, at + stride + j);
+            FloatVector d1 = EXACT.cast(FloatVector.fromArray(FLOATS, basis, at + stride + j));
             a1 = ofA.fma(d1, a1);
             b1 = ofB.fma(d1, b1);
-            FloatVector d2 = FloatVector.fromArray(FLOATS, basis, at + 2 * stride + j);
+            FloatVector d2 = EXACT.cast(FloatVector.fromArray(FLOATS, basis, at + 2 * stride + j));
             a2 = ofA.fma(d2, a2);
             b2 = ofB.fma(d2, b2);
-            FloatVector d3 = FloatVector.fromArray(FLOATS, basis, at + 3 * stride + j);
+            FloatVector d3 = EXACT.cast(FloatVector.fromArray(FLOATS, basis, at + 3 * stride + j));
             a3 = ofA.fma(d3, a3);
             b3 = ofB.fma(d3, b3);
         }
@@ -170,18 +177,20 @@ final class WideFloatProductKernels extends FloatProductKernels {
         FloatVector b6 = FloatVector.broadcast(FLOATS, weights[b + 6]);
         FloatVector b7 = FloatVector.broadcast(FLOATS, weights[b + 7]);
         for (int j = 0; j < count; j += N) {
-            FloatVector m0 = FloatVector.fromArray(FLOATS, matrix, at + j);
-            FloatVector m1 = FloatVector.fromArray(FLOATS, matrix, at + stride + j);
-            FloatVector m2 = FloatVector.fromArray(FLOATS, matrix, at + 2 * stride + j);
-            FloatVector m3 = FloatVector.fromArray(FLOATS, matrix, at + 3 * stride + j);
-            FloatVector m4 = FloatVector.fromArray(FLOATS, matrix, at + 4 * stride + j);
-            FloatVector m5 = FloatVector.fromArray(FLOATS, matrix, at + 5 * stride + j);
-            FloatVector m6 = FloatVector.fromArray(FLOATS, matrix, at + 6 * stride + j);
-            FloatVector m7 = FloatVector.fromArray(FLOATS, matrix, at + 7 * stride + j);
-            FloatVector ofA = m3.fma(a3, m2.fma(a2, m1.fma(a1, m0.fma(a0, FloatVector.fromArray(FLOATS, v, toA + j)))));
-            FloatVector ofB = m3.fma(b3, m2.fma(b2, m1.fma(b1, m0.fma(b0, FloatVector.fromArray(FLOATS, v, toB + j)))));
-            m7.fma(a7, m6.fma(a6, m5.fma(a5, m4.fma(a4, ofA)))).intoArray(v, toA + j);
-            m7.fma(b7, m6.fma(b6, m5.fma(b5, m4.fma(b4, ofB)))).intoArray(v, toB + j);
+            FloatVector m0 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + j));
+            FloatVector m1 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + stride + j));
+            FloatVector m2 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 2 * stride + j));
+            FloatVector m3 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 3 * stride + j));
+            FloatVector m4 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 4 * stride + j));
+            FloatVector m5 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 5 * stride + j));
+            FloatVector m6 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 6 * stride + j));
+            FloatVector m7 = EXACT.cast(FloatVector.fromArray(FLOATS, matrix, at + 7 * stride + j));
+            FloatVector ofA = m3.fma(
+                    a3, m2.fma(a2, m1.fma(a1, m0.fma(a0, EXACT.cast(FloatVector.fromArray(FLOATS, v, toA + j))))));
+            FloatVector ofB = m3.fma(
+                    b3, m2.fma(b2, m1.fma(b1, m0.fma(b0, EXACT.cast(FloatVector.fromArray(FLOATS, v, toB + j))))));
+            EXACT.cast(m7.fma(a7, m6.fma(a6, m5.fma(a5, m4.fma(a4, ofA))))).intoArray(v, toA + j);
+            EXACT.cast(m7.fma(b7, m6.fma(b6, m5.fma(b5, m4.fma(b4, ofB))))).intoArray(v, toB + j);
         }
     }
 }

@@ -1,6 +1,7 @@
 package laconic.math;
 
 import static laconic.math.SignKernels.SIGNS;
+import static laconic.math.WideFloatProductKernels.EXACT;
 
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
@@ -90,7 +91,8 @@ final class WideFloatSignKernels extends FloatSignKernels {
                     .and(Integer.MIN_VALUE)
                     .lanewise(VectorOperators.XOR, bits)
                     .reinterpretAsFloats();
-            FloatVector.fromArray(FLOATS, v, to + k * Byte.SIZE).add(terms).intoArray(v, to + k * Byte.SIZE);
+            EXACT.cast(FloatVector.fromArray(FLOATS, v, to + k * Byte.SIZE).add(terms))
+                    .intoArray(v, to + k * Byte.SIZE);
         }
     }
 }
