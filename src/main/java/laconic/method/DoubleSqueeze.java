@@ -80,7 +80,10 @@ public record DoubleSqueeze(
                 optimiser, downlink.inFloat32(leavesResidual()), uplink, residual, aggregation, packsResidual);
     }
 
-    /** A copy that has the server's residual and all messages in float32, where the last bits depend on the processor. It must have fragments, no momentum, and a model that starts at zero. */
+    /**
+     * A copy that has the server's residual and all messages in float32, where the last bits depend on the processor.
+     * It must have fragments, no momentum, and a model that starts at zero.
+     */
     public DoubleSqueeze withPackedResidual() {
         return new DoubleSqueeze(optimiser, downlink, uplink, residual, aggregation, true);
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -230,10 +231,13 @@ public final class LoopVector {
         return -1;
     }
 
-    /** The same in float32, for a loop that merges. {@code length} reported coordinates go to {@code into} from {@code to} on. Several threads may read at once. */
+    /**
+     * The same in float32, for a loop that merges. {@code length} coordinates go to {@code into} from {@code to} on, with zeros for those
+     * that the loop has not reported. Several threads may read at once.
+     */
     public int displacement(Parameters x, int first, int length, float[] into, int to) {
         FloatProductKernels floats = FloatProductKernels.of(dimension);
-        inWindow(Span.all(length).shifted(first), (block, from, count, memory, at) -> {
+        Pass subtract = (block, from, count, memory, at) -> {
             if (precision == Precision.FLOAT32) {
                 x.read(from, count, into, to + from - first);
                 precision.get(memory, at, block, count);
@@ -242,7 +246,17 @@ public final class LoopVector {
                 readDisplacement(x, block, from, count, memory, at);
                 kernels.narrow(block.wide, 0, count, into, to + from - first);
             }
-        });
+        };
+        int done = 0;
+        for (Span each : reported) {
+            Span span = each.and(new Span(first, first + length));
+            if (!span.isEmpty()) {
+                Arrays.fill(into, to + done, to + span.from() - first, 0);
+                inWindow(span, subtract);
+                done = span.to() - first;
+            }
+        }
+        Arrays.fill(into, to + done, to + length, 0);
         boolean isFinite = Float.isFinite(floats.energy(into, to, length));
         for (int j = 0; !isFinite && j < length; j++) {
             if (!Float.isFinite(into[to + j])) {

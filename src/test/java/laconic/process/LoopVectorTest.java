@@ -250,6 +250,21 @@ class LoopVectorTest {
         assertThat(changedWhilePending).isPositive();
     }
 
+    @Test
+    void coordinatesThatAreNotReportedHaveNoDisplacement() {
+        LocalStepPlan plan =
+                new LocalStepPlan(1, 1, true, 3, SliceLayout.equal(1, WORKERS), ServerRule.SPLIT, Senders.ALL);
+        LoopVector vector = new LoopVector(6, Precision.FLOAT32, plan, plan.fragments(6, null), directory);
+        Ranges x = Ranges.of(new double[] {1, 2, 3, 4, 5, 6});
+        float[] into = {9, 9, 9, 9, 9, 9};
+        vector.prepare(1, Parameters.of(x), x);
+
+        vector.displacement(Parameters.of(x), 1, 4, into, 2);
+
+        vector.discard();
+        assertThat(into).containsExactly(9, 9, 0, 3, 4, 0);
+    }
+
     /** Visits each coordinate of a request's spans, with its index in the window. */
     private static void each(Object spans, BiConsumer<Integer, Integer> visitor) {
         for (Object each : (List<?>) spans) {
