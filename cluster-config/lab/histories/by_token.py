@@ -63,7 +63,7 @@ class ByToken(Machines):
         self._prepare(script.text(STEP_SECONDS))
         try:
             self._begin(command)
-            self._end(command)
+            stopped_at = self._end(command)
             self._wait(lambda: False)
         finally:
             self._kill(*self._commands)
@@ -71,6 +71,7 @@ class ByToken(Machines):
             return Outcome(self._printed(), is_refused=True)
         has_finished = not any(each.returncode for each in self._commands.values())
         outcome = Outcome(self._printed(), False, self._folder(command.first).name[:8], has_finished, self._steps(*command.machines))
+        outcome.stopped_at = stopped_at
         if has_finished:
             summary = json.loads(max(self.homes[command.first].glob("runs/*/summary.json"), key=os.path.getmtime).read_text())
             outcome.missing = max(0, script.steps - len({*script.bad}) - summary["steps_trained"])
@@ -96,13 +97,17 @@ class ByToken(Machines):
             self._wait(lambda: self._has_trained(1 - first, 1) or (self.homes[first] / "over").exists())
         slow.unlink()
 
-    def _end(self, command: Command) -> None:
+    def _end(self, command: Command) -> int:
+        """Returns the highest step before the signal."""
         if command.end == "stop before the other comes":
             self._wait(lambda: "has joined" in self._printed())
         elif command.end != "finish":
             self._wait(lambda: self._has_trained(command.first, self.scale * command.rounds))
         if "kill" in command.end:
             self._wait(lambda: all(any(self._folder(each).glob("*.model")) for each in self._commands))
+        highest = max((each.number for each in self._steps(*command.machines)), default=0)
+        if "kill" in command.end:
             self._kill(*(self._commands if command.end == "kill all" else [command.first]))
         elif "stop" in command.end:
             self._commands[command.first].terminate()
+        return highest

@@ -68,6 +68,7 @@ class Outcome:
     has_finished: bool = False
     steps: list[Step] = field(default_factory=list)
     missing: int = 0  # the steps that a finished model lacks, without the bad ones
+    stopped_at: int | None = None  # the highest step at the signal, if the scripts train on after a signal
 
 
 class Machines(ABC):

@@ -32,6 +32,7 @@ class Checkpoint:
 
     directories: list[Directory] = field(default_factory=list)  # under which it has trained, the newest last
     step: int = 0  # the run goes on from here, or later
+    announced: int = 0  # the lowest step that the machines have named for the checkpoint of a stop
     is_over: bool = False
     is_old: bool = False
     is_removed: bool = False
@@ -99,11 +100,15 @@ class Promises:
         checkpoints = [self._checkpoints[each].setdefault(outcome.run, Checkpoint()) for each in command.machines]
         start = checkpoints[0].step if command.other == "comes late" else max(each.step for each in checkpoints)
         self._check_training(command, script, outcome, start)
+        for step in re.findall(r"The run goes on from step (\d+)", outcome.printed):
+            require(int(step) >= min(each.announced for each in checkpoints), f"the run goes on from the announced checkpoint, not from step {step}")
+        announced = re.findall(r"the checkpoint of step (\d+) is written", outcome.printed) if command.end == "stop" else []
         reached = max(start, self._safe_step(command, script, outcome))
         killed = 0 if outcome.has_finished else {"kill the first": 1, "kill all": 2}.get(command.end, 0)
         for index, each in enumerate(checkpoints):
             each.directories = [*(other for other in each.directories if other is not directory), directory]
             each.step = min(start, each.step) if index < killed else reached
+            each.announced = min(map(int, announced), default=0)
             each.is_over, each.is_old, each.is_removed = outcome.has_finished, False, False
         if outcome.has_finished:
             own.remove(directory)
@@ -112,7 +117,7 @@ class Promises:
         """An early end repeats the last turn. Without rounds, a script that has just left a pass keeps its last periodic state instead."""
         if outcome.has_finished:
             return script.steps
-        last = max((each.number for each in outcome.steps), default=0)
+        last = max((each.number for each in outcome.steps), default=0) if outcome.stopped_at is None else outcome.stopped_at
         is_at_pass_end = (last + 1) % (script.epoch or script.steps) <= self._turn // 3
         return 0 if is_at_pass_end and command.end != "stop" else last - self._turn * len(command.machines)
 
