@@ -5,6 +5,7 @@ import pytest
 
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
+from laconic._exchange import host_pass
 from laconic._exchange.exchange import CACHED, Exchange
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.residual_check import ResidualCheck
@@ -45,6 +46,31 @@ def test_a_long_report_is_whole_and_knows_whether_it_is_finite(tmp_path, monkeyp
 
     np.testing.assert_array_equal(vector, numbers(model).numpy())
     assert exchange.is_finite == np.isfinite(last)
+
+
+@pytest.mark.parametrize("seed", range(24))
+def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, seed):
+    monkeypatch.setattr(torch, "get_num_threads", lambda: 1)
+    monkeypatch.setattr(host_pass, "BLOCK", 4)
+    random, model = np.random.default_rng(seed), torch.nn.Linear(9, 10)
+    a, b, c, d, e = sorted(random.choice(90, 5, replace=False).tolist())
+    first = b - seed % 2  # With an odd seed the fragments overlap.
+    merged, reported = [(a, b, d - c), (c, d, 0)], [(first, c, 0), (e, 100, c - first)]
+    model.bias.data[-1] = last = [1e25, np.inf, np.nan][seed % 3]
+    exchange, vector = opened(model, tmp_path)
+    vector[:], expected = random.normal(size=100), numbers(model).numpy()
+    for start, stop, at in merged:
+        expected[start:stop] += vector[at : at + stop - start]
+
+    exchange.merge(merged, reported)
+    exchange.report(reported)
+
+    np.testing.assert_array_equal(numbers(model), expected)
+    np.testing.assert_array_equal(vector[: c - first + 100 - e], np.r_[expected[first:c], expected[e:]])
+    assert exchange.is_finite == np.isfinite(last)
+    model.bias.data[-1] = 7
+    exchange.report(reported)
+    assert exchange.is_finite and vector[c - first + 99 - e] == 7
 
 
 def test_a_fragment_touches_no_other_coordinate(tmp_path):

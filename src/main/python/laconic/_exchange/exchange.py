@@ -20,7 +20,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import sharded
+from laconic._exchange import host_pass, sharded
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
 
@@ -49,6 +49,7 @@ class Exchange:
         self._rounding_errors: dict[int, torch.Tensor] = {}
         """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
         self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
+        self._is_reported = False  # whether the last merge has written the next report
 
     def open(self, path: str, merges: bool, dtype: torch.dtype = torch.float32) -> None:
         with open(path, "r+b") as file:
@@ -78,7 +79,12 @@ class Exchange:
 
         downloads: other pending copies from a GPU. The call waits once for all of them.
         """
-        self._report(spans, self.vector, downloads or _device.Downloads())
+        downloads = downloads or _device.Downloads()
+        if self._is_reported:
+            self._is_reported = False
+            downloads.wait()
+        else:
+            self._report(spans, self.vector, downloads)
 
     def _report(self, spans: Spans, vector: torch.Tensor, downloads: _device.Downloads) -> None:
         self.restore_residual()
@@ -92,17 +98,28 @@ class Exchange:
         self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
-        if self.merges and len(values) > CACHED and values.dtype == part.dtype and torch.get_num_threads() == 1:
-            self.is_finite &= _copy_finite(values.detach().numpy(), part.numpy())
-            return
         length = CACHED * torch.get_num_threads()
         for block, own in zip(torch.split(part, length), torch.split(values, length)):
             written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
             self.is_finite &= math.isfinite(written.sum())
 
-    def merge(self, spans: Spans) -> None:
-        """Adds these spans of the vector to the model, without waiting for a GPU."""
-        self._merge(spans, self.vector)
+    def merge(self, spans: Spans, reported: Spans = ()) -> None:
+        """Adds these spans of the vector to the model, without waiting for a GPU. reported: the spans of a report that follows at once."""
+        is_alone = torch.get_num_threads() == 1 == group.current.size and not (self.trained.is_sharded or self.copies) and self._residual is None
+        if is_alone and (read := self._on_host(reported)) and (changed := self._on_host(spans)) and _are_apart(spans, reported):
+            self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector.numpy(), changed, read), True
+        else:
+            self._merge(spans, self.vector)
+
+    def _on_host(self, spans: Spans) -> host_pass.Placed:
+        """Empty unless NumPy can change all of these spans in place."""
+        views = []
+        for piece in self.trained.pieces(spans):
+            tensor = self.trained.tensor(piece.parameter)
+            if not (_device.is_on_host(tensor) and _device.is_plain(tensor) and tensor.is_contiguous() and tensor.dtype == self.vector.dtype):
+                return []
+            views.append((piece.window.start, tensor.numpy().reshape(-1)[piece.inside]))
+        return views
 
     def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
         self.trained.reshard()
@@ -149,6 +166,7 @@ class Exchange:
                 if observer:
                     observer(*whole)
 
+        self._is_reported = False
         self.trained.reshard()
         self.trained.on_holders(take_all)
 
@@ -174,8 +192,8 @@ class Exchange:
             self.vector[piece.place].copy_(rounded)
 
     def restore_residual(self) -> None:
-        """Adds the residual that `restart` has stored."""
-        residual, self._residual = self._residual, None
+        """Adds the residual that `restart` has stored. Call it before each step."""
+        residual, self._residual, self._is_reported = self._residual, None, False
         if residual is not None:
             self._merge(self.trained.whole, residual)
 
@@ -236,14 +254,9 @@ class Exchange:
                 self._rounding_errors[index] = sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
 
 
-def _copy_finite(values: np.ndarray, target: np.ndarray) -> bool:
-    """Returns whether all values are finite. On one thread NumPy takes a fifth less time for this than PyTorch."""
-    is_finite = True
-    with np.errstate(all="ignore"):
-        for start in range(0, len(values), CACHED):
-            block = target[start : start + CACHED] = values[start : start + CACHED]
-            is_finite &= math.isfinite(block.dot(block)) or bool(np.isfinite(block).all())
-    return is_finite
+def _are_apart(some: Spans, others: Spans) -> bool:
+    ordered = sorted((span[0], span[1]) for span in (*some, *others))
+    return all(one[1] <= following[0] for one, following in zip(ordered, ordered[1:]))
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

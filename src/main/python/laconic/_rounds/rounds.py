@@ -121,7 +121,7 @@ class Rounds:
                 self._wait_budget.wait(self._connection.channel.has_line)
             if self._warms_up and self.ahead and self.taken >= WARM_UP_STEPS:
                 self._connection.channel.has_line(WARM_UP_WAIT_SECONDS)
-            self.merge(wait=self.delay != AUTO or self._is_far_ahead())
+            self.merge(wait=self.delay != AUTO or self._is_far_ahead(), may_report=self.delay == AUTO)
             if not self.ahead and self.taken >= self.steps:
                 self._report()
                 if not self.delay:
@@ -230,17 +230,17 @@ class Rounds:
         self._exchange.report(self._request["report"], downloads)
         return collected
 
-    def merge(self, wait: bool = True) -> None:
-        """Opens the next round with the answer, unless the run is over."""
+    def merge(self, wait: bool = True, may_report: bool = False) -> None:
+        """Opens the next round with the answer, unless the run is over. may_report: whether the caller then reports a complete round."""
         if self.ahead and wait and self.taken and not self._connection.channel.has_line():
             with self._timer.counting("trained"):  # A GPU works on while this process waits for the link.
                 _device.synchronize(self._exchange.trained.devices())
         if request := self._connection.next_round(wait) if self.ahead else None:
             with self._events.merging():
-                self._open(request, request["merge"])
+                self._open(request, request["merge"], may_report=may_report)
             self._events.merged(request)
 
-    def _open(self, request: Request, merges: bool, observer: OnPiece | None = None) -> None:
+    def _open(self, request: Request, merges: bool, observer: OnPiece | None = None, may_report: bool = False) -> None:
         self._request, self.ahead = request, False
         self.steps, self.delay = request["count"], request["delay"]
         if self._warms_up:
@@ -250,9 +250,9 @@ class Rounds:
             self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
         with self._timer.counting("copied"):
             if merges:
-                self._exchange.merge(request["changed"])
                 if self.residual_check:
                     self.residual_check.merged(self._exchange.vector, request["changed"])
+                self._exchange.merge(request["changed"], request["report"] if may_report and self.taken >= self.steps else ())
             else:
                 self._exchange.restart(observer=observer)
 
