@@ -13,17 +13,15 @@ optimizer = torch.optim.AdamW(model.parameters(), lr=0.03)
 loader = DataLoader(TensorDataset(inputs, targets), batch_size=16, shuffle=True)
 
 accelerator = Accelerator(gradient_accumulation_steps=2)
-accelerator = laconic.prepare(accelerator)  # new
 model, optimizer, loader = accelerator.prepare(model, optimizer, loader)
-steps = 0
-for epoch in range(3):
-    for x, y in loader:
-        with accelerator.accumulate(model):
-            accelerator.backward(torch.nn.functional.cross_entropy(model(x), y))
-            optimizer.step()
-            optimizer.zero_grad()
-        steps += accelerator.sync_gradients
-accelerator.end_training()
+with laconic.sync(model, optimizer, pace="own") as run:  # new
+    for epoch in run.epochs(3):
+        for x, y in run.shard(loader):
+            with accelerator.accumulate(model):
+                accelerator.backward(torch.nn.functional.cross_entropy(model(x), y))
+                optimizer.step()
+                optimizer.zero_grad()
 
 outputs = accelerator.unwrap_model(model).cpu()(inputs)
-accelerator.print(f"accuracy {(outputs.argmax(1) == targets).float().mean():.3f} after {steps} steps")
+if run.rank == 0:
+    print(f"accuracy {(outputs.argmax(1) == targets).float().mean():.3f} after {run.step} steps")

@@ -52,7 +52,7 @@ class Classifier(lightning.LightningModule):
 lightning.seed_everything(1)
 model, test_loader = Classifier(), DataLoader(data("t10k"), 500)
 trainer = lightning.Trainer(max_epochs=3, devices=options.devices, default_root_dir=options.output, enable_progress_bar=False)
-trainer = laconic.prepare(trainer)  # new
+trainer = laconic.prepare(trainer, pace="own")  # new
 trainer.fit(model, DataLoader(data("train"), 64, shuffle=True), test_loader)
 (result,) = trainer.validate(model, test_loader, verbose=False)
 if trainer.is_global_zero:

@@ -166,10 +166,10 @@ def prepare(
     model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. If
     Laconic has not started the script, the trainer stays as it is.
 
-    pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. Only Hugging
-        Face's trainers have it.
+    pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A script with
+        an `Accelerator` needs `sync` for that.
     scale_lr: as for `sync`.
-    data, and the further arguments: as for `sync`, only for Hugging Face's trainers. An evaluation during the training gives the
+    data, and the further arguments: as for `sync`, only for a `Trainer`. An evaluation during the training gives the
         mean of all sites' figures, weighted by their rows.
     """
     _check_scale(scale_lr)
@@ -182,11 +182,8 @@ def prepare(
             " and laconic.sync takes a loop"
         )
     own_pace, keyword = _is_own(pace) or options is not None, 'data="own"' if options else 'pace="own"'
-    if own_pace and "transformers.trainer" not in kinds:
-        raise UsageError(
-            f'{keyword} cannot move the step counter of {"Lightning" if lightning else "a script with an Accelerator"}: leave it out,'
-            f" or write the loop inside laconic.sync(model, optimizer, {keyword})"
-        )
+    if own_pace and "accelerate.accelerator" in kinds:
+        raise UsageError(f"{keyword} cannot move the counters of a script with an Accelerator: put its loop into laconic.sync(model, optimizer, {keyword})")
     if _is_worker():
         from laconic._trainers import versions
         from laconic._trainers.accelerate_loop import AccelerateLoop
@@ -194,13 +191,14 @@ def prepare(
         from laconic._trainers.hugging_face_pace import OwnPaceLoop
         from laconic._trainers.hugging_face_sites import SiteLoop
         from laconic._trainers.lightning_loop import LightningLoop
+        from laconic._trainers.lightning_pace import LightningPaceLoop
 
         versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
         adapter: TrainerLoop
+        is_dealt = own_pace and os.environ.get("LACONIC_WORKERS") != "1"
         if lightning:
-            adapter = LightningLoop(trainer, lightning.pop().removesuffix(".trainer.trainer"))
+            adapter = (LightningPaceLoop if is_dealt else LightningLoop)(trainer, lightning.pop().removesuffix(".trainer.trainer"))
         elif "transformers.trainer" in kinds:
-            is_dealt = own_pace and os.environ.get("LACONIC_WORKERS") != "1"
             adapter = (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer)
         else:
             adapter = AccelerateLoop(trainer)

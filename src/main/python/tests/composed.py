@@ -16,7 +16,7 @@ HEAD = """
 import itertools, json, os, queue, threading, time, torch
 from torch.optim.lr_scheduler import *
 from torch.utils.data import DataLoader
-fetched = [0]
+fetched, rank = [0], int(os.environ.get("LACONIC_RANK", 0))
 def noted(places):
     for place in places:
         fetched[0] = max(fetched[0], int(place))
@@ -60,6 +60,9 @@ WARM_UP = 21
 MISTAKES = {"modulo": "run.every(k)", "own count": "Compute it from run.step", "same batches": "same batches"}
 """What Laconic cannot mend, with the words of its warning."""
 
+OF_RATES = {"own plateau": "different learning rates", "other rate": "the learning rate of SGD is", "other decay": "the weight_decay of SGD is"}
+"""Further mistakes, by which the workers' optimizers differ."""
+
 
 @dataclass(frozen=True)
 class Case:
@@ -76,6 +79,7 @@ class Case:
     stop: float  # the share of the steps after which the run is stopped; 0 for none
     edit: str
     mistake: str
+    updates: int = 1  # the optimizer's steps with each batch
 
     @staticmethod
     def of(seed):
@@ -90,7 +94,7 @@ class Case:
         mistake = chance.choice([*MISTAKES]) if form == "steps" and chance.random() < 0.08 else ""
         stop = chance.uniform(0.2, 0.8) if chance.random() < 0.35 and not mistake and not is_wrapped else 0
         skips = not mistake and prefetching != "threaded"  # Under a thread, only a longer script outweighs its skipped steps.
-        return Case(
+        case = Case(
             form,
             tuple(lengths),
             chance.choice([1, 1, 2, 3]),
@@ -105,6 +109,15 @@ class Case:
             chance.choice(["", "longer", "shorter"] if form == "steps" else ["", "", "longer", "longer", "batch size"]) if stop else "",
             mistake,
         )
+        kind = chance.choice([*OF_RATES, "plateau", "updates", "updates"]) if seed > 20 and seed % 10 == 1 and not mistake else ""
+        plain = replace(case, skips=frozenset(), prefetching="", stop=0, edit="")
+        if kind == "updates":
+            return replace(plain, form="steps", schedule=chance.choice([*SCHEDULES]), updates=chance.choice([2, 3]))
+        if "plateau" in kind:
+            plain = replace(plain, form="loader", lengths=case.lengths[:1] * 4, schedule="plateau")
+        if kind == "other rate":  # OneCycleLR would overwrite the rate.
+            plain = replace(plain, schedule="cosine")
+        return replace(plain, mistake=kind * (kind in OF_RATES)) if kind else case
 
     def edited(self):
         """The case after its stop."""
@@ -126,14 +139,17 @@ class Case:
 
     def text(self, plain=False, batch_size=1, pause="pass"):
         """pause: a statement that takes a batch's time."""
-        steps = sum(self.lengths)
+        steps = sum(self.lengths) * self.updates
         made = {
             **{name: f"schedule = {each.format(steps=steps)}" for name, each in SCHEDULES.items()},
             "in a row": f"schedule, warm_up = CosineAnnealingLR(optimizer, {steps - WARM_UP}), LinearLR(optimizer, 0.1, 1, {WARM_UP})",
             "by epochs": "schedule = StepLR(optimizer, 1, 0.5)",
+            "plateau": "schedule = ReduceLROnPlateau(optimizer, patience=0)",
         }
         loops = self._over_steps(plain, pause) if self.form == "steps" else self._over_epochs(plain, batch_size, pause)
-        head = f"{HEAD}{made.get(self.schedule, '')}\nown = 0\n"
+        key = {"other rate": "lr", "other decay": "weight_decay"}.get(self.mistake)
+        stale = f"optimizer.param_groups[0]['{key}'] += rank\n" * bool(key)
+        head = f"{HEAD}{stale}{made.get(self.schedule, '')}\nown = 0\n"
         if plain:
             return f"{head}{loops}record(end=(place + 1) // {self.unit})\n"
         return f'{head}{RECORD}with laconic.sync(model, optimizer, pace="own") as run:\n{indent(loops, "    ")}record(end=run.step)\n'
@@ -153,6 +169,8 @@ class Case:
         batches = f"{self.prefetching}(noted({batches}))" if self.prefetching in ("ahead", "threaded") else batches
         epoch = f"{self._own_schedule(self.lengths[0])}fetched[0] = 0\nfor i, rows in enumerate({batches}):\n    place = epoch * {rows} + int(rows[0])\n"
         epoch += self._body(plain, pause) + "schedule.step()\n" * (self.schedule == "by epochs") + "run.average()\n" * (self.averages and not plain)
+        loss = "epoch" if plain else "epoch * (3 * rank - 1)" if self.mistake else "run.mean(epoch * (3 * rank - 1))"
+        epoch += f"schedule.step({loss})\n" * (self.schedule == "plateau")
         data, processes = "Stream" if self.form == "stream" else "range", int(self.prefetching == "processes" and not plain)
         loader = f"loader = DataLoader({data}({rows}), {batch_size}, num_workers={processes})\n"
         return f"{loader}for epoch in {'range' if plain else 'run.epochs'}({epochs}):\n{indent(epoch, '    ')}"
@@ -162,7 +180,7 @@ class Case:
 
     def _body(self, plain, pause):
         step = "own" if self.mistake == "own count" else f"place // {self.unit}" if plain else "run.step"
-        stepped = {"in a row": f"(warm_up if {step} < {WARM_UP * self.accumulation // self.unit} else schedule)", "by epochs": "", "computed": ""}
+        stepped = {"in a row": f"(warm_up if {step} < {WARM_UP * self.accumulation // self.unit} else schedule)", "by epochs": "", "computed": "", "plateau": ""}
         stepped = stepped.get(self.schedule, "schedule")
         lines = [
             f"optimizer.param_groups[0]['lr'] = 0.1 * 0.99 ** ({step})" * (self.schedule == "computed"),
@@ -175,6 +193,8 @@ class Case:
             f"    if place // {self.accumulation} not in {sorted(self.skips)}:",
             "        optimizer.step()",
             "        record(place=place, rate=optimizer.param_groups[0]['lr'], fetched=fetched[0])",
+            *["    stepped.step()", "    optimizer.step()"] * (self.updates - 1),
+            "    record(last_update=[place, optimizer.param_groups[0]['lr']])" * (self.updates > 1),
             "    optimizer.zero_grad()",
             "    stepped.step()" * bool(stepped),
         ]
@@ -214,6 +234,11 @@ def faults(case, lives):
             found["last step"] = f"worker {worker}: {values(own, 'end')}, alone {values(alone, 'end')}"
         if not 0 <= len(values(own, "event")) - len(values(alone, "event")) <= 2 * bool(case.stop):
             found["events"] = f"worker {worker}: at {values(own, 'event')}, alone at {values(alone, 'event')}"
+        rates, updates = dict(values(alone, "last_update")), values(own, "last_update")
+        for (before, _), (place, rate) in zip(updates, updates[1:]):  # Only a loop's first iteration shows the number of updates.
+            expected = rates[place - place % case.accumulation + case.accumulation - 1]
+            if not any(before < end <= place for end in case.ends) and not math.isclose(rate, expected, abs_tol=1e-9):
+                found["updates"] = f"worker {worker}: the last update of place {place} has the rate {rate}, alone {expected}"
         for fault in _rate_faults(case, [life[worker] for life in lives], [case.alone(), alone] if len(lives) > 1 else [alone]):
             found.setdefault("rate", f"worker {worker}: {fault}")
     return found
@@ -250,7 +275,7 @@ def verdict(case, found, said):
     if case.edit == "batch size" and "batch size of 1" in found.get("error", ""):
         return "refused"
     if case.mistake:
-        return "warned" if any(MISTAKES[case.mistake] in each for each in said) else f"{case.mistake}: no warning"
+        return "warned" if any({**MISTAKES, **OF_RATES}[case.mistake] in each for each in said) else f"{case.mistake}: no warning"
     names = {"events": "while run.every(", "rate": "SequentialLR"}
     unnamed = [f"{kind}: {what}" for kind, what in found.items() if not any(names.get(kind, "\0") in each for each in said)]
     return "; ".join(unnamed) if unnamed else "warned" if found else f"noise: {said}" if said else "equal"

@@ -9,6 +9,7 @@ import sys
 from textwrap import dedent, indent
 
 import pytest
+from dealer import Rota
 from forks import PACKAGE, TIMEOUT
 from safetensors.numpy import load_file
 from standin import IMPORTS
@@ -236,3 +237,30 @@ def test_with_sync_each_prepared_schedule_reaches_its_end(finished):
 def test_with_sync_a_schedule_of_unclear_length_is_refused(new_run):
     run = new_run(OLD_RECIPE.replace("2 * len(loader)", "8 * accelerator.num_processes")).start().train()
     assert "length is unclear" in run.errors[0]["error"]
+
+
+OWN_PACE = """
+    from accelerate import Accelerator
+    accelerator, model = Accelerator(gradient_accumulation_steps=2, cpu=True), toy.network()
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    schedule = torch.optim.lr_scheduler.OneCycleLR(optimizer, 0.1, 63)
+    model, optimizer, loader, schedule = accelerator.prepare(model, optimizer, DataLoader(range(42)), schedule)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for epoch in run.epochs(3):
+            for rows in run.shard(loader):
+                with accelerator.accumulate(model):
+                    accelerator.backward(toy.loss(model, rows))
+                    toy.record(place=[42 * epoch + int(rows), schedule.scheduler.last_epoch])
+                    optimizer.step()
+                    schedule.step()
+                    optimizer.zero_grad()
+    toy.record(end=[run.step, schedule.scheduler.last_epoch])
+"""
+
+
+def test_an_accumulating_loop_in_sync_has_its_own_pace(new_run):
+    run = new_run(OWN_PACE, delay=-1)
+    run.dealer = Rota([3, 1])
+    places = run.start().train().finish().values("place")
+    assert sorted(place for own in places for place, _ in own) == [*range(126)] and not run.warnings
+    assert all(abs(count - place // 2) <= 1 for own in places for place, count in own[2:]) and run.values("end") == [[[63, 63]]] * 2

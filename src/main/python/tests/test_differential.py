@@ -10,7 +10,7 @@ import pytest
 from composed import Case, faults, verdict
 from dealer import Rota
 
-RANGES = [[*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..20,252,386,535,879").split(",")]
+RANGES = [[*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..21,51,61,71,171,252,386,535,879").split(",")]
 
 IN_STEP = "laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True\n"
 """The loops wait for each answer, so that a stop comes at the same steps on any machine."""

@@ -60,7 +60,6 @@ def test_a_restarted_site_has_the_local_tensors_of_the_best_checkpoint(new_run):
     assert run.values("final") == [[each[1]] for each in run.values("evaluated")]
 
 
-@pytest.mark.parametrize(("name", "module"), [("Trainer", "lightning.pytorch.trainer.trainer"), ("Accelerator", "accelerate.accelerator")])
-def test_other_trainers_refuse_the_keyword(name, module):
+def test_an_accelerator_refuses_the_keyword():
     with pytest.raises(UsageError, match='data="own" cannot move'):
-        laconic.prepare(type(name, (), {"__module__": module})(), data="own")
+        laconic.prepare(type("Accelerator", (), {"__module__": "accelerate.accelerator"})(), data="own")

@@ -9,9 +9,7 @@ import pytest
 from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
 
-import laconic
 from laconic._data.shard import Sharing, shard_of
-from laconic.errors import UsageError
 
 HUGGING_FACE = """
     from transformers import Trainer, TrainingArguments
@@ -293,13 +291,6 @@ def test_hugging_face_at_its_own_pace_trains_longer_within_an_epoch_and_calls_a_
     assert sorted(row for own in run.values("rows") for (row,) in own) == [*range(30)]
     assert run.values("event") == [[5, 10, 15, 20, 25, 30]] * 2 and np.isfinite(run.values("loss")).all()
     assert run.values("rate")[1][6:] == pytest.approx([1 - step / 30 for step in range(13, 30, 2)])
-
-
-def test_lightning_refuses_its_own_pace():
-    import lightning
-
-    with pytest.raises(UsageError, match='pace="own" cannot move the step counter of Lightning'):
-        laconic.prepare(lightning.Trainer(accelerator="cpu"), pace="own")
 
 
 def test_scale_lr_trains_as_a_trainer_with_that_multiple_of_the_rate(new_run):

@@ -33,6 +33,7 @@ class Deal:
         """
         self._draw, self.length, self.together, self._stop, self._found = draw, length, together, stop, found
         self.is_over = False  # whether the workers have drawn all numbers
+        self.short_end: int | None = None  # the last index of a number that has fewer batches than the others
         self._is_picking = False
         self._picked: deque[int] = deque()  # the indexes that the loader has taken, and the script has not received
         self._load: Callable[[], Any] = lambda: END
@@ -56,10 +57,12 @@ class Deal:
                 read += len(group)
                 self.length = read if len(group) < self.together else self.length
                 kept.add(group)
-            for index, item in enumerate(kept.get(number), number * self.together):
-                if item is not ELSEWHERE:
-                    self._picked.append(index)
-                    yield item
+            own = [each for each in kept.get(number) if each is not ELSEWHERE]
+            if 0 < len(own) < self.together:
+                self.short_end = number * self.together + len(own) - 1
+            for index, item in enumerate(own, number * self.together):
+                self._picked.append(index)
+                yield item
         self.is_over = True
         if self.length is None:
             self._find_length(items, read)

@@ -33,13 +33,16 @@ from laconic._exchange.exchange import Exchange
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
+from laconic._exchange.second_moments import SecondMoments
 from laconic._pace.averages import Averages
+from laconic._pace.common_moments import CommonMoments
 from laconic._pace.lanes import Lanes
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
+from laconic._pace.rate_comparison import RateComparison
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
-from laconic._pace.site_optimizers import SiteOptimizers
+from laconic._pace.site_schedules import SiteSchedules
 from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
 from laconic._recovery import moments, site_state
@@ -122,7 +125,7 @@ class Loop:
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
-        self._site_optimizers: SiteOptimizers | None = None  # if there are several sites
+        self._moments: CommonMoments | None = None  # if several sites share them
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
@@ -186,7 +189,8 @@ class Loop:
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
-            schedules = Schedules(self.objects, connection.warn_once, self._site_optimizers.schedules if self._site_optimizers else None)
+            of_sites = self.sites and SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids)
+            schedules = Schedules(self.objects, connection.warn_once, of_sites)
             timeline = Timeline(self.position, schedules, self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
             lanes.before_suspect = self._accidents.before_suspect
@@ -254,9 +258,12 @@ class Loop:
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
+        second = SecondMoments(self.trained, exchange.copies.masters)
+        self._exchanged_ids, self._rates = second.places, RateComparison(connection, peers, self.sites, self.objects, second.places)
         if self.sites and self.sharing.dealt_to:
             rounds.warm_up_rounds = WARM_UP_ROUNDS
-            self._site_optimizers = SiteOptimizers(connection, peers, rounds, self.sites, self.status, self.objects, exchange)
+            if self.sites.options.share_moments:
+                self._moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
             "widen": lambda _: self._ranges.widen(),
@@ -308,8 +315,8 @@ class Loop:
         return self.peers.answer(fields)
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
-        if self._site_optimizers:
-            self._site_optimizers.before_report()
+        if self._moments:
+            self._moments.take()
         self._start.publish_update(self.exchange)
         self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
@@ -355,8 +362,10 @@ class Loop:
         self._buffer_rounds.load_for_round()
         if self.sites and not self.sites.absent:
             self.recovery.norms.on_merge(self.position.step)
-        if self._site_optimizers:
-            self._site_optimizers.on_merge(self.position.step)
+        if self.pace:
+            self._rates.compare(self.position.step)
+        if self._moments:
+            self._moments.post()
         if request.get("keep"):
             self.recovery.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
@@ -385,6 +394,8 @@ class Loop:
         self.step_check.reset()
         if self._checks.is_new(optimizer):
             self.resumption.on_new_optimizer()
+            if self.pace:
+                self._rates.admit(self.resumption.settings.compared(self._exchanged_ids))
             self._buffers.stepped.update(map(id, optimizers.parameters(optimizer)))
             self._buffers.following -= self._buffers.stepped
             self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])
@@ -417,10 +428,11 @@ class Loop:
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()
+            self._rates.count_step(self.position.step)
         else:
             self.position.step += 1
-        if self._site_optimizers:
-            self._site_optimizers.count_step(self.position.step)
+        if self._moments:
+            self._moments.count_step()
         self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
         if self._accidents.has_step_spoiled():
@@ -465,8 +477,6 @@ class Loop:
         if not self.ended:
             if early:
                 self.connection.tell({"early": early})
-            if self._site_optimizers:
-                self._site_optimizers.on_end(self.position.step)
             if self.pace:
                 self.pace.timeline.finish()
                 self.pace.lanes.leave(has_finished=not self._accidents.is_retired)
@@ -475,6 +485,8 @@ class Loop:
             self.position.unfinished = "nothing"
             self._asked = (self.status.steps or 0) if early or self.interface == "laconic.prepare" else self.position.step
             self._tell_tally()
+            if self.pace:
+                self._rates.compare(self.position.step, is_last=True)
             self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
         self.common.restore_final()
         self.first_steps.close()

@@ -6,6 +6,7 @@ One `Counter` does this for the optimizer, which gives the position, and one for
 
 from __future__ import annotations
 
+import math
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -49,6 +50,7 @@ class Rhythm:
     carries: bool = False  # whether those count for the first gap of the next pass
     is_threaded: bool = False
     ended: dict[int, int] = field(default_factory=dict)  # by their length, the number of ended passes
+    whole_burst = 0  # `burst` before the batch in hand, whose calls may not all have come; not saved
 
     @property
     def gap(self) -> int:
@@ -63,7 +65,12 @@ class Rhythm:
     @property
     def burst(self) -> int:
         """The calls after each gap."""
-        return max(1, self.calls // max(1, self.batches if self.is_threaded else self.bursts))
+        return max(1, self.calls // max(1, self.batches) if self.is_threaded else self.whole_burst or self.mean_burst)
+
+    @property
+    def mean_burst(self) -> int:
+        """Rounded, because a stop may cut a burst short."""
+        return math.ceil(self.calls / max(1, self.bursts) - 0.5)
 
     @property
     def is_irregular(self) -> bool:
@@ -129,7 +136,7 @@ class Counter:
         if not rhythm.follows and not self.calls and clock.cycles and not clock.accumulation:
             self.origin, self.called_at = clock.index, clock.cycle_began
         if self.called_at != clock.batches or not clock.is_open:
-            rhythm.bursts, self.in_hand = rhythm.bursts + 1, 0
+            rhythm.whole_burst, rhythm.bursts, self.in_hand = rhythm.mean_burst, rhythm.bursts + 1, 0
         if self.called_at < clock.batches and not clock.accumulation:
             self._note_gap(rhythm, clock.batches - self.called_at, clock)
         self.cycle = clock.cycles

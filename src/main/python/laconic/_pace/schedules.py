@@ -73,6 +73,13 @@ class Schedules:
         for name in self._sites.to_stretch(named) if self._sites else ():
             self._followed[named[name]].counter.is_stretched = True
 
+    def hand_over(self) -> bool:
+        """Leaves the schedules to a trainer that steps them for all workers' steps. Returns false if one needs stretching instead."""
+        is_handed = not any(each.is_stretched for each in self.counters)
+        for each in self._followed.values():
+            each.is_placed |= is_handed
+        return is_handed
+
     def stretched(self) -> list[str]:
         return [name for name, each in self._restored.items() if each.is_stretched]
 

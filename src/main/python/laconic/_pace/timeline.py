@@ -23,7 +23,7 @@ class Timeline:
     """The position is the step that the batch in hand would be on one machine. It jumps, and never goes back."""
 
     def __init__(self, position: Position, schedules: Schedules, averages: Averages, warn: Callable[[str], None]) -> None:
-        self._position, self._schedules, self.averages, self._warn = position, schedules, averages, warn
+        self._position, self.schedules, self.averages, self._warn = position, schedules, averages, warn
         self.clock: Clock | None = None  # of the open pass, or else of the last one
         self.first: int | None = None  # the position at the beginning of that pass, if each of its numbers is a step
         self.before = 0  # the position before the batch in hand
@@ -35,7 +35,7 @@ class Timeline:
 
     def queue(self, *event: Any) -> None:
         """Takes `("begin", clock, first)`, `("batch", index)` or `("end", length, is_whole)`. Any thread may call this."""
-        self._events.append((*event, self._schedules.counts()) if event[0] == "begin" else event)
+        self._events.append((*event, self.schedules.counts()) if event[0] == "begin" else event)
 
     def update(self) -> None:
         """Notes the script's calls, and applies the queued events."""
@@ -50,32 +50,32 @@ class Timeline:
         """Calls that have followed a queued beginning belong to that pass."""
         clock, counts = self.clock, next((each[-1] for each in list(self._events) if each[0] == "begin" and each[1]["is_threaded"]), None)
         is_in_step = bool(clock and (clock.is_open or clock.is_threaded and clock.cycles)) and not self._is_in_event
-        self._schedules.observe(clock, self.is_in_iteration, is_in_step, counts)
+        self.schedules.observe(clock, self.is_in_iteration, is_in_step, counts)
 
     def _begin(self, fields: dict[str, Any], first: int | None, counts: Counts) -> None:
         clock, last = Clock(**fields), self.clock
         # After a restart the script resumes its pass, perhaps in another line. A trainer that trains longer resumes an ended pass.
         if last and (first == self.first if clock.accumulation else last.is_open):
-            for counter in self._steps, *self._schedules.counters:
+            for counter in self._steps, *self.schedules.counters:
                 counter.rhythms = {clock.loop if loop == last.loop else loop: each for loop, each in counter.rhythms.items()}
             last.loop, last.end, last.accumulation, last.is_open, self.first = clock.loop, clock.end, clock.accumulation, True, first
         else:
             if last:
                 self._leave(last)
             self.clock, self.first, self.has_stepped = clock, first, False
-        self._schedules.find(self.clock or clock, counts)
+        self.schedules.find(self.clock or clock, counts)
         if not last:
-            self._schedules.agree()
-        self._schedules.remember()
+            self.schedules.agree()
+        self.schedules.remember()
 
     def _leave(self, last: Clock) -> None:
-        if not last.is_threaded and not self._schedules.has_new:
-            self._schedules.move(last, before_step=False)
-        for counter in self._steps, *self._schedules.counters:
+        if not last.is_threaded and not self.schedules.has_new:
+            self.schedules.move(last, before_step=False)
+        for counter in self._steps, *self.schedules.counters:
             counter.end_pass(last)
         if self.first is not None:
             self._steps.set(last, 0, self.step_at(last.end or 0))
-        if self._schedules and self.first is not None and last.end and not last.accumulation and not self._steps.rhythm(last).follows:
+        if self.schedules and self.first is not None and last.end and not last.accumulation and not self._steps.rhythm(last).follows:
             self._warn(
                 f"A worker has taken no step in run.steps({self.first + last.end}), so its learning rate may lack the schedule of that loop."
                 " Write one loop, with SequentialLR(optimizer, [first, second], milestones=[…])."
@@ -92,7 +92,7 @@ class Timeline:
         if not clock.is_threaded:
             # During an accumulation a schedule may be one call ahead. The next step's batch makes up for that.
             gap = self._steps.rhythm(clock).gap
-            self._schedules.move(clock, True, may_undo=bool(clock.accumulation) or (clock.batches - clock.cycle_began) % gap == 0)
+            self.schedules.move(clock, True, may_undo=bool(clock.accumulation) or (clock.batches - clock.cycle_began) % gap == 0)
             self.averages.watch()
 
     def _end(self, length: int, is_whole: bool) -> None:
@@ -106,12 +106,12 @@ class Timeline:
             self._reach(self.step_at(length))
         if not clock.is_threaded:
             self.has_stepped = False
-            self._schedules.move(clock, before_step=is_whole and not clock.accumulation and self._schedules.owe_calls(clock))
+            self.schedules.move(clock, before_step=is_whole and not clock.accumulation and self.schedules.owe_calls(clock))
 
     def _end_cycle(self, clock: Clock) -> None:
         if self.has_stepped:
             if clock.is_open and not clock.accumulation and clock.batches > clock.cycle_began:
-                self._schedules.end_cycle(clock)
+                self.schedules.end_cycle(clock)
             clock.cycles, clock.cycle_began, clock.cycle_index = clock.cycles + 1, clock.batches, clock.index
         self.has_stepped = self._is_in_event = False
 
@@ -151,10 +151,10 @@ class Timeline:
             self.averages.complete()
             self.averages.watch()
         self.update()
-        if self.clock and self._schedules.has_new:
-            self._schedules.find(self.clock)
+        if self.clock and self.schedules.has_new:
+            self.schedules.find(self.clock)
         if self.clock and self._has_batch(self.clock):
-            self._schedules.move(self.clock, before_step=True)
+            self.schedules.move(self.clock, before_step=True)
 
     def _has_batch(self, clock: Clock) -> bool:
         """A wrapper may still hold batches of an ended pass, or the script may finish an accumulation."""
@@ -172,9 +172,9 @@ class Timeline:
             )
             return
         self._steps.note(1, clock, is_in_step=True)
-        self._schedules.tell(clock)
+        self.schedules.tell(clock)
         self._reach(self._steps.now(clock) if self.first is None else self.step_at(clock.index) + clock.is_open)
-        if any(each.rhythm(clock).is_irregular for each in [*self._schedules.counters, *[self._steps] * (self.first is None)]):
+        if any(each.rhythm(clock).is_irregular for each in [*self.schedules.counters, *[self._steps] * (self.first is None)]):
             self._warn(
                 'The script steps after unequal numbers of batches, so with pace="own" its schedule and run.step are only estimates. To'
                 " accumulate, write `for i, batch in enumerate(…)` and `if (i + 1) % 4 == 0:`."
@@ -184,12 +184,12 @@ class Timeline:
         """The script takes no more steps."""
         self.update()
         if self.clock and not self.clock.is_open:
-            self._schedules.move(self.clock, before_step=False)
+            self.schedules.move(self.clock, before_step=False)
 
     def saved(self) -> dict[str, Any]:
         self.update()
         clock = self.clock and asdict(self.clock)
-        return {"clock": clock, "first": self.first, "steps": asdict(self._steps), "schedules": self._schedules.saved()}
+        return {"clock": clock, "first": self.first, "steps": asdict(self._steps), "schedules": self.schedules.saved()}
 
     def restore(self, saved: dict[str, Any]) -> None:
         saved = copy.deepcopy(saved)
@@ -198,10 +198,7 @@ class Timeline:
         if self.clock:  # The script's accumulation begins anew.
             self.clock.batches = self.clock.cycle_began = 0
         self._events.clear()
-        self._schedules.restore({name: Counter.restored(each) for name, each in saved["schedules"].items()})
-
-    def stretched(self) -> list[str]:
-        return self._schedules.stretched()
+        self.schedules.restore({name: Counter.restored(each) for name, each in saved["schedules"].items()})
 
     def on_loaded(self) -> None:
-        self._schedules.on_loaded(self.clock)
+        self.schedules.on_loaded(self.clock)

@@ -51,7 +51,7 @@ class Resumption:
         if self.pace:
             self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
-        stretched = self.pace.timeline.stretched() if self.pace else []  # Another site's state has another length.
+        stretched = self.pace.timeline.schedules.stretched() if self.pace else []  # Another site's state has another length.
         if edited := [name for name in object_states.edited(objects.all, states) if name not in stretched]:
             said.append(f"The run goes on with the script's new length of {short_list(edited)}.")
         self._remarks = [{"remark": each} for each in dict.fromkeys(said)]

@@ -6,7 +6,7 @@ A saved state has the settings that its script has **declared**: in the optimize
 
 from __future__ import annotations
 
-from collections.abc import Iterator, Mapping
+from collections.abc import Container, Iterator, Mapping
 from contextlib import contextmanager
 from typing import Any
 from weakref import WeakKeyDictionary
@@ -75,6 +75,18 @@ class OptimizerSettings:
         """An optimizer that the script has made during the training has only its defaults."""
         return {name: self._declared.get(each) or _plain(each.defaults) for name, each in self._objects.optimizers.items()}
 
+    def compared(self, exchanged: Container[int]) -> dict[str, str]:
+        """The declared settings in which all workers must agree, by their names in a message. exchanged: the ids of these parameters."""
+        found = {}
+        for name, each in self._objects.optimizers.items():
+            for index, (group, declared) in enumerate(zip(each.param_groups, self._declared.get(each, ()))):
+                if any(id(p) in exchanged for p in group["params"]):
+                    values = {"learning rate": _base_rate(declared), **{key: declared.get(key) for key in SET_IN_BLOCK if key not in RATES}}
+                    where = name + f"'s group {index}" * bool(index)
+                    found["the optimizer"] = type(each).__name__
+                    found.update({f"the {key} of {where}": _text(value) for key, value in values.items() if value is not None})
+        return found
+
     def overwritten(self) -> list[str]:
         """Sentences on the settings that the script has changed since the last load, and that the next load sets back."""
         return [
@@ -102,6 +114,10 @@ class OptimizerSettings:
                     if not then and (kept := [key for key in SET_IN_BLOCK if key != "lr" or "initial_lr" not in new and HAND_RATE not in new]):
                         said += [_of_earlier_release(name, key, group[key]) for key in kept if key in new and group.get(key, new[key]) != new[key]]
         return states, said
+
+
+def _text(value: Any) -> str:
+    return f"({', '.join(map(_text, value))})" if isinstance(value, (tuple, list)) else f"{value:g}"
 
 
 def _guessed(group: Group, now: Group) -> Group:

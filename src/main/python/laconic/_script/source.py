@@ -7,10 +7,12 @@ import dis
 import inspect
 import linecache
 import os
+import textwrap
 import zlib
 from collections.abc import Iterator, Sequence
 from functools import cache
 from types import FrameType
+from typing import Any
 
 FILES = 200
 SCOPES = ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef
@@ -127,3 +129,21 @@ def _calls_steps(nodes: Sequence[ast.AST]) -> bool:
     """Whether the nodes call `steps`. That distinguishes the loop over epochs from the loop over batches on the same line."""
     called = [each.func for node in nodes for each in ast.walk(node) if isinstance(each, ast.Call)]
     return any(getattr(each, "attr", getattr(each, "id", None)) == "steps" for each in called)
+
+
+def awaits_global_step(method: Any) -> bool:
+    """Whether a trainer's hook waits for certain values of `global_step`, as that of TRL's `sync_ref_model` does."""
+    if getattr(method, "__module__", "").startswith(("transformers.", "lightning.", "pytorch_lightning.", "laconic.")):
+        return False
+    try:
+        nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
+    except (OSError, SyntaxError, TypeError):
+        return False
+    names = {"global_step", *(ast.unparse(each.targets[0]) for each in nodes if isinstance(each, ast.Assign) and _reads(each.value, {"global_step"}))}
+    remainders = [each for each in nodes if isinstance(each, ast.BinOp) and isinstance(each.op, ast.Mod)]
+    equalities = [each for each in nodes if isinstance(each, ast.Compare) and isinstance(each.ops[0], (ast.Eq, ast.In))]
+    return any(_reads(each.left, names) for each in remainders) or any(_reads(each.left, names) for each in equalities)
+
+
+def _reads(node: ast.AST, names: set[str]) -> bool:
+    return any(getattr(each, "attr", getattr(each, "id", None)) in names for each in ast.walk(node))

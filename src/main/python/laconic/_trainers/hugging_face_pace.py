@@ -2,10 +2,7 @@
 
 from __future__ import annotations
 
-import ast
 import copy
-import inspect
-import textwrap
 from collections.abc import Iterator, Sequence
 from importlib import import_module
 from typing import Any
@@ -14,7 +11,8 @@ import torch
 
 from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
-from laconic._pace.own_pace import OwnPace, Pass
+from laconic._pace.own_pace import Pass
+from laconic._script.source import awaits_global_step
 from laconic._trainers.hugging_face import HuggingFaceLoop
 from laconic._trainers.trainer_loop import Method, wrap
 
@@ -42,11 +40,6 @@ class OwnPaceLoop(HuggingFaceLoop):
         wrap(trainer, "_maybe_log_save_evaluate", self._raise_events)
 
     @property
-    def _pace(self) -> OwnPace:
-        assert self.loop.pace
-        return self.loop.pace
-
-    @property
     def _counted_workers(self) -> int:
         return 1
 
@@ -65,13 +58,10 @@ class OwnPaceLoop(HuggingFaceLoop):
         def batches() -> Iterator[Any]:
             if not self.training or self.should_stop or not self.first_batch():
                 return
-            seed, epoch, shard = self.loop.sharing.seed, self._epoch, self.passes.shard(loader, begins_pass=True)
-            self.passes.seed_own(seed, epoch, self._at)
-            steps = range(epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began, self.trainer.state.max_steps)
-            accumulation = self.trainer.args.gradient_accumulation_steps
-            self._pass = dealt = self._pace.open_epoch(shard, (seed, epoch, 0), self.passes.next, epoch, steps, accumulation)
-            while (batch := self._pace.load(dealt)) is not END:
-                self._pace.receive(dealt)
+            steps = range(self._epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began, self.trainer.state.max_steps)
+            self._pass = dealt = self.open_epoch(loader, self._epoch, steps, self.trainer.args.gradient_accumulation_steps)
+            while (batch := self.pace.load(dealt)) is not END:
+                self.pace.receive(dealt)
                 yield batch
 
         return SizedIterable(loader, batches, lambda: self.passes.shard(loader).count())
@@ -81,7 +71,7 @@ class OwnPaceLoop(HuggingFaceLoop):
         super()._on_train_begin()
         self._at = self._goal = self.trainer.state.global_step
         callbacks = self.trainer.callback_handler.callbacks
-        self._periodic = list(filter(_is_periodic, callbacks))
+        self._periodic = [each for each in callbacks if awaits_global_step(type(each).on_step_end)]
         for callback in self._periodic:  # A repeated step does not move `global_step`.
             wrap(callback, "on_step_end", lambda end, *more, **named: end(*more, **named) if self._has_moved else None)
         self.loop.averages.find(each for each in callbacks if each not in self._periodic)
@@ -92,7 +82,7 @@ class OwnPaceLoop(HuggingFaceLoop):
         self._losses = {each: _added(self._losses.get(each), self._loss, self.trainer.args.logging_nan_inf_filter) for each in ("loss", "train_loss")}
         if not self.loop.ended:
             self.loop.count_step()
-            self._goal = max(self._goal, self._pace.upcoming())
+            self._goal = max(self._goal, self.pace.upcoming())
         self._has_moved = self._move()
 
     def add_step(self) -> None:
@@ -115,11 +105,11 @@ class OwnPaceLoop(HuggingFaceLoop):
         dealt, self._pass, self._is_epoch_over = self._pass, None, True
         state, control = self.trainer.state, self.trainer.control
         if dealt and not self.should_stop and not (dealt.batches and control.should_training_stop):
-            self._goal = max(self._goal, self._pace.upcoming())
+            self._goal = max(self._goal, self.pace.upcoming())
             control.should_training_stop &= not dealt.deal.end
             state.epoch = self._goal / self._steps_per_epoch if self._steps_per_epoch else state.epoch
         if dealt:
-            self._pace.close(dealt)
+            self.pace.close(dealt)
 
     @property
     def _reached(self) -> int:
@@ -179,21 +169,3 @@ def _added(so_far: tuple[Any, int] | None, loss: Any, filters: bool) -> tuple[An
     """filters: whether the mean so far stands in for a loss that is not finite, as in the trainer."""
     total, count = so_far or (torch.zeros_like(loss), 0)
     return total + (torch.where(loss.isfinite(), loss, total / max(1, count)) if filters else loss), count + 1
-
-
-def _is_periodic(callback: Any) -> bool:
-    """Whether a callback waits for certain values of `global_step`, as that of TRL's `sync_ref_model` does."""
-    if (method := type(callback).on_step_end).__module__.startswith(("transformers.", "laconic.")):
-        return False
-    try:
-        nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
-    except (OSError, SyntaxError, TypeError):
-        return False
-    names = {"global_step", *(ast.unparse(each.targets[0]) for each in nodes if isinstance(each, ast.Assign) and _reads(each.value, {"global_step"}))}
-    remainders = [each for each in nodes if isinstance(each, ast.BinOp) and isinstance(each.op, ast.Mod)]
-    equalities = [each for each in nodes if isinstance(each, ast.Compare) and isinstance(each.ops[0], (ast.Eq, ast.In))]
-    return any(_reads(each.left, names) for each in remainders) or any(_reads(each.left, names) for each in equalities)
-
-
-def _reads(node: ast.AST, names: set[str]) -> bool:
-    return any(getattr(each, "attr", getattr(each, "id", None)) in names for each in ast.walk(node))

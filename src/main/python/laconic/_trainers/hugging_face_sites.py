@@ -7,7 +7,7 @@ from typing import Any
 
 from laconic._channel import group
 from laconic._trainers.hugging_face_pace import OwnPaceLoop
-from laconic._trainers.trainer_loop import Method, wrap
+from laconic._trainers.trainer_loop import Method, weighted_means, wrap
 
 OF_ONE_MACHINE = "_runtime", "_per_second", "_time", "epoch", "num_input_tokens_seen"
 """The ends of the names of figures that do not describe the model."""
@@ -47,20 +47,7 @@ class SiteLoop(OwnPaceLoop):
         new = {name: each for name, each in metrics.items() if name not in self._own and not name.endswith(OF_ONE_MACHINE)}
         own = {name: float(each) for name, each in new.items() if isinstance(each, Real)}
         self._own.update(own)
-        found = self.meeting_at("figures", [0 if group.current.process else self._rows, own])
-        for name in dict.fromkeys(name for rows, figures in found if rows for name in figures):
-            known = [(rows, figures[name]) for rows, figures in found if rows and name in figures]
-            metrics[name] = sum(rows * each for rows, each in known) / sum(rows for rows, _ in known)
+        metrics.update(weighted_means(self.meeting_at("figures", [0 if group.current.process else self._rows, own])))
 
     def report_validation(self, loss: Any, accuracy: Any = None) -> None:
         super().report_validation(self._own.get("eval_loss", loss), self._own.get("eval_accuracy", accuracy))
-
-    def after_step(self) -> None:
-        """The model would forget a site that has finished."""
-        super().after_step()
-        if self._pace.lanes.finished_site and not self.should_stop and self._goal < self.trainer.state.max_steps:
-            self.loop.state.on_stop_request()
-
-    def _early_end(self) -> str:
-        why, site = super()._early_end(), self._pace.lanes.finished_site
-        return f"the trainer has stopped at step {self.loop.position.step}, because that of {site} has" if why and site else why

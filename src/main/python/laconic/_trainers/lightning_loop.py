@@ -35,7 +35,7 @@ class LightningLoop(TrainerLoop):
         hooks = {
             "setup": lambda *_, **__: self._mute(),
             "on_train_batch_start": lambda *_: self._on_batch_start(),
-            "on_validation_batch_start": lambda *_, **__: self._metrics.before_validation_batch(),
+            "on_validation_batch_start": lambda *arguments, **_: self._metrics.before_validation_batch(arguments[3]),
             "on_validation_batch_end": lambda *_, **__: self._metrics.after_validation_batch(),
             "on_train_batch_end": lambda *arguments: self._on_batch_end(*arguments[3:]),
             "on_exception": lambda *_: setattr(self, "training", False),
@@ -114,17 +114,20 @@ class LightningLoop(TrainerLoop):
                 self._restore(self.restored)
             self.loop.resumption.on_trainer_ready()
             self._pass_stop_on()
-            self.trainer.fit_loop.setup_data()
-            steps = self.trainer.estimated_stepping_batches
-            self.loop.status.steps = steps if 0 < steps < float("inf") else None
+            self._set_up_data()
             run()
+
+    def _set_up_data(self) -> None:
+        self.trainer.fit_loop.setup_data()
+        steps = self.trainer.estimated_stepping_batches
+        self.loop.status.steps = steps if 0 < steps < float("inf") else None
 
     def _restore(self, state: Mapping[str, Any]) -> None:
         trainer = self.trainer
         self._next = state["next"]
-        _set(trainer.fit_loop.epoch_progress.total, self._next[0])
-        _set(trainer.fit_loop.epoch_progress.current, self._next[0])
-        _set(self._epoch_loop.batch_progress.total, state["batches"])
+        set_count(trainer.fit_loop.epoch_progress.total, self._next[0])
+        set_count(trainer.fit_loop.epoch_progress.current, self._next[0])
+        set_count(self._epoch_loop.batch_progress.total, state["batches"])
         for counter, counts in zip(self._counters(), state["counters"]):
             counter.load_state_dict(counts)
         self._epoch_loop._batches_that_stepped = self.loop.position.step
@@ -139,7 +142,7 @@ class LightningLoop(TrainerLoop):
     def _begin_epoch(self, begin: Method, fetcher: Any) -> None:
         epoch = self.trainer.current_epoch
         self._first = epoch, self._next[1] if self._next[0] == epoch else 0
-        _set(self._epoch_loop.batch_progress.current, self._first[1])
+        set_count(self._epoch_loop.batch_progress.current, self._first[1])
         if not epoch:  # Lightning has made the first iterator before the run began.
             iter(fetcher)
         begin(fetcher)
@@ -154,9 +157,7 @@ class LightningLoop(TrainerLoop):
         self._next = (epoch + 1, 0) if trainer.is_last_batch else (epoch, index + 1)
         self._first = None if trainer.is_last_batch else self._first
         self.loop.status.epoch = self._next[0] + self._next[1] / trainer.num_training_batches
-        loss = outputs.get("loss") if isinstance(outputs, Mapping) else outputs
-        logged = {} if loss is None else {"loss": loss * trainer.accumulate_grad_batches}
-        self.loop.logged.add({"samples": rows_of(batch), **logged})
+        self._log_batch(outputs, batch)
         if trainer.global_step != self._global_step:
             self._global_step = trainer.global_step
             self.after_step()
@@ -165,6 +166,12 @@ class LightningLoop(TrainerLoop):
         if any(map(self._may_save, trainer.checkpoint_callbacks)):
             self.average()
         self._pass_stop_on()
+
+    def _log_batch(self, outputs: Any, batch: Any) -> None:
+        loss = outputs.get("loss") if isinstance(outputs, Mapping) else outputs
+        logged = {} if loss is None else {"loss": loss * self.trainer.accumulate_grad_batches}
+        self.loop.logged.add({"samples": rows_of(batch), **logged})
+        self._metrics.rows["epoch"] += rows_of(batch) or 1
 
     def _may_save(self, checkpoint: Any) -> bool:
         """Whether the callback may save now. Its decision can depend on this worker's loss, but all workers must average together."""
@@ -197,5 +204,5 @@ class LightningLoop(TrainerLoop):
             end()
 
 
-def _set(tracker: Any, count: int) -> None:
+def set_count(tracker: Any, count: int) -> None:
     vars(tracker).update(dict.fromkeys(STAGES, count))

@@ -6,12 +6,13 @@ Each worker validates on all rows, unless it has data of its own. So a validatio
 from __future__ import annotations
 
 import sys
+from collections import Counter
 from functools import partial, wraps
 from typing import Any
 
 import torch
 
-from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
+from laconic._trainers.trainer_loop import Method, TrainerLoop, rows_of, weighted_means, wrap
 
 SYNC_DIST = 8
 """The position of the argument `sync_dist` in `LightningModule.log`."""
@@ -23,6 +24,7 @@ class LightningMetrics:
     def __init__(self, owner: TrainerLoop, module_class: Any) -> None:
         self._owner, self._trainer = owner, owner.trainer
         self.in_batch = False
+        self.rows: Counter[str] = Counter()  # by `_stage`, this process's rows since the last `pool_monitored`
         self._updates: dict[int, int] = {}  # each torchmetrics object's update count before a validation batch
         self._of_validation: set[int] = set()
         epoch_loop = owner.trainer.fit_loop.epoch_loop
@@ -50,9 +52,33 @@ class LightningMetrics:
             return False
         return not of_validation or owner.loop.sharing.split == "own"
 
+    @property
+    def _stage(self) -> str:
+        return "validation" if self._trainer.validating else "epoch"
+
     def _gather(self, tensor: torch.Tensor, group: Any = None) -> list[torch.Tensor]:
-        place = "validation" if self._trainer.validating else "epoch"
-        return [each.to(tensor.device) for each in self._owner.meeting_at(place, tensor.detach())]
+        return [each.to(tensor.device) for each in self._owner.meeting_at(self._stage, tensor.detach())]
+
+    def monitored(self) -> dict[str, float]:
+        """The metrics by which callbacks and plateau schedules decide."""
+        names = [getattr(each, "monitor", None) for each in [*self._trainer.callbacks, *self._trainer.lr_scheduler_configs]]
+        return {name: float(each) for name, each in self._trainer._logger_connector._callback_metrics.items() if name in names}
+
+    def set_monitored(self, values: dict[str, float]) -> None:
+        """In place, because Lightning reads these tensors from its cache again."""
+        for name, value in values.items():
+            self._trainer._logger_connector._callback_metrics.setdefault(name, torch.zeros(())).detach().fill_(value)
+
+    def pool_monitored(self) -> None:
+        """Gives all workers the mean of each monitored metric, so that they decide alike."""
+        self.in_batch = False
+        self._trainer.callback_metrics  # noqa: B018 (computes them)
+        own = ["monitored", [self.rows.pop(self._stage, 0), self.monitored()]]
+        while True:  # A worker without a batch has logged nothing, and comes here while the others still gather.
+            found = [each for each in self._owner.meeting(own) if each]
+            if all(place != self._stage for place, _ in found):
+                break
+        self.set_monitored(weighted_means([each for place, each in found if place == own[0]]))
 
     def _of_epoch(self, value: torch.Tensor, reduce_op: str, group: Any) -> Any:
         if group is not None or not self._spans_workers():
@@ -79,7 +105,8 @@ class LightningMetrics:
         self.in_batch = True
         self._of_validation.clear()
 
-    def before_validation_batch(self) -> None:
+    def before_validation_batch(self, batch: Any) -> None:
+        self.rows["validation"] += (rows_of(batch) or 1) * self._owner.training
         self.in_batch, self._updates = True, self._update_counts()
 
     def after_validation_batch(self) -> None:

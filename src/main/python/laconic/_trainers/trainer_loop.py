@@ -25,6 +25,7 @@ from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._pace.own_pace import OwnPace, Pass
 from laconic._rounds.worker_state import Phase
 from laconic.errors import UsageError
 
@@ -100,8 +101,16 @@ class TrainerLoop:
                 raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
             self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate, self.site)
             assert self._loop
-            self.passes = Passes(self._loop)
         return self._loop
+
+    @functools.cached_property
+    def passes(self) -> Passes:
+        return Passes(self.loop)
+
+    @property
+    def pace(self) -> OwnPace:
+        assert self.loop.pace
+        return self.loop.pace
 
     @property
     def should_stop(self) -> bool:
@@ -160,6 +169,12 @@ class TrainerLoop:
 
         return SizedIterable(loader, batches, lambda: self.length_of_epoch(self.passes.shard(loader).count()))
 
+    def open_epoch(self, loader: Any, epoch: int, steps: range, accumulation: int) -> Pass:
+        """With `pace="own"`. See `OwnPace.open_epoch`."""
+        seed, shard = self.loop.sharing.seed, self.passes.shard(loader, begins_pass=True)
+        self.passes.seed_own(seed, epoch, self.place)
+        return self.pace.open_epoch(shard, (seed, epoch, 0), self.passes.next, epoch, steps, accumulation)
+
     def before_step(self) -> None:
         self.loop.rounds.before_step()
 
@@ -172,6 +187,12 @@ class TrainerLoop:
             self._report_early_stop()
         if not loop.ended and loop.rounds.due:
             loop.rounds.exchange()
+        if loop.pace and loop.pace.lanes.finished_site and not self.should_stop and self._reached != loop.status.steps:
+            loop.state.on_stop_request()  # The model would forget that site.
+
+    @property
+    def _reached(self) -> int:
+        return self.loop.position.step
 
     def add_step(self) -> None:
         self.loop.count_step()
@@ -260,6 +281,8 @@ class TrainerLoop:
         step, steps = self.loop.position.step, self.loop.status.steps
         if not (self.has_run_dry or self.loop.state.stopping) or step >= (steps or step + 1):
             return ""
+        if site := self.loop.pace and self.pace.lanes.finished_site:
+            return f"the trainer has stopped at step {step}, because that of {site} has"
         why = "the trainer's data had no further batch" if self.has_run_dry else "a callback has stopped the trainer"
         return f"{why} at step {step}" + (f" of {steps}" if steps else "")
 
@@ -295,6 +318,12 @@ def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
     plain = {name: each for name, each in state.items() if torch.is_tensor(each)}
     kept = {name: each for name, each in plain.items() if each.requires_grad or not isinstance(each, Parameter)}
     return dict(sharded.gathered({name: each if sharded.is_sharded(each) else _device.to_host(each, copy=True) for name, each in kept.items()}))
+
+
+def weighted_means(found: list[tuple[int, dict[str, float]]]) -> dict[str, float]:
+    """found: each worker's rows and figures."""
+    known = {name: [(rows, each[name]) for rows, each in found if rows and name in each] for _, figures in found for name in figures}
+    return {name: sum(rows * each for rows, each in pairs) / sum(rows for rows, _ in pairs) for name, pairs in known.items() if pairs}
 
 
 def rows_of(batch: Any) -> int:

@@ -133,12 +133,12 @@ class RecipesTest {
                     open(f"{part}-images-idx3-ubyte.gz", "wb").write(gzip.compress(bytes(16) + images))
                 """);
 
-        assertThat(printed("classifier.py", "", ".")).contains("accuracy 1.0000 after 30 steps");
+        assertThat(printed("classifier.py", "", ".")).contains("accuracy 1.0000 after 60 steps");
     }
 
     @Test
     void accelerate() throws Exception {
-        assertThat(printed("accelerated.py", "")).containsPattern("accuracy 0\\.9\\d+ after 192 steps");
+        assertThat(printed("accelerated.py", "")).containsPattern("accuracy 0\\.9\\d+ after 384 steps");
     }
 
     @Test

@@ -1,0 +1,157 @@
+"""Compares Lightning at `pace="own"` with the same script alone, and tests it with `data="own"`."""
+
+from __future__ import annotations
+
+import json
+from itertools import chain
+
+import pytest
+from dealer import Rota, SiteDealer
+
+SCRIPT = """
+    import lightning, laconic._rounds.rounds
+    from lightning.pytorch.callbacks import *
+    from torch.optim.lr_scheduler import *
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    class Stream(IterableDataset):
+        def __iter__(self):
+            return iter(range(23))
+    class Periodic(Callback):
+        def on_train_batch_end(self, trainer, *_):
+            if trainer.global_step % 6 == 0 and not trainer.fit_loop._should_accumulate():
+                toy.record(event=trainer.global_step)
+    class Model(lightning.LightningModule):
+        def __init__(self):
+            super().__init__()
+            self.layers, self.automatic_optimization = toy.network(), {automatic}
+        def training_step(self, rows):
+            toy.record(batch=[self.current_epoch, int(rows), self.global_step, round(trainer.optimizers[0].param_groups[0]["lr"], 9)])
+            self.log("own", rows.float().mean(), on_epoch=True, on_step=False)
+            self.log("synced", rows.float().mean(), on_epoch=True, on_step=False, sync_dist=True)
+            if self.automatic_optimization:
+                return toy.loss(self.layers, rows)
+            for each in self.optimizers():
+                each.zero_grad()
+                self.manual_backward(toy.loss(self.layers, rows))
+                each.step()
+        def validation_step(self, rows):
+            self.log("val_loss", float({loss}))
+            toy.record(validated=[self.current_epoch, self.global_step], weights=self.layers[1].bias)
+        def configure_optimizers(self):
+            optimizer = torch.optim.SGD(self.parameters(), 0.1)
+            return {optimizers}
+    callbacks = [ModelCheckpoint("saved", every_n_train_steps=5, save_top_k=-1), Periodic(), {callbacks}]
+    trainer = lightning.Trainer(accelerator="cpu", num_sanity_val_steps=0, logger=False, callbacks=callbacks, {arguments})
+    laconic.prepare(trainer, {keyword}="own").fit(Model(), DataLoader({rows}), DataLoader({held}, 6))
+    toy.record(end=[trainer.current_epoch, trainer.global_step], monitored=trainer.callback_metrics.get("val_loss"))
+"""
+
+USUAL = {
+    "arguments": "max_epochs=3, accumulate_grad_batches=2, val_check_interval=7",
+    "optimizers": "[optimizer], [dict(scheduler=OneCycleLR(optimizer, 0.1, trainer.estimated_stepping_batches), interval='step')]",
+    "automatic": True,
+    "callbacks": "",
+    "keyword": "pace",
+    "loss": "self.current_epoch",
+    "rows": "range(23)",
+    "held": "range(6)",
+}
+BY_EPOCHS = "[optimizer], [StepLR(optimizer, 1, 0.5)]"
+PLATEAU = "[optimizer], [dict(scheduler=ReduceLROnPlateau(optimizer, patience=0), monitor='{}')]"
+
+VARIANTS = {
+    "usual": {},
+    "stream": {"rows": "Stream()", "optimizers": BY_EPOCHS, "arguments": "max_epochs=3, accumulate_grad_batches=2"},
+    "steps": {"arguments": "max_steps=31, val_check_interval=10, check_val_every_n_epoch=None"},
+    "limited": {"arguments": "max_epochs=3, accumulate_grad_batches=3, limit_train_batches=16", "optimizers": BY_EPOCHS},
+    "early stop": {"callbacks": "EarlyStopping('val_loss', patience=2)"},
+    "plateau": {"arguments": "max_epochs=4", "optimizers": PLATEAU.format("own")},
+    "no batch": {"arguments": "max_epochs=4", "optimizers": PLATEAU.format("own"), "rows": "range(1)"},
+    "manual": {"arguments": "max_steps=60", "automatic": False, "optimizers": "optimizer, torch.optim.Adam(self.parameters())"},
+    "growing": {"arguments": "max_epochs=3", "callbacks": "GradientAccumulationScheduler({1: 3})", "optimizers": BY_EPOCHS},
+}
+
+
+def text(**changes):
+    return SCRIPT.format(**{**USUAL, **changes})
+
+
+def alone(new_run, script):
+    """Returns the values of a field, and the names of the checkpoints."""
+    run = new_run(script)
+    assert run.forks.wait(run.forks.start(run.script, run.folder / "output-0", {})) == 0
+    records = [json.loads(line) for file in run.folder.glob("records-*") for line in file.read_text().splitlines()]
+    return lambda field: [each[field] for each in records if field in each], saved(run)
+
+
+def saved(run):
+    return sorted(each.name for each in run.folder.glob("saved/*"))
+
+
+def slow(*values):
+    return pytest.param(*values, marks=pytest.mark.slow)
+
+
+@pytest.mark.parametrize(("variant", "delay"), [("usual", -1), slow("stream", 0), slow("no batch", 0), *(slow(each, -1) for each in [*VARIANTS][1:])])
+def test_rows_rates_validations_and_checkpoints_are_those_of_one_gpu(new_run, variant, delay):
+    script = text(**VARIANTS[variant])
+    (values, files), run = alone(new_run, script), new_run(script, delay=delay)
+    run.dealer, run.speeds = Rota([3, 1]), [3, 1] if delay else [1, 1]
+    run.start().train().finish()
+    assert run.codes == {0: 0, 1: 0} and not run.warnings and saved(run) == files
+    batches = sorted(chain(*run.values("batch")))
+    assert batches[: -1 if variant == "early stop" else None] == values("batch")  # That stop comes within an accumulation.
+    assert all(run.values(field) == [values(field)] * 2 for field in ("validated", "event", "end"))
+    assert run.values("weights")[0] == run.values("weights")[1]
+
+
+@pytest.mark.parametrize(("how", "rounds"), [("kill", 4), *(slow("kill", each) for each in (2, 5)), *(slow("stop", each) for each in (3, 5))])
+def test_a_restart_keeps_the_rates_and_the_last_step(new_run, how, rounds):
+    script = text(arguments="max_epochs=4, accumulate_grad_batches=3", optimizers=PLATEAU.format("val_loss"))
+    run = new_run(script).start().train(rounds)
+    if how == "stop":
+        run.resume()
+    else:
+        run.kill(1)
+        run.start(1, returning=True).prepare_return(1)
+    run.train().finish()
+    assert run.codes == {0: 0, 1: 0} and run.values("end") == [[[4, 32]]] * 2
+    batches = sorted(chain(*run.values("batch")))
+    assert {(epoch, rate) for epoch, *_, rate in batches} == {(0, 0.1), (1, 0.1), (2, 0.01), (3, 0.001)}
+    assert how == "kill" or [each[:2] for each in batches] == [[epoch, row] for epoch in range(4) for row in range(23)]
+
+
+@pytest.mark.parametrize("delay", [-1, slow(0)])
+def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
+    """Alone, each site would stop after another epoch than the fourth."""
+    script = text(
+        keyword="data",
+        rows="[range(23), range(23, 30)][toy.rank()]",
+        held="range([6, 2][toy.rank()])",
+        loss="[[1, 2, 4, 8], [9, 4, 1, 12]][toy.rank()][self.current_epoch]",
+        callbacks="EarlyStopping('val_loss', patience=2)",
+        arguments="max_epochs=6, accumulate_grad_batches=2",
+        optimizers="[optimizer], [dict(scheduler=LinearLR(optimizer, 1, 0, trainer.estimated_stepping_batches), interval='step')]",
+    )
+    run = new_run(script, delay=delay)
+    run.dealer = SiteDealer()
+    run.dealer.accumulation = 2
+    run.start().train().finish()
+    assert run.values("end") == [[[4, 64]]] * 2 and run.values("monitored") == [[9]] * 2 and not run.warnings
+    batches = sorted(chain(*run.values("batch")))
+    assert [each[:2] for each in batches] == [[epoch, row] for epoch in range(4) for row in range(30)]
+    assert all(rate == pytest.approx(0.1 * (1 - step / 96), abs=0.005) for *_, step, rate in batches)
+    assert run.sites[1]["score"] == {"loss": 12}
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(
+    ("script", "why"),
+    [
+        (text(callbacks="StochasticWeightAveraging(0.1)"), "would change the accumulation"),
+        (text().replace("DataLoader(range(23))", "[DataLoader(range(23))] * 2"), "one training loader"),
+    ],
+    ids=["swa", "loaders"],
+)
+def test_what_cannot_be_dealt_is_refused(finished, script, why):
+    assert why in finished(script).errors[0]["error"]
