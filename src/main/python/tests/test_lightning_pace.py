@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import csv
 import json
 from itertools import chain
 
@@ -142,6 +143,28 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
     assert [each[:2] for each in batches] == [[epoch, row] for epoch in range(4) for row in range(30)]
     assert all(rate == pytest.approx(0.1 * (1 - step / 96), abs=0.005) for *_, step, rate in batches)
     assert run.sites[1]["score"] == {"loss": 12}
+
+
+@pytest.mark.slow
+def test_the_logger_and_an_ema_count_the_steps_of_all_workers(finished):
+    script = text(arguments="max_steps=22, log_every_n_steps=4", callbacks="LearningRateMonitor(), ema := EMAWeightAveraging()")
+    script = script.replace("logger=False", "logger=lightning.pytorch.loggers.CSVLogger('.', 'logs', 0)")
+    run = finished(script + "    toy.record(updates=ema._average_model.n_averaged)")
+    logged = csv.DictReader((run.folder / "logs/version_0/metrics.csv").read_text().splitlines())
+    assert [int(each["step"]) for each in logged if each["lr-SGD"]] == [3, 7, 11, 15, 19] and run.values("updates") == [[22]] * 2
+
+
+@pytest.mark.slow
+def test_groups_count_the_steps_of_one_group(finished):
+    run = finished(text(rows="range(46)", arguments=f"devices=2, {USUAL['arguments']}"), processes=2, forks_followers=True, delay=-1)
+    assert run.codes == {0: 0, 1: 0} and run.values("end") == [[[3, 36]]] * 2 and len([*chain(*run.values("batch"))]) == 69
+
+
+@pytest.mark.slow
+def test_one_workers_stop_ends_all(finished):
+    stop = "LambdaCallback(on_before_backward=lambda trainer, *_: toy.rank() and trainer.global_step > 12 and setattr(trainer, 'should_stop', True))"
+    run = finished(text(callbacks=stop))
+    assert run.codes == {0: 0, 1: 0} and all(13 < step < 24 for ((_, step),) in run.values("end"))
 
 
 @pytest.mark.slow

@@ -189,7 +189,7 @@ class Loop:
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
         if self.sharing.dealt_to:
-            of_sites = self.sites and SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids)
+            of_sites = SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids) if self.sites else None
             schedules = Schedules(self.objects, connection.warn_once, of_sites)
             timeline = Timeline(self.position, schedules, self.averages, connection.warn_once)
             lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))

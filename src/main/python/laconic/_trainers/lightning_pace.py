@@ -7,6 +7,7 @@ and validates or saves if that is due. So these happen in all workers, and at th
 from __future__ import annotations
 
 import math
+import warnings
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
 from typing import Any
@@ -45,6 +46,7 @@ class LightningPaceLoop(LightningLoop):
         self._periodic: list[Any] = []  # the callbacks that get `on_train_batch_end` for the other workers' steps, too
         self._met = self._logged = 0  # the steps at the last meeting, and after this worker's last step
         self._steps_schedules = self._is_stopped = False
+        warnings.filterwarnings("ignore", r"Detected call of `lr_scheduler.step\(\)` before")  # Another worker may have the first step.
         self._update_schedules = self._epoch_loop.update_lr_schedulers
         wrap(self._epoch_loop, "update_lr_schedulers", self._update_other_schedules)
         wrap(self._epoch_loop, "run", self._run_epoch)
