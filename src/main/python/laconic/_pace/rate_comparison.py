@@ -6,6 +6,7 @@ A worker notes its rate at **marks**, which are positions in a geometric series.
 from __future__ import annotations
 
 import math
+import sys
 from collections import deque
 from collections.abc import Container
 from typing import Any
@@ -47,6 +48,7 @@ class RateComparison:
             if name := next((name for name in settings if settings[name] != theirs.get(name, settings[name])), None):
                 self._peers.publish("settings", None)
                 found = f"{name} is {settings[name]} in worker {worker}, but {theirs[name]} in worker {other}"
+                print(f"laconic: {found}", file=sys.stderr, flush=True)  # The error goes to the first machine, but this one may need the edit.
                 self._connection.fail(UsageError(f"{found}: give all machines the same settings, also in the files that the script reads"))
 
     def count_step(self, position: int) -> None:
