@@ -7,14 +7,14 @@ from __future__ import annotations
 
 import os
 import socket
-from collections.abc import Collection, Iterable, Sequence
-from contextlib import AbstractContextManager, nullcontext
+from collections.abc import Collection, Iterable, Iterator, Sequence
+from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from typing import Any, Callable
 
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that a report or a merge holds. A larger report waits several times, and a larger merge is not pinned."""
+"""The most pinned memory that a report or a merge holds. A larger report waits several times, and a larger tensor or merge is not pinned."""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
@@ -31,6 +31,17 @@ def allow_threads(devices: Iterable[torch.device]) -> bool:
     return all(device.type == "cuda" for device in devices)
 
 
+@contextmanager
+def own_streams(devices: Iterable[torch.device]) -> Iterator[None]:
+    """For a second thread. Its copies wait once for the kernels that the script has queued, and not once for each tensor."""
+    with ExitStack() as stack:
+        for device in [each for each in devices if each.type == "cuda"]:
+            stream = torch.cuda.Stream(device)  # type: ignore[no-untyped-call]
+            stream.wait_stream(torch.cuda.default_stream(device))
+            stack.enter_context(torch.cuda.stream(stream))
+        yield
+
+
 def synchronize(devices: Iterable[torch.device]) -> None:
     """Waits until the devices have done what this process has queued."""
     for device in devices:
@@ -43,6 +54,11 @@ def synchronize(devices: Iterable[torch.device]) -> None:
 def to_host(tensor: torch.Tensor, copy: bool = False) -> torch.Tensor:
     """Waits for the device. Without `copy`, a tensor on the host is returned as it is."""
     return tensor.detach().clone() if copy and is_on_host(tensor) else tensor.detach().cpu()
+
+
+def clone(tensor: torch.Tensor) -> torch.Tensor:
+    """The copy is pinned if the tensor is."""
+    return tensor.clone().pin_memory() if tensor.layout == torch.strided and tensor.is_pinned() else tensor.clone()
 
 
 def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> torch.Tensor:
@@ -74,7 +90,7 @@ class Downloads:
             self.wait()
         self._bytes += size
         self._devices.add(tensor.device)
-        self._pending.append((tensor.to("cpu", non_blocking=True) if tensor.device.type == "cuda" else tensor, use))
+        self._pending.append((tensor.to("cpu", non_blocking=True) if tensor.device.type == "cuda" and size <= PINNED_BYTES else tensor, use))
 
     def wait(self) -> None:
         with self._waiting or nullcontext():
@@ -96,7 +112,13 @@ def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], It
         return storage
 
     options: dict[str, Any] = {"mmap": True} if maps else {}
-    loaded = torch.load(path, note, weights_only=False, **options)
+    try:
+        loaded = torch.load(path, note, weights_only=False, **options)
+    except RuntimeError as error:
+        if "Callable map_location" not in str(error):  # torchao's moments allow only a dict, and so cannot wait on the host.
+            raise
+        gpus = {f"cuda:{index}": str(home(torch.device("cuda", index), devices)) for index in range(64)}
+        return torch.load(path, gpus, weights_only=False, **options)
     placed = {id(each): each for each in on_host(loaded)}
 
     def place(value: Any) -> Any:
@@ -187,6 +209,23 @@ def is_plain(tensor: torch.Tensor) -> bool:
     """Whether a tensor has ordinary values that can be sampled. Those inside `torch.vmap` have not."""
     is_dense = tensor.layout == torch.strided and not (tensor.is_nested or tensor.is_quantized or tensor.is_meta)
     return is_dense and type(tensor) is torch.Tensor and tensor.numel() > 0 and not torch._C._functorch.is_functorch_wrapped_tensor(tensor)
+
+
+def is_quantized(tensor: torch.Tensor) -> bool:
+    """Whether a tensor's bytes mean nothing without scales that lie elsewhere, as in torchao and bitsandbytes. Pass no DTensor."""
+    return any(hasattr(tensor, name) for name in ("__tensor_flatten__", "quant_state", "SCB"))
+
+
+def inner_tensors(tensor: Any) -> list[torch.Tensor]:
+    """The codes and scales of one of torchao's tensors; else the tensor itself."""
+    if not hasattr(tensor, "__tensor_flatten__"):
+        return [tensor]
+    return [each for name in tensor.__tensor_flatten__()[0] for each in inner_tensors(getattr(tensor, name))]
+
+
+def is_paged(owner: Any) -> bool:
+    """Of an optimizer of bitsandbytes, or its moment. Such a moment seems to be on the host, but WSL crashes at a read while the GPU works."""
+    return getattr(owner, "is_paged", False)
 
 
 def is_out_of_memory(error: BaseException) -> bool:

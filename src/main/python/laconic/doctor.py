@@ -17,7 +17,7 @@ import time
 import tokenize
 from collections.abc import Iterator
 from contextlib import suppress
-from importlib import metadata, util
+from importlib import import_module, metadata, util
 from importlib.machinery import PathFinder
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
@@ -107,6 +107,38 @@ def check_devices(folder: str) -> Iterator[Check]:
     for device in ["cpu", *gpus]:
         for dtype in torch.float32, torch.bfloat16:
             yield check_exchange(device, dtype, folder)
+    if "cuda:0" in gpus:
+        yield check_return("cuda:0", "torch.optim", "AdamW", fused=True)
+        if util.find_spec("bitsandbytes"):
+            yield check_return("cuda:0", "bitsandbytes.optim", "PagedAdamW8bit")
+
+
+def check_return(device: str, module: str, optimizer: str, **options: bool) -> Check:
+    """Copies an optimizer's state as for a worker that returns. Both optimizers must then take the same step."""
+    import torch
+
+    from laconic import _device
+    from laconic._exchange import transfer
+    from laconic._script import object_states
+
+    try:
+        layout = torch.channels_last if options.get("fused") else torch.contiguous_format
+        gradient = torch.arange(1 << 17).sin().view(-1, 8, 4, 4).to(device).contiguous(memory_format=layout)
+        weights = [torch.zeros_like(gradient, requires_grad=True) for _ in range(2)]
+        staying, returning = (getattr(import_module(module), optimizer)([each], **options) for each in weights)
+        weights[0].grad = weights[1].grad = gradient
+        staying.step()
+        with _device.own_streams([gradient.device]):
+            state = transfer.encode({optimizer: staying.state_dict()})
+        object_states.load({optimizer: returning}, transfer.decode(state, [gradient.device]))
+        weights[0].detach().zero_()
+        gradient.add_(1)
+        staying.step()
+        returning.step()
+        _compare("the next step", *(_device.to_host(each).numpy().ravel() for each in weights))
+    except Exception as error:  # noqa: BLE001 (what a device raises is the result)
+        return Check(optimizer, NOTE, f"{_line(error)}; a worker with this optimizer may fail when it returns")
+    return Check(optimizer, OK, f"a returning worker takes the same step on {device}")
 
 
 def _names_fsdp(path: str) -> bool:

@@ -12,7 +12,7 @@ import pytest
 collect_ignore = ["test_accelerate.py", "test_lightning_pace.py", "test_site_trainer.py", "test_trainers.py"] if sys.version_info < (3, 10) and not find_spec("accelerate") else []
 """The trainers need a newer PyTorch than the oldest environment has."""
 
-collect_ignore += ["test_opacus.py", "test_sharded.py"] if sys.version_info < (3, 10) else []  # Those environments have no Opacus, and no public `fully_shard`.
+collect_ignore += ["test_opacus.py", "test_quantized.py", "test_sharded.py"] if sys.version_info < (3, 10) else []  # Those environments have no Opacus or torchao, and no public `fully_shard`.
 
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:

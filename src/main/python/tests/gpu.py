@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import os
 import traceback
-from contextlib import contextmanager
+from contextlib import contextmanager, nullcontext
 from functools import partial
 from types import SimpleNamespace
 from unittest import mock
@@ -195,6 +195,9 @@ class Gpus(TorchFunctionMode):
             "set_device": lambda device: setattr(self, "current", self._named(device).index),
             "synchronize": self.synchronize,
             "current_stream": lambda device=None: SimpleNamespace(synchronize=partial(self.synchronize, device)),
+            "default_stream": lambda device: device,
+            "Stream": lambda device: SimpleNamespace(wait_stream=self.synchronize),
+            "stream": nullcontext,
             "get_device_name": lambda device=None: "Stand-in",
             "get_device_properties": lambda device: SimpleNamespace(name="Stand-in", uuid=f"GPU-{self._named(device).index}"),
             "mem_get_info": lambda device=None: (1 << 30, 2 << 30),

@@ -256,3 +256,10 @@ def test_a_frozen_parameter_that_changes_is_averaged_after_every_round(finished,
     run = finished(FROZEN.replace("SIZE", str(size)).replace("CHANGE", change))
     assert run.values("base") == [[0, 1, 4, 5, 8], [0, 3, 4, 7, 8]]
     assert [said in each for each in set(run.warnings)] == [True]
+
+
+@pytest.mark.parametrize(("dtype", "value", "said"), [("float32", 0, "copies 2 MB from worker 0"), ("bfloat16", 1, "has 1.base in torch.bfloat16")])
+def test_a_large_base_that_differs_is_named_and_copied_only_in_the_same_type(finished, dtype, value, said):
+    base = f"torch.ones(600_000, dtype=torch.{dtype}) if toy.rank() else torch.zeros(600_000)"
+    run = finished(script(f"model[1].base = nn.Parameter({base}, False)", after="toy.record(base=model[1].base[0]); del model[1].base"))
+    assert run.values("base") == [[0], [value]] and [said in each for each in run.warnings] == [True]

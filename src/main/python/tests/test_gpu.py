@@ -16,6 +16,8 @@ from plain import assert_close, replayed
 from scripts import script
 
 from laconic import _device, doctor
+from laconic._exchange import transfer
+from laconic._exchange.buffers import SAMPLED_MAX, Buffers
 from laconic._recovery import checkpoint
 from laconic._script import object_states
 
@@ -220,3 +222,54 @@ def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_p
     assert optimizer.state[model.bias]["momentum_buffer"].device.type == "cuda"
     assert optimizer.state[model.bias]["momentum_buffer"].tolist() == [1, 1]
     assert _device.allow_threads([model.bias.device]) and not _device.allow_threads([torch.device("mps")])
+
+
+def test_a_peers_moments_wait_on_the_host(gpus):
+    x = torch.ones(2, device="cuda")
+    optimizer, other = transfer.decode(transfer.encode([{"state": {0: x}, "param_groups": []}, {"state": x}]), [x.device])
+    assert [optimizer["state"][0].device.type, other["state"].device.type] == ["cpu", "cuda"]
+
+
+def test_a_tensor_larger_than_the_limit_is_not_pinned(gpus, monkeypatch):
+    monkeypatch.setattr(_device, "PINNED_BYTES", 8)
+    downloads, found = _device.Downloads(), []
+    downloads.add(torch.ones(3, device="cuda"), found.extend)
+    downloads.wait()
+    assert found == [1, 1, 1] and gpus.take_counts()["pinned_down"] == 0
+
+
+def test_a_round_reads_few_frozen_parameters_until_one_has_changed(gpus):
+    model = torch.nn.ParameterList(torch.zeros(2) for _ in range(100)).requires_grad_(False).to("cuda")
+    buffers = Buffers(model, [], {}, {})
+
+    def look(round):
+        gpus.take_counts()
+        finish = buffers.look(downloads := _device.Downloads(), round)
+        downloads.wait()
+        return finish()
+
+    model[1].data += 1
+    model[2].data += 1
+    assert look(0) == [] and gpus.take_counts()["downloaded"] <= 8 * SAMPLED_MAX
+    assert look(1) == ["1", "2"]
+
+
+@pytest.mark.parametrize("pace", ["", "pace='own'"])
+def test_a_model_on_two_gpus_trains_and_returns_as_on_one(new_run, pace):
+    def trained(second):
+        spread = f"model[1].to('{second}').register_forward_pre_hook(lambda _, x: x[0].to('{second}'))\n"
+        back = "model.register_forward_hook(lambda _, __, y: y.to('cuda:0'))\noptimizer = torch.optim.Adam(model.parameters(), foreach=False)"
+        run = new_run(script(ON_GPU + spread + back, given=pace, epochs=4), delay=1, fragments=2).start().train(2)
+        run.kill(1)
+        run.start(1, returning=True).train().finish()
+        assert run.codes == {0: 0, 1: 0} and not run.errors and np.isfinite(run.x).all()
+        return run.x.tolist()
+
+    on_two = trained("cuda:1")
+    assert pace or on_two == trained("cuda:0")  # Dealt steps do not repeat.
+
+
+def test_the_doctor_tries_a_return(gpus, monkeypatch):
+    assert doctor.check_return("cuda:1", "torch.optim", "AdamW")[1:] == ("ok", "a returning worker takes the same step on cuda:1")
+    monkeypatch.setattr(object_states, "load", lambda *_: [])
+    assert "wrong values" in doctor.check_return("cuda:1", "torch.optim", "AdamW").text

@@ -132,6 +132,12 @@ def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, inte
     assert run.train().finish().codes == {0: 0}
 
 
+@pytest.mark.parametrize("keep", [False, True])
+def test_a_checkpoint_after_sigterm_gets_more_time(new_run, keep):
+    run = new_run(script("from laconic._channel import sigterm; os.kill(os.getpid(), 15)", "toy.record(needed=sigterm.is_needed); sigterm.received = False"), workers=1)
+    assert run.start().train(1).train(2, keep=keep).train().finish().values("needed") == [[keep, keep]]
+
+
 def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run):
     loader = "DataLoader(toy.numbered(64), 2, num_workers=1, timeout=60)"
     run = new_run(script(loader=loader)).start().train(1)

@@ -237,3 +237,13 @@ def test_the_workers_of_an_earlier_release_decide_how_batches_are_shared():
     single = [[1, 1], [2, 2], [0, 0]]
     assert agreed(loader, 2, verdicts, [earlier]) == single
     assert agreed(loader, 2, [earlier(verdicts[0])]) == single
+
+
+@pytest.mark.parametrize("batch", [lambda rows: [rows], lambda rows: (rows.numpy(), "text"), lambda rows: {0: rows}])
+def test_a_loader_may_reuse_its_memory(batch):
+    class Reusing:
+        def __iter__(self):
+            rows = torch.zeros(1)
+            return (batch(rows.fill_(row)) for row in range(6))
+
+    assert seen(Reusing()) == [[0, 3], [1, 4], [2, 5]]

@@ -146,7 +146,8 @@ def test_the_doctor_tries_a_group(monkeypatch):
     assert doctor.check_fsdp() == ("FSDP2", "ok", "a group of 2 on cpu steps, reports, merges and saves its shards")
 
 
-def test_a_sharded_trainer_ends_with_its_best_model(groups):
+@pytest.mark.parametrize("backend", [None, pytest.param("eager", marks=pytest.mark.slow)])
+def test_a_sharded_trainer_ends_with_its_best_model(groups, backend):
     """Accelerate ignores the trainer's `fsdp` on a CPU, so the script sets what that would."""
     text = """
         from accelerate import PartialState
@@ -158,15 +159,16 @@ def test_a_sharded_trainer_ends_with_its_best_model(groups):
                 return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
         arguments = TrainingArguments(
             "out", num_train_epochs=2, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
-            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True
+            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True, torch_compile_backend=BACKEND
         )
         trainer = Trainer(Model(nn.Linear(4, 3)), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(32)), list(range(4)))
         trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(fsdp_version=2, state_dict_type="FULL_STATE_DICT")
         trainer.accelerator.state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
         trainer.is_fsdp_enabled = True
         laconic.prepare(trainer).train()
-        toy.record(final=trainer.model[0].weight.full_tensor())
+        toy.record(final=next(trainer.model.parameters()).full_tensor())
     """
-    run = groups(text, workers=1).start().train().finish()
-    best, last = (tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors")["0.weight"].tolist() for step in (4, 8))
+    run = groups(text.replace("BACKEND", repr(backend)), workers=1).start().train().finish()
+    assert not run.warnings
+    best, last = (max(tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors").values(), key=np.size).tolist() for step in (4, 8))
     assert run.codes == {0: 0} and run.values("final") == [[best]] and run.model["0.weight"].tolist() == best != last

@@ -103,6 +103,30 @@ def test_hugging_face_ends_with_the_best_model_and_counts_all_workers(new_run, h
         assert run.values("totals") == [[pytest.approx([np.mean(run.values("loss")), tokens, 6 * 5 * tokens])]] * 2
 
 
+def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finished):
+    run = finished("""
+        import pickle, types, transformers
+        class Own(transformers.Trainer):
+            def compute_loss(self, model, inputs, **_):
+                return toy.loss(model, inputs["labels"])
+            def _save(self, *_, **__):
+                toy.record(saved=True)
+            def _move_model_to_device(self, *_):
+                toy.record(moved_in_run=self._laconic.training)
+        arguments = transformers.TrainingArguments("out", max_steps=2, use_cpu=True, bf16_full_eval=True, save_strategy="no", report_to=[])
+        trainer = Own(toy.network(), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(32)))
+        arguments.report_to, arguments.use_vllm, trainer.model.peft_config = ["wandb"], True, {}
+        sys.modules["trl"] = types.SimpleNamespace(__version__="1.9.0")
+        laconic.prepare(trainer)
+        toy.record(reports=[trainer.state.is_world_process_zero, pickle.loads(pickle.dumps(arguments)).report_to])
+        trainer.train()
+        trainer.save_model()
+    """)
+    assert run.values("reports") == [[[True, ["wandb"]]], [[False, []]]] and list(map(any, run.values("saved"))) == [True, False]
+    assert [each[0] for each in run.values("moved_in_run")] == [False, False]
+    assert "trl>=1.21" in run.warnings[0] and run.codes == {0: 0, 1: 0}
+
+
 @pytest.mark.parametrize("how", [None, 0])
 def test_lightning_reduces_over_all_workers_and_each_loads_the_best_checkpoint(new_run, how):
     run = restarted(new_run(lightning()), how)

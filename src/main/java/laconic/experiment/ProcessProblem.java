@@ -219,6 +219,10 @@ public final class ProcessProblem {
                 given.range(),
                 float64 && given.wire() == Wire.FLOAT64);
         Duration timeout = timeout(System.getenv(Watchdog.VARIABLE), setup.steps());
+        String gpus = System.getenv(Script.GPUS);
+        if (gpus != null && !gpus.matches("[1-9][0-9]?")) {
+            throw new BadInputException(Script.GPUS + " = " + gpus + " is not allowed; it takes a number from 1 to 99");
+        }
         try {
             return new ModelProcesses(
                     script,

@@ -50,7 +50,7 @@ record ProcessRank(int number, int processes, int group) {
         return variables;
     }
 
-    /** The variable that shows each process of the group one accelerator; empty if the machine has none. */
+    /** The variable that shows a worker its accelerators, by default one for each process; empty if the machine has none. */
     private Map<String, String> accelerators(Map<String, String> given, Path devices) {
         String name = given.containsKey(HIP) || given.containsKey(ROCR) && !given.containsKey(CUDA) ? HIP : CUDA;
         // CUDA and ROCm number the usable devices from 0, whatever the device files or ROCm's own list call them.
@@ -60,9 +60,10 @@ record ProcessRank(int number, int processes, int group) {
         if (accelerators.isEmpty()) {
             return Map.of();
         }
+        int count = Math.max(group, Integer.parseInt(given.getOrDefault(Script.GPUS, "1")));
         return Map.of(
                 name,
-                IntStream.range(number * group, (number + 1) * group)
+                IntStream.range(number * count, (number + 1) * count)
                         .mapToObj(process -> accelerators.get(process % accelerators.size()))
                         .distinct()
                         .collect(Collectors.joining(",")));
@@ -71,7 +72,7 @@ record ProcessRank(int number, int processes, int group) {
     /**
      * The environment of a training loop, which divides the cores anew once it knows all workers of its machine.
      *
-     * @param workers the number in the whole run. With several workers each process sees only one accelerator, even if it is alone on its
+     * @param workers the number in the whole run. With several workers each process sees only its own share, even if it is alone on its
      *     machine: a trainer multiplies its batch size by the accelerators that it sees
      */
     Map<String, String> loopEnvironment(int workers) {

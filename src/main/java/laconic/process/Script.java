@@ -33,6 +33,9 @@ public record Script(
     /** The folder beside the output in which training loops save their states. */
     public static final String STATES = "workers";
 
+    /** The environment variable with the number of GPUs that each worker of this machine sees. */
+    public static final String GPUS = "LACONIC_GPUS_PER_WORKER";
+
     /** The environment variable with a training loop's worker number. */
     static final String RANK = "LACONIC_RANK";
 

@@ -5,10 +5,13 @@ from __future__ import annotations
 import os
 import signal
 import threading
+import time
 
-GRACE_SECONDS = 30
+GRACE_SECONDS, NEEDED_SECONDS = 30, 600
 
 received = False
+is_needed = False
+"""Whether the JVM has asked for the last steps or a checkpoint. A large model needs long for that."""
 
 
 def postpone() -> None:
@@ -23,9 +26,15 @@ def _on_signal(*_: object) -> None:
     global received
     received = True
     signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # Else torch raises an error in any line when a loader's process dies.
-    timer = threading.Timer(GRACE_SECONDS, os._exit, [128 + signal.SIGTERM])
+    timer = threading.Timer(GRACE_SECONDS, _end)
     timer.daemon = True
     timer.start()
+
+
+def _end() -> None:
+    if is_needed:
+        time.sleep(NEEDED_SECONDS)
+    os._exit(128 + signal.SIGTERM)
 
 
 def _restore_default() -> None:

@@ -20,17 +20,22 @@ from laconic.errors import UsageError
 
 OF_NORMS = *STATISTICS, COUNTER
 
+SILENT_BYTES = 1 << 20
+"""The run warns of a larger copy."""
+
 
 class StartComparison:
     def __init__(self, connection: Connection, peers: Peers, buffers: Buffers, is_site: bool) -> None:
         """Publishes what `compare` gathers. Create this object before any training. is_site: with `data="own"`."""
         self._connection, self._peers, self._buffers, self._is_site = connection, peers, buffers, is_site
         self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
+        self._types = {name: str(buffers[name].dtype) for name in self._digests}
         cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
         self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests), "dealt": bool(connection.sharing.dealt_to)}
         self._update: str | None = None  # the hash of the first round's result
         peers.publish("start", self._own)
         peers.topics["digests"] = self._differing
+        peers.offer_under("types", lambda: [self._digests, self._types])
 
     def _differing(self, request: Request) -> dict[str, Any]:
         names = [name for name, digest in self._digests.items() if digest != request["digests"].get(name) and name in self._buffers]
@@ -39,14 +44,32 @@ class StartComparison:
     def _is_copied(self, name: str) -> bool:
         """With data of its own, a worker may have computed a buffer from its rows."""
         is_common = self._connection.sharing.split != "own" or isinstance(self._buffers[name], torch.nn.Parameter) or name.endswith(OF_NORMS)
-        return is_common and not self._is_site
+        return is_common and not self._is_site and not self._buffers.is_quantized(name)
+
+    def _request(self, other: int) -> dict[str, str]:
+        """Warns of a large copy. Returns the digests to send: with the other worker's digest a tensor is not copied."""
+        theirs: list[dict[str, str]] = self._peers.fetch(other, "types") or [{}, {}]  # Releases up to d744de27 do not answer.
+        digests, types = theirs
+        names = [name for name, digest in self._digests.items() if digests.get(name, digest) != digest and self._is_copied(name)]
+        if self._buffers.size(names) <= SILENT_BYTES:
+            return self._digests
+        worker, remedy = self._connection.sharing.worker, "Load the same base model, in the same type, on all machines."
+        if kept := [name for name in names if types[name] != self._types[name]]:
+            self._connection.warn(
+                f"Worker {worker} has {short_list(kept)} in {self._types[kept[0]]}, and worker {other} in {types[kept[0]]}. Each keeps its own. {remedy}"
+            )
+        if copied := [name for name in names if name not in kept]:
+            size = self._buffers.size(copied) / 1e6
+            self._connection.warn(f"Worker {worker} copies {size:.0f} MB from worker {other}, because they differ in {short_list(copied)}. {remedy}")
+        return {**self._digests, **{name: digests[name] for name in kept}}
 
     def _check_uncopied(self, digests: dict[str, str]) -> None:
         names = [name for name in {**self._digests, **digests} if digests.get(name) != self._digests.get(name) and not name.endswith(OF_NORMS)]
         if names and self._is_site:
             raise UsageError(f"the sites' models differ in {short_list(names)}: name these tensors in local=, or give them equal values at all sites")
         if kept := [name for name in names if name in self._buffers and not self._is_copied(name)]:
-            self._connection.warn(f"The workers differ in {short_list(kept)}. Each keeps its own values, and model.safetensors has one worker's.")
+            rest = "because quantized weights cannot be copied" if self._buffers.is_quantized(kept[0]) else "and model.safetensors has one worker's"
+            self._connection.warn(f"The workers differ in {short_list(kept)}. Each keeps its own values, {rest}.")
 
     def compare(self) -> None:
         """Takes this worker's share of the cores, and the first worker's buffers and frozen parameters."""
@@ -65,7 +88,7 @@ class StartComparison:
         if workers[min(workers)]["buffers"] == own["buffers"]:
             return
         for other in sorted(workers.keys() - {worker}):
-            start = self._peers.fetch(other, "digests", self._digests)
+            start = self._peers.fetch(other, "digests", self._request(other))
             if start:
                 self._check_uncopied(start["digests"])
                 self._buffers.load_initial(start["values"], start["digests"], self._digests, f"worker {worker}")

@@ -6,6 +6,8 @@ All workers get the same number: the first batches of the order pad its end, or 
 
 from __future__ import annotations
 
+import copy
+from collections import UserDict
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from itertools import chain, count, cycle, islice
@@ -23,6 +25,7 @@ from torch.utils.data import (
     SequentialSampler,
 )
 
+from laconic import _device
 from laconic._data.generators import RandomStream, Secret, generators_of, seed_each, seed_of
 from laconic._data.labels import labels
 from laconic._data.rows import Rows, generator
@@ -179,7 +182,7 @@ class Shard:
         """The items in the order that all workers draw."""
         stream = RandomStream(address, self._generators)
         with stream:
-            iterator = iter(items)
+            iterator = iter(items) if isinstance(items, DataLoader) and items.num_workers else map(_copied, items)
         while True:
             with stream:
                 drawn = list(islice(iterator, self.sharing.workers))
@@ -381,6 +384,21 @@ class _SamplerProxy:
 _proxies: WeakKeyDictionary[DataLoader[Any], _SamplerProxy] = WeakKeyDictionary()
 _shares: dict[int, tuple[Any, list[np.ndarray]]] = {}
 """The labels by the data set's id. Reading them may take long, and a script may make a new loader for each epoch."""
+
+
+def _copied(item: Any) -> Any:
+    """Laconic reads ahead, and a loader such as FFCV's writes later batches into the same memory."""
+    if isinstance(item, torch.Tensor):
+        return _device.clone(item)
+    if isinstance(item, np.ndarray) or type(item) is list and item and type(item[0]) is type(item[-1]) is int:
+        return copy.copy(item)
+    if type(item) in (list, tuple) or isinstance(item, tuple) and hasattr(item, "_make"):
+        return getattr(item, "_make", type(item))(map(_copied, item))
+    if isinstance(item, (dict, UserDict)):
+        item = copy.copy(item)
+        for key in list(item):
+            item[key] = _copied(item[key])
+    return item
 
 
 def _sampler_name(loader: DataLoader[Any]) -> str:

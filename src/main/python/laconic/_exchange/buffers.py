@@ -19,7 +19,7 @@ import torch
 
 from laconic import _device
 from laconic._channel import group
-from laconic._exchange import packing, sharded
+from laconic._exchange import packing, sharded, transfer
 from laconic._exchange.changes import Changes
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror
@@ -28,6 +28,9 @@ from laconic.errors import UsageError
 
 COUNTER = "num_batches_tracked"
 """The name of batch norm's counter. It advances alike in all workers, so it needs no copy during the training."""
+
+SAMPLED_MAX = 32
+"""A round reads so many of the frozen parameters, while none has changed. A large base has hundreds, and each costs several kernels."""
 
 
 class Buffers:
@@ -137,6 +140,10 @@ class Buffers:
         follows = is_weight and (name in self._mirror_of or tensor.shape in self._shapes)
         return tensor.is_floating_point() and (self._is_trained(tensor) or follows or name.endswith(STATISTICS))
 
+    def is_quantized(self, name: str) -> bool:
+        """Such a tensor never travels."""
+        return _device.is_quantized(sharded.local(self[name]))
+
     def size(self, names: Iterable[str]) -> int:
         """The size of these tensors in bytes."""
         return sum(self[name].numel() * self[name].element_size() for name in names)
@@ -146,11 +153,17 @@ class Buffers:
         narrow = {name for name in names if self._is_averaged(name) and self[name].dtype != torch.float64}
         return sum(4 * self[name].numel() if name in narrow else 2 * self.size([name]) for name in names)
 
-    def look(self, downloads: _device.Downloads) -> Callable[[], list[str]]:
-        """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since the last look."""
+    def look(self, downloads: _device.Downloads, round: int | None = None) -> Callable[[], list[str]]:
+        """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since the last look.
+
+        round: chooses the frozen parameters that are read; None for all.
+        """
         self._find()
-        own = {name: sharded.local(self[name]) for name in self.names}
-        changes = group.current.on_leader(lambda: self._changes.look(own, set(self.changed), downloads))
+        own = {name: sharded.local(self[name]) for name in self.names if not self.is_quantized(name)}
+        frozen = [name for name in self.without(own, self.mirrors) if isinstance(self[name], torch.nn.Parameter)]
+        parts = len(frozen) // SAMPLED_MAX + 1
+        resting = set() if round is None or set(frozen) & set(self.changed) else set(frozen) - set(frozen[round % parts :: parts])
+        changes = group.current.on_leader(lambda: self._changes.look(own, set(self.changed), resting, downloads))
 
         def changed() -> list[str]:
             return changes() if changes else []
@@ -162,7 +175,7 @@ class Buffers:
             pooled = [layer + each for layer in layers for each in STATISTICS if layer + each in self]  # Each needs the other.
             self.changed = list(dict.fromkeys([*self.changed, *names, *stepped, *pooled]))
             self.moved.update(names)
-            return names
+            return names + self.look_now() if resting and set(frozen) & set(names) else names
 
         return finish
 
@@ -269,5 +282,7 @@ def _is_plain(tensor: torch.Tensor) -> bool:
 
 
 def _digest(tensor: torch.Tensor) -> str:
-    flat = _device.to_host(sharded.gathered(tensor)).resolve_conj().reshape(-1).clone(memory_format=torch.contiguous_format)
-    return hashlib.sha1(flat.view(torch.uint8).numpy().data, usedforsecurity=False).hexdigest()[:16]
+    hashed = hashlib.sha1(usedforsecurity=False)
+    for each in _device.inner_tensors(sharded.gathered(tensor)):
+        hashed.update(transfer.bytes_of(_device.to_host(each, copy=True)))  # NumPy would fix the size of the original.
+    return hashed.hexdigest()[:16]

@@ -16,8 +16,13 @@ CHUNK = 1 << 22
 INTEGERS = {1: torch.uint8, 2: torch.int16, 4: torch.int32, 8: torch.int64, 16: torch.int64}
 
 
+class _Version(NamedTuple):
+    writes: tuple[int, int]  # the tensor's id, and its count of changes in place
+    dtype: torch.dtype
+
+
 class _Seen(NamedTuple):
-    version: tuple[int, int]
+    version: _Version
     shape: torch.Size
     sample: int
     checksum: int | None
@@ -29,15 +34,16 @@ class Changes:
     def __init__(self) -> None:
         self._seen: dict[str, _Seen] = {}
 
-    def look(self, tensors: Mapping[str, torch.Tensor], changing: Container[str], downloads: _device.Downloads) -> Callable[[], list[str]]:
+    def look(self, tensors: Mapping[str, torch.Tensor], changing: Container[str], resting: Container[str], downloads: _device.Downloads) -> Callable[[], list[str]]:
         """Returns a function to call after `downloads.wait`. It names the tensors that are new or changed since the last look.
 
         changing: tensors for which a new version is a change. Of others the values must differ too, because
         DistributedDataParallel overwrites constant tensors with the same values.
+        resting: tensors that are only read if they have a new version.
         """
         versions = {name: _version(tensor) for name, tensor in tensors.items()}
         touched = {name for name in tensors if name not in self._seen or self._seen[name].version != versions[name]}
-        sums = {(name, "sample"): _checksum(_sample(tensor)) for name, tensor in tensors.items()}
+        sums = {(name, "sample"): _checksum(_sample(tensor)) for name, tensor in tensors.items() if name in touched or name not in resting}
         sums.update({(name, "all"): _checksum(tensors[name]) for name in touched if name not in changing})
         numbers: dict[tuple[str, str], int] = {}
         for device in {each.device for each in sums.values()}:
@@ -49,9 +55,11 @@ class Changes:
             before, self._seen = self._seen, {}
             for name, tensor in tensors.items():
                 checksum = numbers.get((name, "all")) if name in touched else before[name].checksum
-                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], checksum)
+                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], checksum) if (name, "sample") in numbers else before[name]
             unsure = {name for name in touched if name not in before or name in changing}
-            return [name for name in tensors if name in unsure or before[name][1:] != self._seen[name][1:]]
+            # A cast is no change: bitsandbytes casts a bias in its first forward pass.
+            cast = {name for name in touched - unsure if before[name].version.writes == versions[name].writes}
+            return [name for name in tensors if name in unsure or name not in cast and before[name][1:] != self._seen[name][1:]]
 
         return changed
 
@@ -72,8 +80,8 @@ class Changes:
         return restored
 
 
-def _version(tensor: torch.Tensor) -> tuple[int, int]:
-    return id(tensor), _device.version(tensor)
+def _version(tensor: torch.Tensor) -> _Version:
+    return _Version((id(tensor), _device.version(tensor)), tensor.dtype)
 
 
 def _sample(tensor: torch.Tensor) -> torch.Tensor:

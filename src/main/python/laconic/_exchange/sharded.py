@@ -23,6 +23,9 @@ from laconic._channel import group
 
 ALIGNMENT = 64
 
+wrappers: dict[int, torch.nn.Module] = {}
+"""By the id of a model, what Accelerate has sharded in its place. The wrapper of `torch.compile` is then the root unit."""
+
 
 def _class(module: str, name: str) -> Any:
     """A class for `isinstance`, without an import, which is slow, and fails in an old PyTorch."""
@@ -36,7 +39,7 @@ def is_sharded(value: Any) -> bool:
 def units(model: torch.nn.Module) -> list[Any]:
     """The modules that `fully_shard` has got."""
     kind = _class("torch.distributed.fsdp", "FSDPModule")
-    return [each for each in model.modules() if isinstance(each, kind)] if kind else []
+    return [each for each in wrappers.get(id(model), model).modules() if isinstance(each, kind)] if kind else []
 
 
 def reshard(model: torch.nn.Module) -> None:

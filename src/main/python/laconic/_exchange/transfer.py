@@ -30,9 +30,14 @@ def parts(value: Any) -> list[Any]:
 
 
 def decode(data: bytes | mmap, devices: Sequence[torch.device] = ()) -> Any:
-    """devices: the accelerators of this process's model. The first gets the tensors that were on an accelerator."""
+    """devices: the accelerators of this process's model. The first gets the tensors that were on an accelerator, except moments."""
     end = data.find(b"\n")
-    return _Reader(data, end + 1, devices).value(json.loads(data[:end]))
+    return _Reader(data, end + 1).value(json.loads(data[:end]), devices)
+
+
+def bytes_of(tensor: torch.Tensor) -> memoryview:
+    flat = _device.to_host(tensor, copy=tensor.numel() <= COPIED_MAX).resolve_conj().contiguous().reshape(-1)
+    return flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data  # A tensor of one element may have any stride.
 
 
 def _described(value: Any, arrays: list[Any]) -> Any:
@@ -43,8 +48,7 @@ def _described(value: Any, arrays: list[Any]) -> Any:
     if isinstance(value, np.ndarray):
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
-        flat = _device.to_host(value, copy=value.numel() <= COPIED_MAX).resolve_conj().contiguous().reshape(-1)
-        arrays.append(flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data)  # A tensor of one element may have any stride.
+        arrays.append(bytes_of(_device.to_host(value).dequantize().to(value.dtype) if type(value).__module__.startswith("torchao") else value))
         return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, not _device.is_on_host(value)]}
     if isinstance(value, Mapping):
         items = []
@@ -62,25 +66,26 @@ def _described(value: Any, arrays: list[Any]) -> Any:
 
 
 class _Reader:
-    def __init__(self, data: bytes | mmap, at: int, devices: Sequence[torch.device]) -> None:
-        self._data, self._at, self._devices = data, at, devices
+    def __init__(self, data: bytes | mmap, at: int) -> None:
+        self._data, self._at = data, at
 
-    def value(self, described: Any) -> Any:
+    def value(self, described: Any, devices: Sequence[torch.device] = ()) -> Any:
         if not isinstance(described, dict):
             return described
         ((kind, content),) = described.items()
         if kind == "tensor":
-            return self._tensor(*content)
+            return self._tensor(devices, *content)
         if kind == "array":
             return self.value(content).numpy()
         if kind in SEQUENCES:
-            return SEQUENCES[kind](map(self.value, content))
-        items = {self.value(key): self.value(each) for key, each in content}
+            return SEQUENCES[kind](self.value(each, devices) for each in content)
+        is_optimizer = any(key == "param_groups" for key, _ in content)  # A GPU may have no room for a second set of moments.
+        items = {self.value(key): self.value(each, () if is_optimizer and key == "state" else devices) for key, each in content}
         return Counter(items) if kind == "counter" else items
 
-    def _tensor(self, dtype: str, shape: list[int], size: int, on_device: bool) -> torch.Tensor:
+    def _tensor(self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool) -> torch.Tensor:
         tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
         if size:
             tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self._at)
         self._at += size
-        return _device.upload(tensor, self._devices[0]) if on_device and self._devices else tensor
+        return _device.upload(tensor, devices[0]) if on_device and devices else tensor

@@ -147,7 +147,8 @@ def is_of_torch(optimizer: Optimizer) -> bool:
 
 
 def _fits(value: Any, p: torch.Tensor) -> bool:
-    return isinstance(value, torch.Tensor) and value.is_floating_point() and p.is_floating_point() and value.shape == p.shape
+    is_plain = isinstance(value, torch.Tensor) and not _device.is_quantized(sharded.local(value))
+    return is_plain and value.is_floating_point() and p.is_floating_point() and value.shape == p.shape
 
 
 def _equal(copy: torch.Tensor, p: torch.Tensor) -> bool:

@@ -86,6 +86,7 @@ class StateFiles:
         self._seconds = 0.0  # the duration of the last periodic save
         self._completing: threading.Thread | None = None
         self.may_overlap = False
+        self.devices: Sequence[torch.device] = ()  # from which that thread reads
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
@@ -215,7 +216,8 @@ class StateFiles:
             earlier.join()
         try:
             if unwritten:
-                self._write_aside(unwritten)
+                with _device.own_streams(self.devices):
+                    self._write_aside(unwritten)
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
             os.replace(file.name, path)

@@ -56,9 +56,10 @@ def answer_leader(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> byt
 
 def _own_values(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[tuple[int, torch.Tensor]]:
     """For each part, where this process's share begins in it, and the values."""
-    tensors = zip(_tensors(optimizers, parts), parts)
-    shares = [_share(each, start, stop if sharded.is_first_holder(each) else start) for each, (*_, start, stop) in tensors]
-    return [(at, _device.to_host(values)) for at, values in shares]
+    tensors = _tensors(optimizers, parts)
+    with _device.own_streams(_device.devices_of(tensors)):
+        shares = [_share(each, start, stop if sharded.is_first_holder(each) else start) for each, (*_, start, stop) in zip(tensors, parts)]
+        return [(at, _device.to_host(values)) for at, values in shares]
 
 
 def _tensors(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[torch.Tensor]:
@@ -90,7 +91,8 @@ def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
                     own[key] = value
                 else:
                     return b""
-    return transfer.encode({"scalars": scalars, "tensors": tensors})
+    with _device.own_streams(_device.devices_of(p for each in optimizers.values() for p in parameters(each))):
+        return transfer.encode({"scalars": scalars, "tensors": tensors})
 
 
 def copy(call: Callable[[bytes], bytes], optimizers: Mapping[str, Optimizer], old: Mapping[str, Any], tell: Callable[[str], None]) -> Moments | None:

@@ -320,7 +320,7 @@ class Recovery:
         worker, round = connection.sharing.worker, connection.round
         self._check_return(round)
         self._use_folder(folder, has_begun=round > connection.first_round)
-        self._files.may_overlap = rounds.delay == AUTO
+        self._files.may_overlap, self._files.devices = rounds.delay == AUTO, self._peers.devices
         if self._read:  # A large save right after the return would stop the others.
             self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
         generators.seed_all(connection.sharing.seed, connection.sharing.rank, round, *self.salt)
@@ -398,7 +398,7 @@ class Recovery:
         worker, finished = connection.sharing.worker, False
         own, whose = self._prepared or (own, "its own")
         for peer in self._peers.others:
-            saved = self._peers.fetch(peer, topic, own is None)
+            saved = self._peers.fetch(peer, topic, own is None, self._peers.devices)
             finished |= bool(saved and "left" in saved)
             if not saved or "left" in saved or stored and checkpoint.position_of(saved).step == 0 < checkpoint.position_of(stored).step:
                 continue

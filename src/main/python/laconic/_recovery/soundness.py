@@ -32,7 +32,8 @@ class Soundness:
         states = [state for each in self._objects.optimizers.values() for state in each.state.values()]
         self._looks, self._maxima = self._looks + 1, []
         for tensor in _moments(states[self._looks % len(states)]) if states else ():
-            downloads.add(tensor.amax(), lambda each: self._maxima.append(float(each)))
+            if not _device.is_paged(tensor):
+                downloads.add(tensor.detach().amax(), lambda each: self._maxima.append(float(each)))
 
     def is_report_sound(self) -> bool:
         """Call it after the report's downloads."""
@@ -83,8 +84,8 @@ class Soundness:
 
 
 def _moments(state: Any) -> list[torch.Tensor]:
-    values = map(sharded.local, state.values()) if isinstance(state, dict) else ()
-    return [each.detach() for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
+    values = [each for value in state.values() for each in _device.inner_tensors(sharded.local(value))] if isinstance(state, dict) else ()
+    return [each for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
 
 
 def _are_finite(tensors: Iterable[torch.Tensor]) -> bool:

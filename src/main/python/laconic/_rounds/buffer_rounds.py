@@ -71,7 +71,7 @@ class BufferRounds:
     def collect(self, occasion: Occasion, downloads: _device.Downloads) -> Callable[[], None]:
         """Starts finding the changed tensors and copying them for the report. The returned function publishes them."""
         buffers, round = self._buffers, self._connection.round + 1
-        looked = buffers.look(downloads)
+        looked = buffers.look(downloads, round if occasion == "round" else None)
         entries: dict[str, bytes] = {}
         group.current.on_leader(lambda: buffers.pack(self._chosen(round, occasion), self._connection.sharing.worker, downloads, entries))
 

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Any, Callable, NoReturn
 
-from laconic._channel import group
+from laconic._channel import group, sigterm
 from laconic._channel.channel import Channel, describe_error
 from laconic._data.shard import Sharing
 from laconic._rounds.worker_state import Phase, WorkerState
@@ -62,6 +62,7 @@ class Connection:
         """Handles requests until one for steps arrives, and returns it. None if the run is over, or without `wait` if none is there."""
         while not self._request and not self.ended and (wait or group.current.from_leader(self.channel.has_line)):
             request = self.receive()
+            sigterm.is_needed |= sigterm.received and bool(request.get("depart") or request.get("keep") or request["do"] == "stop")
             if request["do"] != "steps":
                 self._handle(request)
             elif self.state.is_in(Phase.LEFT, Phase.FAILED):

@@ -70,10 +70,10 @@ class Peers:
         """Lets other workers `fetch` a state of tensors, dicts and lists."""
         self.topics[topic] = lambda _: state()
 
-    def fetch(self, worker: int, topic: str, argument: Any = True) -> Any:
-        """A worker's state for a topic; None if that worker is unreachable or has none."""
+    def fetch(self, worker: int, topic: str, argument: Any = True, devices: Sequence[torch.device] = ()) -> Any:
+        """A worker's state for a topic; None if that worker is unreachable or has none. devices: as in `transfer.decode`."""
         reply = self._call(worker, {topic: argument})
-        state = transfer.decode(reply, self.devices) if reply else None
+        state = transfer.decode(reply, devices) if reply else None
         if not isinstance(state, dict) or "chunks" not in state:
             return state
         with tempfile.TemporaryFile() as file:
@@ -82,7 +82,7 @@ class Peers:
                     return None
             file.flush()
             with mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as data:
-                return transfer.decode(data, self.devices)
+                return transfer.decode(data, devices)
 
     def _call(self, worker: int, request: dict[str, Any]) -> bytes:
         data = json.dumps({**request, "asker": self._connection.sharing.worker}).encode()

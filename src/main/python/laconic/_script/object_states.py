@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import copy
+import inspect
 from collections.abc import Mapping
 from typing import Any
 
@@ -72,6 +73,8 @@ def _load(each: Any, state: Any) -> None:
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
     sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
+    pages = _device.is_paged(optimizer) and "move_to_device" in inspect.signature(optimizer.load_state_dict).parameters
+    old = dict(optimizer.state) if pages else {}  # bitsandbytes never frees paged memory, so it is used again.
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
         optimizer.state.clear()
         saved = {**saved, "state": dict(saved["state"])}
@@ -79,7 +82,7 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
             if sharded.is_sharded(p) and index in saved["state"]:
                 saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
-    optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved)
+    optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved, **{"move_to_device": False} if pages else {})
     for index, p in enumerate(parameters(optimizer)):
         for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
@@ -88,6 +91,19 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
             if type(loaded) is torch.Tensor and loaded.layout == p.layout == torch.strided and loaded.shape == p.shape and loaded.stride() != p.stride():
                 # A fused step pairs moments and weights by their places in memory, which differ with `channels_last`.
                 optimizer.state[p][key] = torch.empty_like(p, dtype=loaded.dtype, device=loaded.device).copy_(loaded)
+            if pages and isinstance(loaded, torch.Tensor):
+                optimizer.state[p][key] = _paged(optimizer, p, key, loaded, old.get(p, {}))
+            elif hasattr(optimizer, "_new_buffer") and "exp_avg" in key and type(loaded) is torch.Tensor:  # torchao's travel without their codes.
+                optimizer.state[p][key] = optimizer._new_buffer(p, key == "exp_avg").copy_(loaded)
+
+
+def _paged(optimizer: Any, p: torch.Tensor, key: str, loaded: torch.Tensor, old: Mapping[str, torch.Tensor]) -> torch.Tensor:
+    """bitsandbytes would load paged moments into the GPU's own memory."""
+    if key not in ("state1", "state2") or loaded.shape != p.shape:
+        return loaded.to(p.device)
+    room: torch.Tensor = old[key] if key in old else optimizer.get_state_buffer(p, loaded.dtype)
+    _device.synchronize(_device.devices_of([p]))
+    return room.copy_(loaded)
 
 
 def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> None:

@@ -19,6 +19,7 @@ from laconic._data.shard import length
 from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._script.script_model import SHARDED
+from laconic._trainers import versions
 from laconic._trainers.best_checkpoint import BestCheckpoint
 from laconic._trainers.run_loss import RunLoss
 from laconic._trainers.target_counts import TargetCounts
@@ -56,7 +57,9 @@ class HuggingFaceLoop(TrainerLoop):
         if not self.writes_files:
             override(trainer.args, should_save=False, should_log=False)
             trainer.is_world_process_zero = lambda: False
-            trainer._save_checkpoint = lambda *_, **__: None
+            trainer.state.is_world_process_zero = False
+            trainer.args.report_to = []  # TRL logs there in the accelerator's main process, which each worker needs for vLLM.
+            trainer._save = trainer._save_checkpoint = lambda *_, **__: None
         wrap(trainer, "_save_checkpoint", self._save_checkpoint)
 
     @property
@@ -112,6 +115,8 @@ class HuggingFaceLoop(TrainerLoop):
         trainer = self.trainer
         self._check()
         sharded.reshard(trainer.model)
+        if (trainer.args.fp16_full_eval or trainer.args.bf16_full_eval) and not (trainer.is_model_parallel or trainer.is_fsdp_enabled):
+            trainer._move_model_to_device(trainer.model, trainer.args.device)  # The trainer would do that when the run has begun.
         trainer.create_optimizer()
         if trainer.is_fsdp_enabled:
             self._shard_model()
@@ -127,6 +132,7 @@ class HuggingFaceLoop(TrainerLoop):
         """The trainer would replace the parameters by shards when the run has begun. So that happens now, and not again."""
         trainer, accelerator = self.trainer, self.trainer.accelerator
         model, optimizer = accelerator.prepare(trainer.model, trainer.optimizer)
+        sharded.wrappers[id(trainer.model)] = model
 
         def prepare_once(prepare: Method, *objects: Any, **named: Any) -> Any:
             if len(objects) != 2 or objects[0] is not trainer.model:
@@ -172,6 +178,8 @@ class HuggingFaceLoop(TrainerLoop):
         if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):  # No search finds GreedyLR.
             self.loop.objects.named["lr_scheduler"] = schedule
         self.loop.resumption.on_trainer_ready()
+        if getattr(self.trainer.args, "use_vllm", False) and hasattr(self.model(), "peft_config") and versions.is_older("trl", "1.21"):
+            self.loop.warn('This TRL may change the frozen base for each update of vLLM, so that the base must travel: pip install "trl>=1.21"')
         if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.
             vars(state).update({key: value for key, value in self.restored["state"].items() if key.startswith("best_")})
         saved = self.restored["callbacks"] if self.restored else {}

@@ -294,8 +294,10 @@ def wrap(owner: Any, name: str, around: Method) -> None:
 
 
 def override(owner: Any, **values: Any) -> None:
-    """Gives properties of one object fixed values."""
-    owner.__class__ = type(type(owner).__name__, (type(owner),), values)
+    """Gives properties of one object fixed values. A pickle of the object has its original class."""
+    kind: Any = type(owner)
+    values["__reduce_ex__"] = lambda self, _: (object.__new__, (kind,), *kind.__reduce_ex__(self, 2)[2:])
+    owner.__class__ = type(kind.__name__, (kind,), values)
 
 
 @contextmanager

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import sys
 from importlib import import_module
 
 from laconic.errors import UsageError
@@ -23,6 +24,11 @@ def refusal(library: str, version: str) -> str | None:
     if _numbers(version) >= _numbers(oldest):
         return None
     return f'laconic.prepare needs {library} {oldest} or newer, and this Python has {version}: pip install "{library}>={oldest}"'
+
+
+def is_older(package: str, version: str) -> bool:
+    """False for a package that the script has not imported."""
+    return package in sys.modules and _numbers(sys.modules[package].__version__) < _numbers(version)
 
 
 def _numbers(version: str) -> list[int]:

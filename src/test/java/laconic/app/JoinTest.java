@@ -54,7 +54,7 @@ class JoinTest {
     private static final String SRUN = """
             #!/usr/bin/env bash
             while [[ $1 == --* ]]; do shift; done
-            for ((i = 0; i < MEMBERS; i++)); do "$@" & members+=($!); done
+            for ((i = 0; i < MEMBERS; i++)); do SLURM_PROCID=$i "$@" & members+=($!); done
             for each in "${members[@]}"; do wait "$each" || code=$?; done
             exit "${code:-0}"
             """;
@@ -226,6 +226,24 @@ class JoinTest {
                         "SLURMD_NODENAME", "127.0.0.1"),
                 List.of("bash", example.toString()));
         assertThat(digest(directory.resolve("runs"))).isEqualTo(trainedHere("train.py"));
+    }
+
+    @Test
+    void theExampleForSlurmRequeuesOnlyAfterTheCheckpoint() throws Exception {
+        program(directory.resolve("bin/scontrol"), "#!/bin/sh\necho \"$@\"\n");
+        program(directory.resolve("bin/laconic"), """
+                #!/usr/bin/env bash
+                trap 'echo checkpoint; exit 143' TERM
+                kill -USR1 "$JOB"
+                while ((SECONDS < 20)); do :; done
+                """);
+        Path example = Path.of("cluster-config", "slurm", "train.sbatch").toAbsolutePath();
+
+        String said = start(
+                Map.of("MEMBERS", "1", "SLURM_JOB_ID", "7"),
+                List.of("bash", "-c", "(export JOB=$BASHPID; exec bash \"$0\"); echo ended", example.toString()));
+
+        assertThat(said.lines()).containsExactly("checkpoint", "requeue 7", "ended");
     }
 
     @Tag("long")

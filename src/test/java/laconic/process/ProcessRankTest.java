@@ -58,6 +58,15 @@ class ProcessRankTest {
     }
 
     @Test
+    void oneProcessMayHaveSeveralAccelerators() {
+        Map<String, String> given = Map.of("CUDA_VISIBLE_DEVICES", "4,5,6,7", Script.GPUS, "2");
+
+        assertThat(new ProcessRank(0, 1).loopEnvironment(3, given, devices))
+                .containsEntry("CUDA_VISIBLE_DEVICES", "4,5");
+        assertThat(ofSecond(given)).containsEntry("CUDA_VISIBLE_DEVICES", "6,7");
+    }
+
+    @Test
     void theOnlyWorkerOfARunSeesAllAccelerators() {
         assertThat(new ProcessRank(0, 1).loopEnvironment(1, Map.of("CUDA_VISIBLE_DEVICES", "4,5"), devices))
                 .doesNotContainKey("CUDA_VISIBLE_DEVICES");
