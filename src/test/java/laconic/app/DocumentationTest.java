@@ -49,7 +49,7 @@ class DocumentationTest {
 
     /** Counts as {@code wc -w} does. */
     @ParameterizedTest
-    @CsvSource({"README.md, 1000", "docs/guide, 14000"})
+    @CsvSource({"README.md, 700", "docs/guide, 11000", "docs, 73000"})
     void aNewUserHasLittleToRead(Path part, int limit) throws IOException {
         int words = 0;
         for (Page page : Page.all()) {
@@ -58,7 +58,7 @@ class DocumentationTest {
             }
         }
         assertThat(words)
-                .as("words of %s; move a whole topic to docs/reference, and keep the sentences complete", part)
+                .as("words of %s; cut a topic or what stands twice, and keep the sentences complete", part)
                 .isBetween(1, limit);
     }
 
