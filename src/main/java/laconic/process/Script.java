@@ -71,6 +71,11 @@ public record Script(
         return new Script(python, other, otherArguments, other.getParent(), environment, output);
     }
 
+    /** A copy whose optimizers may have other settings than those of the other workers. */
+    public Script allowedToDiffer() {
+        return with(Map.of("LACONIC_MAY_DIFFER", "1"));
+    }
+
     /** A copy that runs this many processes for each worker, whatever the experiment says. */
     public Script inOwnGroupsOf(int processes) {
         return with(Map.of(GROUP, Integer.toString(processes)));

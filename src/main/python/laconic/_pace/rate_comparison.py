@@ -6,6 +6,7 @@ A worker notes its rate at **marks**, which are positions in a geometric series.
 from __future__ import annotations
 
 import math
+import os
 import sys
 from collections import deque
 from collections.abc import Container
@@ -39,7 +40,7 @@ class RateComparison:
         self._recent: deque[tuple[int, float]] = deque(maxlen=4)  # this worker's last steps, with their rates
         self._marks: dict[str, tuple[float, float]] = {}  # the lowest and the highest rate of the two steps on each side
         self._peak, self._last_moved, self._due = 0.0, 0, FIRST_COMPARISON
-        self._is_admitted = False
+        self._is_admitted = "LACONIC_MAY_DIFFER" in os.environ  # with --allow-different
 
     def admit(self, settings: dict[str, Any]) -> None:
         """Refuses other settings than those of the workers that have taken a step already."""

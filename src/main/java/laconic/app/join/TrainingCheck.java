@@ -92,7 +92,7 @@ final class TrainingCheck implements Program.Survey {
     /** The script to start when the server's experiment names {@code named}. */
     private Script chosen(Script named) {
         if (allowsDifferent) {
-            return named.withCommandOf(script.file(), script.arguments());
+            return named.withCommandOf(script.file(), script.arguments()).allowedToDiffer();
         }
         if (named.file().equals(script.file())) {
             return named;

@@ -80,6 +80,14 @@ class TrainingCheckTest {
     }
 
     @Test
+    void onlyTheOptionAllowsOtherOptimizerSettings() {
+        assertThat(started(member("second/train.py", true)).environment()).containsKey("LACONIC_MAY_DIFFER");
+        TrainingCheck strict = member("second/train.py", false, ARGUMENTS);
+        strict.answer(server.question());
+        assertThat(started(strict).environment()).doesNotContainKey("LACONIC_MAY_DIFFER");
+    }
+
+    @Test
     void theFirstDifferingLineIsNamed() throws IOException {
         write("second/train.py", SCRIPT.replace("= 1", "= -1"));
         assertRefused("the script train.py differs from the first machine's in line 2", ARGUMENTS);
