@@ -15,7 +15,7 @@ import torch
 from laconic import _device
 from laconic._data.generators import RandomStream
 from laconic._data.rows import generator
-from laconic._data.shard import Block, FixedRows, Sampled, Shard, Stream, Whole, length
+from laconic._data.shard import Consecutive, FixedRows, Sampled, Shard, Stream, Whole, length
 from laconic.errors import UsageError
 
 ROWS = 16
@@ -161,7 +161,7 @@ def _check_rows(worker: int, facts: Facts, other: int, others: Facts, is_dealt: 
 
 def _rows_of(shard: Shard) -> Any:
     """The indexable data behind a shard, which must be equal in all workers; None if it has none."""
-    return shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Block) else None
+    return shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Consecutive) else None
 
 
 def _sample(shard: Shard) -> dict[str, Any]:

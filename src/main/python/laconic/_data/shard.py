@@ -103,7 +103,7 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
     sequence = inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping)
     if sharing.split in (BY_CLASS if sequence else FIXED):
         raise _needs_numbers(sharing)
-    return (Block if sequence else Stream)(loader, inner, sharing)
+    return (Consecutive if sequence else Stream)(loader, inner, sharing)
 
 
 def check_unshared(sharing: Sharing) -> None:
@@ -221,7 +221,7 @@ class Whole(Shard):
         return islice(chain.from_iterable([self.loader] * -(-total // own)), total)
 
 
-class Block(Shard):
+class Consecutive(Shard):
     """Consecutive items of a sequence, such as `range(0, length, 35)`."""
 
     def _skips_unloaded(self, exactly: bool) -> bool:

@@ -20,7 +20,7 @@ from laconic._data import generators
 from laconic._data.comparison import DataComparison, Facts
 from laconic._data.deal import END
 from laconic._data.pooled import Pooled
-from laconic._data.shard import Address, Block, Shard, Whole, check_unshared, shard_of
+from laconic._data.shard import Address, Consecutive, Shard, Whole, check_unshared, shard_of
 from laconic._loop.loop import Loop
 from laconic._pace.own_pace import Pass
 from laconic._rounds.rounds import AUTO
@@ -263,7 +263,7 @@ def _batches(shard: Shard) -> str:
         return f"the sites keep their rows, and take {shares} steps in each epoch" if count else f"the sites keep their streams, with the weights {shares}"
     if shard.sharing.dealt_to:
         return f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, for all workers together"
-    if isinstance(shard, Block):
+    if isinstance(shard, Consecutive):
         return f"{count} consecutive items of {len(shard.loader)} in each epoch"
     of_size = f" of {size}" if size else ""
     if isinstance(shard, Whole) and shard.sharing.workers > 1:

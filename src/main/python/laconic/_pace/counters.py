@@ -15,6 +15,8 @@ SURE_GAPS = 8
 
 LOOPS_MAX = 16
 
+RENAMED = {"opening": "first_gap", "carries": "gaps_span_passes", "bursts": "batches_with_call"}  # in the states of earlier releases
+
 IRREGULAR_GAPS, IRREGULAR_SHARE = 20, 0.3
 """Calls are irregular if so many gaps, and such a share of all gaps, are not the usual one."""
 
@@ -43,11 +45,11 @@ class Rhythm:
     follows: bool = False  # whether the script makes the call in every step; else only its own calls count
     calls: int = 0
     batches: int = 0  # the sum of all gaps
-    bursts: int = 0  # the batches with a call
+    batches_with_call: int = 0
     gaps: dict[int, int] = field(default_factory=dict)  # how often each has come inside a pass
-    opening: int = 0  # the shortest gap that has begun with a pass. A GradScaler, or a wrapper that fetches ahead, lengthens it
+    first_gap: int = 0  # the shortest gap that has begun with a pass. A GradScaler, or a wrapper that fetches ahead, lengthens it
     left_over: int = 0  # this worker's batches after the last call of its last pass
-    carries: bool = False  # whether those count for the first gap of the next pass
+    gaps_span_passes: bool = False  # whether those count for the first gap of the next pass
     is_threaded: bool = False
     ended: dict[int, int] = field(default_factory=dict)  # by their length, the number of ended passes
     whole_burst = 0  # `burst` before the batch in hand, whose calls may not all have come; not saved
@@ -55,9 +57,9 @@ class Rhythm:
     @property
     def gap(self) -> int:
         """The shortest gap that is frequent, because a skipped step only lengthens a gap. Without such a gap, the mean."""
-        if self.is_threaded:  # This is exact once the steps outnumber the batches that wait.
+        if self.is_threaded:  # The thread has fetched a few batches ahead. After enough calls, rounding down removes these.
             return max(1, self.batches // max(1, self.calls))
-        seen = {**self.gaps, self.opening: self.gaps.get(self.opening, 0) + 1} if self.opening else self.gaps or {1: 1}
+        seen = {**self.gaps, self.first_gap: self.gaps.get(self.first_gap, 0) + 1} if self.first_gap else self.gaps or {1: 1}
         total, shortest = sum(seen.values()), min(seen)
         frequent = [gap for gap, times in seen.items() if (3 if gap == shortest else 2) * times >= total]
         return min(frequent, default=round(sum(gap * times for gap, times in seen.items()) / total))
@@ -70,7 +72,7 @@ class Rhythm:
     @property
     def mean_burst(self) -> int:
         """Rounded, because a stop may cut a burst short."""
-        return math.ceil(self.calls / max(1, self.bursts) - 0.5)
+        return math.ceil(self.calls / max(1, self.batches_with_call) - 0.5)
 
     @property
     def is_irregular(self) -> bool:
@@ -82,7 +84,7 @@ class Rhythm:
         if not self.follows:
             return self.calls
         gap = self.gap
-        whole = sum((length if self.carries else length - length % gap) * passes for length, passes in self.ended.items())
+        whole = sum((length if self.gaps_span_passes else length - length % gap) * passes for length, passes in self.ended.items())
         return (whole + batches) // gap * self.burst
 
 
@@ -99,12 +101,12 @@ class Counter:
 
     @staticmethod
     def restored(saved: dict[str, Any]) -> Counter:
-        rhythms = {loop: Rhythm(**each) for loop, each in saved["rhythms"].items()}
+        rhythms = {loop: Rhythm(**{RENAMED.get(key, key): each[key] for key in each}) for loop, each in saved["rhythms"].items()}
         return Counter(saved["base"], rhythms, saved["origin"], saved["calls"], is_stretched=saved.get("is_stretched", False))
 
     def rhythm(self, clock: Clock) -> Rhythm:
         if clock.loop not in self.rhythms:
-            self.rhythms[clock.loop] = Rhythm(opening=clock.accumulation, is_threaded=clock.is_threaded)
+            self.rhythms[clock.loop] = Rhythm(first_gap=clock.accumulation, is_threaded=clock.is_threaded)
         return self.rhythms[clock.loop]
 
     def at(self, clock: Clock, index: int) -> int:
@@ -122,7 +124,7 @@ class Counter:
         end = self.at(clock, clock.end)
         if not clock.is_open and not before_step:
             return end
-        last = end if rhythm.carries else max(self.at(clock, 0), end - rhythm.burst)
+        last = end if rhythm.gaps_span_passes else max(self.at(clock, 0), end - rhythm.burst)
         return min(self.at(clock, clock.index), last) + in_hand
 
     def owes_call(self, clock: Clock) -> bool:
@@ -136,7 +138,7 @@ class Counter:
         if not rhythm.follows and not self.calls and clock.cycles and not clock.accumulation:
             self.origin, self.called_at = clock.index, clock.cycle_began
         if self.called_at != clock.batches or not clock.is_open:
-            rhythm.whole_burst, rhythm.bursts, self.in_hand = rhythm.mean_burst, rhythm.bursts + 1, 0
+            rhythm.whole_burst, rhythm.batches_with_call, self.in_hand = rhythm.mean_burst, rhythm.batches_with_call + 1, 0
         if self.called_at < clock.batches and not clock.accumulation:
             self._note_gap(rhythm, clock.batches - self.called_at, clock)
         self.cycle = clock.cycles
@@ -150,9 +152,9 @@ class Counter:
         if self.calls:
             rhythm.gaps[gap] = rhythm.gaps.get(gap, 0) + 1
         elif rhythm.left_over and rhythm.follows:
-            rhythm.carries |= not clock.is_threaded and rhythm.left_over + gap == rhythm.gap
+            rhythm.gaps_span_passes |= not clock.is_threaded and rhythm.left_over + gap == rhythm.gap
         else:
-            rhythm.opening = min(gap, rhythm.opening or gap)
+            rhythm.first_gap = min(gap, rhythm.first_gap or gap)
 
     def set(self, clock: Clock, index: int, count: int) -> None:
         """Says what the count is before a batch."""
@@ -174,7 +176,7 @@ class Counter:
             del self.rhythms[clock.loop]
         elif sum(rhythm.gaps.values()) >= SURE_GAPS and not clock.is_threaded:
             rest = sum(each * passes for each, passes in rhythm.ended.items()) % rhythm.gap
-            rhythm.opening, rhythm.gaps, rhythm.ended = rhythm.gap, {}, {rest: 1}
+            rhythm.first_gap, rhythm.gaps, rhythm.ended = rhythm.gap, {}, {rest: 1}
         if len(self.rhythms) > LOOPS_MAX:
             del self.rhythms[next(iter(self.rhythms))]
         self.origin = self.calls = self.called_at = self.in_hand = 0

@@ -30,11 +30,11 @@ def converted(saved: dict[str, Any], position: Position, is_trainer: bool) -> di
     for name, each in saved["schedules"].items():
         if each["advances"] and each["advanced_at"] >= saved["own_steps"] - 2:
             ratio = max(1, round(each["advances"] / max(1, saved["own_steps"] - each["own_steps"])))
-            schedules[name] = asdict(Counter(each["count"] + ratio * (began - each["position"]), {"": Rhythm(True, opening=gap)}))
+            schedules[name] = asdict(Counter(each["count"] + ratio * (began - each["position"]), {"": Rhythm(True, first_gap=gap)}))
     timeline = {
         "clock": asdict(clock),
         "first": began if steps["reached"] or is_trainer else None,
-        "steps": asdict(Counter(began, {"": Rhythm(True, opening=gap)})),
+        "steps": asdict(Counter(began, {"": Rhythm(True, first_gap=gap)})),
         "schedules": schedules,
     }
     return {"lanes": lanes, "timeline": timeline, "phases": asdict(Phases(sys.maxsize, began))}

@@ -133,7 +133,7 @@ class Schedules:
             return count
         if end and counter.at(clock, clock.cycle_index) <= end <= count:
             for other in self.counters:
-                if other is not counter and other.calls and (other.rhythm(clock).bursts == 1 or other.origin > clock.cycle_index):
+                if other is not counter and other.calls and (other.rhythm(clock).batches_with_call == 1 or other.origin > clock.cycle_index):
                     other.origin, other.rhythm(clock).follows = (clock.index // rhythm.gap - count + end) * rhythm.gap, True
             return end
         if counter.calls:

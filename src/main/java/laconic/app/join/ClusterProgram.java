@@ -100,7 +100,7 @@ public final class ClusterProgram implements Program.Assembler {
     /** The folder of the last run of {@code laconic join} with slices or a training loop; null for none. */
     private volatile Path checkpoints;
 
-    private volatile boolean keepsFolder;
+    private volatile boolean keepsLastCheckpoint;
     private volatile boolean isSliced;
 
     /** Null except in the server of a run with a token and chosen shares. */
@@ -129,10 +129,9 @@ public final class ClusterProgram implements Program.Assembler {
     }
 
     /** For the workers of {@code laconic join}. Each run is recorded beside its checkpoints, so that this machine can become the first. */
-    ClusterProgram ofJoin(TrainingCheck training, RunRecord.Command typed) {
+    void asWorkersOfJoin(TrainingCheck training, RunRecord.Command typed) {
         command = typed;
         check = training;
-        return this;
     }
 
     @Override
@@ -159,17 +158,14 @@ public final class ClusterProgram implements Program.Assembler {
     }
 
     /** The server of {@code laconic join} refuses more than these members, and has workers in its process. */
-    ClusterProgram ofJoin(int members, ClusterProgram workers, PlannedReturn stop) {
+    ClusterProgram asServerOfJoin(int members, ClusterProgram workers, RemoteScripts others, PlannedReturn stop) {
+        remote = others;
         lastStop = stop;
         ownWorkers = workers;
         check = workers.check;
         workers.besideServer = true;
         membersMax = members;
         return this;
-    }
-
-    void withoutOwnWorkers(RemoteScripts others) {
-        remote = others;
     }
 
     @Override
@@ -322,13 +318,13 @@ public final class ClusterProgram implements Program.Assembler {
         return command == null;
     }
 
-    private boolean keepsFolder() {
-        return keepsFolder && WorkerFolders.hasTraining(checkpoints);
+    private boolean hasTrainingToKeep() {
+        return keepsLastCheckpoint && WorkerFolders.hasTraining(checkpoints);
     }
 
     /** After the run's end: puts the last state of a single server or a coordinator beside that of this machine's workers. */
     void keepServer(RunLogs logs) throws IOException {
-        for (long session : keepsFolder() && !isSliced ? logs.sessions().keySet() : Set.<Long>of()) {
+        for (long session : hasTrainingToKeep() && !isSliced ? logs.sessions().keySet() : Set.<Long>of()) {
             if (logs.hasLast(session)) {
                 logs.moveLast(session, checkpoints.resolve(WorkerFolders.SERVER));
             }
@@ -346,7 +342,7 @@ public final class ClusterProgram implements Program.Assembler {
 
     /** As {@link KeptRun#finish}; empty if nothing stays. */
     Optional<String> markEnded() {
-        return keepsFolder()
+        return hasTrainingToKeep()
                 ? Optional.of(kept().finish(besideServer && (hasCheckpoint() || WorkerFolders.hasServer(checkpoints))))
                 : Optional.empty();
     }
@@ -409,7 +405,7 @@ public final class ClusterProgram implements Program.Assembler {
                     .forEach(each -> NOTICES.info("the run injects {}", each));
         }
         isSliced = trial.slices() != null;
-        keepsFolder = trial.keepsLastCheckpoint();
+        keepsLastCheckpoint = trial.keepsLastCheckpoint();
         if (machines != null && trial.slices() != null) {
             machines.setShares(trial.slices().layout().hosts());
         }

@@ -104,9 +104,8 @@ final class FirstMachine {
                 : CompletableFuture.supplyAsync(() -> completed(checked, state), SCRIPT_THREAD);
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
                 .in(site)
-                .ofJoin(members.max(), workers, new PlannedReturn(before.returnsAfter()));
+                .asServerOfJoin(members.max(), workers, remote, new PlannedReturn(before.returnsAfter()));
         if (remote != null) {
-            hubs.withoutOwnWorkers(remote);
             site.onlyRelay();
         } else if (site != null) { // A continued run may place its workers before this machine's member has its port.
             hubs.assignFirstWorkers(List.of(site.name()));

@@ -284,7 +284,7 @@ public final class JoinCommand extends Subcommand {
         check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
         Scripts allowed = check.scripts();
         workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing());
-        workers.ofJoin(check, asked().command(takesOver));
+        workers.asWorkersOfJoin(check, asked().command(takesOver));
     }
 
     /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */

@@ -16,7 +16,7 @@ final class UplinkSchedule {
     /** With more bits than signs an uplink may take so many rounds. The chooser then sees that a link has no room for these bits. */
     private static final double TOO_SLOW_SHARE = 3;
 
-    /** A harmless uplink as a share of the slowest downlink's time. Answers wait for their uplinks, and a full uplink delays the downlink's TCP. */
+    /** If the slowest downlink takes 10 s, an uplink may take 7 s. A longer uplink would delay the answer, and the downlink's TCP. */
     private static final double DOWNLINK_SHARE = 0.7;
 
     /** In a meeting an uplink may take this many times as long, because the workers then wait for the whole model. */
