@@ -59,7 +59,7 @@ def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
         assert sorted(row for step in steps if step["epoch"] == epoch for row in step["rows"]) == list(range(32))
     assert len({step["noise"] for step in steps}) == len(steps)
     assert [run.answers[0][worker]["loss"] for worker in range(2)] == [0.5, 2.5]
-    assert run.understood[0].startswith("2 workers of 2 processes; 4 batches of 2 in each epoch")
+    assert any(each.startswith("2 workers, and worker 0 has 2 processes; 4 batches of 2 in each epoch") for each in run.understood)
 
 
 PORTS = """

@@ -10,6 +10,7 @@ from nets import torch
 from scripts import script
 
 from laconic._data import deal
+from laconic._pace.counters import Counter, Rhythm
 from laconic._pace.multiples import Multiples
 
 AUTO = {"delay": -1, "fragments": 2}
@@ -85,6 +86,7 @@ def test_every_row_comes_once_and_the_schedule_follows_the_position(finished, lo
     later = [place for own in run.values("place") for place in own[1:]]  # A worker's first step shows how it uses the schedule.
     assert all(step == scheduled for step, scheduled in later) and len({step for step, _ in later}) == len(later)
     assert not settings or sorted(run.dealer.done) == sorted([*range(25)] * 2)
+    assert max(own[-1]["epoch"] for own in run.statuses.values()) == 2
 
 
 def test_fixed_settings_deal_in_turn_and_repeat_after_a_resume(new_run):
@@ -194,3 +196,22 @@ def test_a_stop_saves_the_state_unless_the_script_has_left_the_pass_of_the_model
     run = new_run(epochs(f"DataLoader([0] * {batches})", steps=batches).replace("run.average()", "pass")).start().train(6)
     run.request("stop", round=5)
     assert [each.kept for each in run.workers.values()] == [kept] * 2
+
+
+def test_a_step_that_a_break_leaves_untaken_is_not_counted(finished):
+    text = """
+    model = toy.network()
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for step in run.steps(40):
+            if step >= 13:
+                break
+            toy.loss(model, torch.arange(2)).backward()
+            toy.step(optimizer)
+    """
+    assert max(each["reached"] for each in finished(text, **AUTO).tallies.values()) == 13
+
+
+def test_a_rhythm_of_an_earlier_release_is_restored():
+    saved = {"base": 0, "origin": 0, "calls": 0, "rhythms": {"": {"calls": 6, "opening": 4, "carries": True, "bursts": 3}}}
+    assert Counter.restored(saved).rhythms == {"": Rhythm(calls=6, first_gap=4, gaps_span_passes=True, batches_with_call=3)}

@@ -154,7 +154,7 @@ final class ChildProcesses implements ProcessSource {
         String how = !killed
                 ? " ended with exit code " + code
                 : " was killed by signal " + (code - SIGNALS)
-                        + (code - SIGNALS == 9 ? " (was there enough memory?)" : "");
+                        + (code - SIGNALS == 9 ? " (too little memory, a kill, or an injected crash)" : "");
         return this + how;
     }
 

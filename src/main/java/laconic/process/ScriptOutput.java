@@ -45,7 +45,8 @@ final class ScriptOutput {
             if (!hasNamedPlace) {
                 hasNamedPlace = true;
                 process.published.notices.add(
-                        new RunEvent.Output("Each site's output stays on its machine's terminal, and in its log.\n"));
+                        new RunEvent.Output(
+                                "Each site's output stays on its machine's terminal, and in its log: script.txt does not get it.\n"));
             }
             lines.lines().forEach(SITE::info);
             return;

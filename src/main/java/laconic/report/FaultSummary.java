@@ -122,20 +122,22 @@ public final class FaultSummary {
                 .orElse(null);
     }
 
-    /** Compares the speed in a span with that before it; empty without enough measurements. */
+    /** Compares the speed in a span with the median before it, which the start and earlier faults hardly lower; empty without enough measurements. */
     private String speed(double from, double to) {
         Map.Entry<Double, Double> start = steps.floorEntry(from);
         Map.Entry<Double, Double> end = steps.ceilingEntry(to) == null ? steps.lastEntry() : steps.ceilingEntry(to);
-        return start == null || start.equals(steps.firstEntry()) || start.equals(end)
+        double[] before = steps.headMap(from, true).entrySet().stream()
+                .skip(1)
+                .mapToDouble(each -> rate(steps.lowerEntry(each.getKey()), each))
+                .sorted()
+                .toArray();
+        return before.length == 0 || start.equals(end)
                 ? ""
-                : String.format(
-                        Locale.ROOT,
-                        "; the run took %s steps a second, and %s before the fault",
-                        rate(start, end),
-                        rate(steps.firstEntry(), start));
+                : "; the run took " + NumberText.number(rate(start, end), 3) + " steps a second, and "
+                        + NumberText.number(before[before.length / 2], 3) + " before the fault";
     }
 
-    private static String rate(Map.Entry<Double, Double> from, Map.Entry<Double, Double> to) {
-        return NumberText.number((to.getValue() - from.getValue()) / (to.getKey() - from.getKey()), 3);
+    private static double rate(Map.Entry<Double, Double> from, Map.Entry<Double, Double> to) {
+        return (to.getValue() - from.getValue()) / (to.getKey() - from.getKey());
     }
 }

@@ -122,6 +122,7 @@ class Loop:
         self.mirrors: dict[str, Mirror] = {}
         self._final_weights: Weights | None = None
         self._is_returning = False
+        self._stepped_to: int | None = None  # the position after this worker's last dealt step of `run.steps`
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
@@ -429,6 +430,7 @@ class Loop:
             with self.reporting_errors():
                 self.pace.count_step()
             self._rates.count_step(self.position.step)
+            self._stepped_to = None if self.pace.timeline.first is None else self.position.step
         else:
             self.position.step += 1
         if self._moments:
@@ -477,6 +479,7 @@ class Loop:
         if not self.ended:
             if early:
                 self.connection.tell({"early": early})
+                self.status.last_step = self._stepped_to if self.interface == "laconic.sync" else None
             if self.pace:
                 self.pace.timeline.finish()
                 self.pace.lanes.leave(has_finished=not self._accidents.is_retired)
@@ -498,7 +501,7 @@ class Loop:
         if self._asked is not None:
             numbers = self.pace.timeline.batches_in_step if self.pace else 1
             lost = self._accidents.lost_steps / (1 if self.pace else self.sharing.workers)
-            tally = {"asked": self._asked, "reached": self.position.step, "lost": lost, "numbersInStep": numbers}
+            tally = {"asked": self._asked, "reached": self.status.last_step or self.position.step, "lost": lost, "numbersInStep": numbers}
             self.connection.tell({"tally": {**tally, "isRetired": self._accidents.is_retired}})
 
     def report_position(self) -> None:

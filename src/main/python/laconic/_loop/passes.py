@@ -135,8 +135,8 @@ class Passes:
                 if trains:
                     self.count_batch()
                 yield batch
-            if dealt and count and not loop.ended:  # Another worker may have had the last batch.
-                self._note_progress(index, count, count, 0)
+            if not loop.ended:  # Another worker may have had the last batch, and a stream has no count.
+                self._note_progress(index, 1, 1, 0)
             if not (dealt.deal.end if dealt else done) and not index and not loop.ended:
                 loop.fail(
                     UsageError(
@@ -232,7 +232,7 @@ class Passes:
         averages = ", ".join(each.kind for each in loop.averages.all if loop.pace)
         parts = [
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
-            + (f" of {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
+            + (f", and worker {loop.sharing.worker} has {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
             _batches(shard) if shard else "each draws its own batches",
             "" if not loop.pace or loop.sites else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",

@@ -27,11 +27,13 @@ class Status:
         self.epoch: float | None = None  # the completed epochs, such as 1.5
         self.epochs: int | None = None
         self.steps: int | None = None  # the steps of the whole training
+        self.last_step: int | None = None  # after a `break`, when the position is at a dealt step that nobody takes
         self.validation_loss: float | None = None  # the loss of a trainer's last evaluation
         self.samples = 0  # in all batches so far, for a script that does not log them
         self._reported: dict[str, int] = {}
 
     def position(self, step: int) -> dict[str, float]:
+        step = self.last_step or step
         done = step / self.steps if self.steps else self.epoch / self.epochs if self.epoch and self.epochs else None
         known = {"step": step, "epoch": self.epoch, "done": done, "validation_loss": self.validation_loss}
         return {name: value for name, value in known.items() if value is not None}

@@ -360,6 +360,16 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
+    void aMemberReadsWhyTheRunHasFailed() throws Exception {
+        String[] words = {"--set", "method.step=1e200", "mine.conf"};
+        assertEndsWith(1, server(words), worker(words));
+        assertThat(log("worker"))
+                .contains("the run has ended with exit code 1: ")
+                .doesNotContain("says why");
+    }
+
+    @Test
     void mistakesEndAllMembersWithTheirReason() throws Exception {
         PythonScripts.assumePython("torch");
         Files.writeString(directory.resolve("train.py"), "import laconic(");

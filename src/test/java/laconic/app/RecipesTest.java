@@ -149,14 +149,14 @@ class RecipesTest {
     @Test
     void aGroupOfProcessesWithTheAutomaticSettings() throws Exception {
         assertThat(printed("ddp.py", "--processes-per-worker 2 --set local.steps=auto"))
-                .contains("2 workers of 2 processes")
+                .contains(" has 2 processes")
                 .containsPattern("accuracy 0\\.9\\d+ after 384 steps");
     }
 
     @Test
     void aShardedGroupWithTheAutomaticSettings() throws Exception {
         assertThat(printed("fsdp.py", "--processes-per-worker 2 --set local.steps=auto"))
-                .contains("2 workers of 2 processes; 64 batches of 24")
+                .contains(" has 2 processes; 64 batches of 24")
                 .containsPattern("accuracy 0\\.9\\d+ after 192 steps");
     }
 }

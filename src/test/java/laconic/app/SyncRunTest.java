@@ -354,6 +354,7 @@ class SyncRunTest {
         assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(code);
         assertThat(summary().get("outcome").asText()).isEqualTo("failed");
         assertThat(summary().get("stop_reason").asText()).contains(reason);
+        assertThat(ran.out()).contains("its model is saved", "model: " + run.resolve("model.safetensors"));
         assertThat(summary().get("script_exit_code").asInt()).isEqualTo(code);
     }
 

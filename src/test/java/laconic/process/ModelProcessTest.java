@@ -134,7 +134,7 @@ class ModelProcessTest {
             value = {
                 "11 | train.py: ValueError: no such row (train.py, line 21)",
                 "12 | train.py: gradient must return arrays of the shapes of x, {'x': (4,)}, it returned {'x': (3,)}",
-                "14 | train.py was killed by signal 9 (was there enough memory?), 4 times in a row when asked for the"
+                "14 | train.py was killed by signal 9 (too little memory, a kill, or an injected crash), 4 times in a row when asked for the"
                         + " gradient of worker 1 in round 7",
             })
     void aRequestFailsInOneSentenceAndTheNextIsAnswered(int misfortune, String sentence) throws IOException {
@@ -187,7 +187,7 @@ class ModelProcessTest {
         try (ModelProcess process = start(killed.replace("COUNT", "9") + PythonScripts.SERVING, ModelProcess.TIMEOUT)) {
             assertThat(sentence(process.begun()))
                     .isEqualTo(
-                            "train.py was killed by signal 9 (was there enough memory?) before it called laconic.sync,"
+                            "train.py was killed by signal 9 (too little memory, a kill, or an injected crash) before it called laconic.sync,"
                                     + " laconic.steps or laconic.serve");
         }
         assertThat(directory.resolve("started")).hasSize(4);

@@ -413,9 +413,8 @@ public final class ClusterProgram implements Program.Assembler {
         contract.put("version", COMPUTES_AS);
         contract.put("experiment", Experiment.hash(text));
         contract.put("dimension", Integer.toString(trial.dimension()));
-        contract.put(
-                "step",
-                trial.step().isPresent() ? Double.toHexString(trial.step().getAsDouble()) : "none");
+        var step = trial.step();
+        contract.put("step", step.isPresent() ? Double.toHexString(step.getAsDouble()) : "none");
         contract.put("data", trial.dataDigest());
         if (!trial.methodCode().isEmpty()) {
             contract.put("the method's code", trial.methodCode());

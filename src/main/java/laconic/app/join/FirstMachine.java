@@ -51,7 +51,6 @@ final class FirstMachine {
     private final MemberRange members;
     private final JoinMembers settings;
     private final ClusterProgram workers;
-    private final TrainingCheck check;
     private final FirstSite site;
     private final Consumer<String> notices;
     /** Null if this machine trains. */
@@ -76,10 +75,6 @@ final class FirstMachine {
         this.site = site;
         asked = command.asked();
         members = asked.members();
-        check = workers.survey();
-        if (site != null) {
-            check.onToken();
-        }
         notices = ProgressLine.notices(false, command.err());
         remote = command.trains() ? null : new RemoteScripts(notices);
     }
@@ -119,6 +114,7 @@ final class FirstMachine {
         Runtime.getRuntime().addShutdownHook(interruption);
         ClusterMember own = null;
         int code = ExitCodes.UNFINISHED;
+        String failure = ""; // Only the cluster's reasons, which quote no site's own data.
         try {
             if (remote == null) {
                 MemberConfig beside = settings.workerBesideServer();
@@ -149,7 +145,7 @@ final class FirstMachine {
                     : placed == checked
                             ? complete
                             : complete.thenApplyAsync(
-                                    first -> first.isAutomatic() ? completedWithShares(placed, state) : first,
+                                    first -> first.isAutomatic() ? completed(announcingShares(placed), state) : first,
                                     SCRIPT_THREAD);
             if (placed.needsScript()
                     && placed.localSteps() > 0
@@ -164,18 +160,23 @@ final class FirstMachine {
             if (!state.isResumed()) {
                 measured.join();
             }
-            code = train(ready.join(), checked.script(), state, settings.client(hubs.localClient()));
+            Training training = new Training(ready.join(), state.folder(), ShowOptions.of(command.strict), command)
+                    .asMember(this::checkpointAndExport, checked.script(), workers.survey()::warnings);
+            code = train(training, ready.join(), state, settings.client(hubs.localClient()));
+            failure = training.failure();
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.
                 Exception why = e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e;
                 code = ExitCodes.failed(why, command.err());
+                failure = why instanceof ClusterException ? why.getMessage() : "";
                 awaitLatecomers(hub, listens);
             }
         } finally {
             if (!isStopped) { // Scripts still run only if the run has given up, as below the quorum.
                 workers.checkpoint().join().ifPresent(notices);
             }
-            String how = code == ExitCodes.DONE ? "" : " with exit code " + code + "; the first machine says why";
+            String reason = failure.isEmpty() ? "; the first machine says why" : ": " + failure;
+            String how = code == ExitCodes.DONE ? "" : " with exit code " + code + reason;
             hub.dismissAll(new Control.Dismiss(code, "the run has ended" + how));
             if (own != null) {
                 own.leave();
@@ -245,16 +246,12 @@ final class FirstMachine {
         return shares.equals(SliceShares.ofFirst(checked.workers())) ? checked : asked.sharing(shares, true);
     }
 
-    private Experiment completedWithShares(Experiment placed, JoinState state) {
+    private Experiment announcingShares(Experiment placed) {
         if (site != null) {
-            tellShares(placed);
+            notices.accept("the workers serve the model in the shares "
+                    + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
         }
-        return completed(placed, state);
-    }
-
-    private void tellShares(Experiment placed) {
-        notices.accept("the workers serve the model in the shares "
-                + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
+        return placed;
     }
 
     /** As {@link #completed}, with the script of the member that will host worker 0. */
@@ -264,10 +261,8 @@ final class FirstMachine {
                 .thenApplyAsync(
                         answer -> {
                             Experiment answered = RemoteScripts.answered(placed, answer);
-                            if (answered.slices() > 1 && JoinTraining.leavesSharesOpen(asked.read())) {
-                                tellShares(answered);
-                            }
-                            return answered;
+                            boolean hasChosen = answered.slices() > 1 && JoinTraining.leavesSharesOpen(asked.read());
+                            return hasChosen ? announcingShares(answered) : answered;
                         },
                         SCRIPT_THREAD);
     }
@@ -302,10 +297,8 @@ final class FirstMachine {
         return text;
     }
 
-    private int train(Experiment complete, Path script, JoinState state, ClusterSubmission.Client client)
+    private int train(Training training, Experiment complete, JoinState state, ClusterSubmission.Client client)
             throws Exception {
-        Training training = new Training(complete, state.folder(), ShowOptions.of(command.strict), command)
-                .asMember(this::checkpointAndExport, script, check::warnings);
         String cluster = settings.seed();
         if (state.isResumed()) {
             long session = ClusterRun.of(state.folder()).session();

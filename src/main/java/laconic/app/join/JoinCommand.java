@@ -117,7 +117,6 @@ public final class JoinCommand extends Subcommand {
 
     private TrainingCheck check;
     private JoinMembers settings;
-
     private ClusterProgram workers;
 
     @Override
@@ -206,9 +205,12 @@ public final class JoinCommand extends Subcommand {
                 state.folder().record().markNoTraining();
             }
             Invitation invitation = state.invitation();
-            try (FirstSite first = new FirstSite(invitation, place.invitePort(), check.terms(experiment.overrides()))) {
+            HostPort invited = HostPort.parse(place.invite);
+            int port = place.listen != null ? place.listen : invited.port();
+            try (FirstSite first = new FirstSite(invitation, port, check.terms(experiment.overrides()))) {
                 settings = new JoinMembers(first, metricsAddress);
                 workers.in(first);
+                check.onToken();
                 if (members.max() > 1 || !trains()) {
                     asked().options(List.of()).changeOfChoice().ifPresent(notices);
                     out().println("On each other machine, run:");
@@ -228,8 +230,9 @@ public final class JoinCommand extends Subcommand {
         MemberRange typed = members;
         members = typed == null ? new MemberRange(2, 2) : typed;
         asked().read(); // Bad input is refused before any wait. The number of members may still change it.
-        try (JoinedSite joined =
-                JoinedSite.open(token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices)) {
+        JoinedSite joined =
+                JoinedSite.open(token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices);
+        try {
             TrainingDescription first = TrainingDescription.parse(joined.terms());
             members = first.members();
             if (typed != null && !typed.equals(members)) {
@@ -246,6 +249,11 @@ public final class JoinCommand extends Subcommand {
             JoinedMachine machine = joinedMachine(checked, token.address());
             joined.onCrash(machine::crash);
             return machine.run(token.address(), joined.refusal());
+        } catch (BadInputException e) {
+            joined.reportRefusal(e.getMessage());
+            throw e;
+        } finally {
+            joined.close();
         }
     }
 

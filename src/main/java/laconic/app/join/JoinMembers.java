@@ -1,12 +1,10 @@
 package laconic.app.join;
 
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
@@ -129,16 +127,13 @@ final class JoinMembers {
                 .forOneRun();
     }
 
-    private String metricsLines() {
-        return metricsAddress == null
+    private MemberConfig read(String role, String seed, String more) {
+        String metrics = metricsAddress == null
                 ? ""
                 : "metrics { enabled = on, host = " + ConfigUtil.quoteString(metricsAddress.host()) + ", port = "
                         + metricsAddress.port() + " }\n";
-    }
-
-    private MemberConfig read(String role, String seed, String more) {
         String text = "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options
-                + metricsLines() + more;
+                + metrics + more;
         try {
             return MemberConfig.parse(text, "the environment");
         } catch (BadInputException e) {
@@ -221,19 +216,6 @@ final class JoinMembers {
                 binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + address.getPort()
                         + ", state = " + ConfigUtil.quoteString(isPersistent() ? states.toString() : ""));
         MemberConfig server = site == null ? given : given.in(site);
-        return new MemberConfig(
-                server.role(),
-                server.host(),
-                server.port(),
-                server.seeds(),
-                server.joinTimeout(),
-                server.membersTimeout(),
-                server.metrics(),
-                server.recovery(),
-                null,
-                server.akka()
-                        .withFallback(ConfigFactory.parseMap(
-                                Map.of(AkkaSettings.SHARE_PAGE, false, AkkaSettings.ONE_RUN, true))),
-                site);
+        return server.forOneRun().withAkka(AkkaSettings.SHARE_PAGE, false);
     }
 }

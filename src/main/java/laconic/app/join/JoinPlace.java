@@ -93,11 +93,6 @@ final class JoinPlace {
         }
     }
 
-    /** The port that the first machine opens. */
-    int invitePort() {
-        return listen != null ? listen : HostPort.parse(invite).port();
-    }
-
     /** Null unless this machine joins with a token. */
     Token token() throws ClusterException {
         return invite != null || server != null

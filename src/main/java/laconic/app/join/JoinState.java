@@ -50,7 +50,8 @@ record JoinState(RunFolder folder, boolean isResumed, FileChannel lock) implemen
             }
         }
         Experiment experiment = meant.asked().read();
-        RunFolder folder = choice.newDirectory(experiment.name(), clock);
+        Path out = choice.out();
+        RunFolder folder = out == null ? RunFolder.named(choice.runs(), experiment.name(), clock) : RunFolder.at(out);
         RunFolder.makePrivate(folder.checkpoint());
         JoinState state = locked(folder, choice.continues());
         try {

@@ -31,7 +31,7 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
     }
 
     String commandOfOthers(Token token) {
-        return ("laconic join --token " + token.text() + " " + ofOthers().training(experiment.typed())).strip();
+        return ("laconic join --token " + token.text() + " " + ofOthers().training(experiment.typed(), true)).strip();
     }
 
     /** What the other machines type. A machine checks its command before it connects, so that command must be complete in itself. */
@@ -59,13 +59,18 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
     String training() {
         String file =
                 experiment.named() ? Path.of(experiment.typed()).getFileName().toString() : "";
-        return training(file).replace('\n', ' ');
+        return training(file, false).replace('\n', ' ');
     }
 
-    /** The words of this command that say what to train, with this name for its file. */
-    private String training(String file) {
+    /** The words of this command that say what to train, with this name for its file. A stored command has only {@code --set}. */
+    private String training(String file, boolean isPrinted) {
         List<String> words = new ArrayList<>(allowDifferent ? List.of("--allow-different") : List.of());
         experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
+        int last = words.size() - 1;
+        if (isPrinted && last > 0 && words.get(last).matches("problem\\.processes-per-worker=\\d+")) {
+            words.set(last - 1, "--processes-per-worker");
+            words.set(last, words.get(last).split("=")[1]);
+        }
         if (experiment.named()) {
             words.add(file);
         }
@@ -77,11 +82,6 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
 
     Experiment read() {
         return options(List.of()).readForCluster();
-    }
-
-    /** As {@link ExperimentOptions#ifServed}. */
-    Experiment ifServed() {
-        return options(List.of()).ifServed();
     }
 
     /** @param more overrides that follow the user's */
@@ -116,11 +116,15 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
 
     /** @param inParts whether the slices get parts, unless the user has given their number */
     Experiment sharing(List<Integer> shares, boolean inParts) {
-        boolean isOpen = read().settings().get(ExperimentKeys.SLICE_PARTS) == null;
-        return options(SliceShares.overrides(shares, inParts && isOpen)).readForCluster();
+        List<String> overrides = new ArrayList<>(List.of("local.steps=auto", "slice-shares=" + shares));
+        if (inParts && read().settings().get(ExperimentKeys.SLICE_PARTS) == null) {
+            overrides.add("slice-parts=auto");
+        }
+        return options(overrides).readForCluster();
     }
 
     String commandOfTakeover(String run) {
-        return ("laconic join --invite ADDRESS --continue --from " + run + " " + training(experiment.typed())).strip();
+        return ("laconic join --invite ADDRESS --continue --from " + run + " " + training(experiment.typed(), true))
+                .strip();
     }
 }

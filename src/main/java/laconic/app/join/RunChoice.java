@@ -3,7 +3,6 @@ package laconic.app.join;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -71,10 +70,6 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
                 asked, takeover, null, replaced, continues ? takeover.sentence(asked.members()) : newRun(asked));
     }
 
-    RunFolder newDirectory(String name, Clock clock) {
-        return out == null ? RunFolder.named(runs, name, clock) : RunFolder.at(out);
-    }
-
     /** Whether the run has gone on or ended without this directory. Earlier releases show a takeover only by its members. */
     private static boolean isOutdated(RunRecord directory, RunRecord kept) {
         return kept.hasLeft(directory.first())
@@ -122,8 +117,9 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
             String stored = Experiment.parse(directory.experiment(), RunRecord.FILE, Path.of(""), List.of())
                     .text();
             // In earlier releases, faults turned the automatic settings off.
-            Experiment former =
-                    directory.followsScriptText() || !asked.read().faults().none() ? asked.ifServed() : null;
+            boolean wasFixed =
+                    directory.followsScriptText() || !asked.read().faults().none();
+            Experiment former = wasFixed ? asked.options(List.of()).ifServed() : null;
             return directory.command().members().equals(asked.members().toString())
                     && (stored.equals(portable(asked.read())) || former != null && stored.equals(portable(former)));
         } catch (BadInputException e) {

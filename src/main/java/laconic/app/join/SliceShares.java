@@ -3,7 +3,6 @@ package laconic.app.join;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.stream.IntStream;
 import laconic.cluster.rules.Roster;
 
 /** Chooses which workers serve the model's slices: those that are there at the start. With a token they must have an open port, too. */
@@ -19,9 +18,7 @@ final class SliceShares {
 
     /** The first machine serves the whole model. */
     static List<Integer> ofFirst(int workers) {
-        return IntStream.range(0, workers)
-                .mapToObj(worker -> worker == 0 ? 1 : 0)
-                .toList();
+        return ofPresent(1, workers, workers);
     }
 
     /**
@@ -44,17 +41,8 @@ final class SliceShares {
     /** Equal shares for the workers of the first {@code present} of these members. */
     static List<Integer> ofPresent(int present, int members, int workers) {
         int hosted = Roster.bounds(workers, members)[present];
-        return IntStream.range(0, workers)
-                .mapToObj(worker -> worker < hosted ? 1 : 0)
-                .toList();
-    }
-
-    /** Overrides of the automatic settings. */
-    static List<String> overrides(List<Integer> shares, boolean inParts) {
-        List<String> all = new ArrayList<>(List.of("local.steps=auto", "slice-shares=" + shares));
-        if (inParts) {
-            all.add("slice-parts=auto");
-        }
-        return all;
+        List<Integer> shares = new ArrayList<>(Collections.nCopies(hosted, 1));
+        shares.addAll(Collections.nCopies(workers - hosted, 0));
+        return shares;
     }
 }

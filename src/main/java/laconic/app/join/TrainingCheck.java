@@ -113,12 +113,11 @@ final class TrainingCheck implements Program.Survey {
         TrainingDescription servers =
                 TrainingDescription.parse(StoredText.question(question).training());
         server.complete(servers);
-        Optional<String> answer = difference(servers)
-                .map(difference -> difference
-                        + (allowsDifferent && script != null
-                                ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"
-                                : "; the first machine's experiment and arguments apply"
-                                        + (script == null ? "" : ", to this member's own files")));
+        String consequence = allowsDifferent && script != null
+                ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"
+                : "; the first machine's experiment and arguments apply"
+                        + (script == null ? "" : ", to this member's own files");
+        Optional<String> answer = difference(servers).map(difference -> difference + consequence);
         answer.ifPresent(this::warn);
         return answer.orElse("");
     }

@@ -114,11 +114,10 @@ public final class ProgressLine implements Consumer<Report> {
         loops = loops.after(report);
         if (report instanceof Report.Script) {
             reported = LoopProgress.in(report);
-            reported.lines()
-                    .forEach(each -> stepped.merge(
-                            each.worker(),
-                            each,
-                            (first, next) -> first.get(Field.STEP) == next.get(Field.STEP) ? first : next));
+            for (LoopProgress.Line each : reported.lines()) {
+                stepped.merge(
+                        each.worker(), each, (old, now) -> old.get(Field.STEP) == now.get(Field.STEP) ? old : now);
+            }
         }
         long now = System.nanoTime();
         boolean first = started == 0;
@@ -180,12 +179,8 @@ public final class ProgressLine implements Consumer<Report> {
                     + declined.round() + ": " + declined.detail() + "; log.txt has all such cases");
         }
         String text = loops.lines().isEmpty() ? ofRounds(seconds) : ofLoops(seconds);
-        if (terminal) {
-            out.print(CLEAR + text);
-            line = true;
-        } else {
-            out.println(text);
-        }
+        out.print(terminal ? CLEAR + text : text + System.lineSeparator());
+        line = terminal;
         out.flush();
     }
 
@@ -203,9 +198,11 @@ public final class ProgressLine implements Consumer<Report> {
                 .map(each ->
                         "  worker " + each.worker() + " has taken no step for " + Units.seconds(stillSeconds(each)))
                 .collect(Collectors.joining());
-        List<String> parts = LoopText.position(reported, now, LoopProgress.evaluatedLoss(row));
+        boolean isOfStart = row == null || row.round() == 0;
+        List<String> parts = LoopText.position(reported, now, isOfStart ? Double.NaN : LoopProgress.evaluatedLoss(row));
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
-            return String.join("  ", parts) + "  no step for " + Units.seconds(ofAll) + still;
+            parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : "no step for ");
+            return String.join("  ", parts) + Units.seconds(ofAll) + still;
         }
         if (reported.sum(Field.WINDOW_S) == 0 && reported.max(Field.STEP) > now.max(Field.STEP) && now.isDealt()) {
             return parts.get(0) + "  the exchange waits" + still; // Losses and speeds come with the exchanges.

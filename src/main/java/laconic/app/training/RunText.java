@@ -160,6 +160,9 @@ final class RunText {
             if (recorder.mean() != null && !diverged) {
                 out.println("  " + recorder.mean().sentence());
             }
+            if (recorder.modelRound() > 0) {
+                out.println("  model: " + folder.file("model.safetensors"));
+            }
             if (recorder.best() != null) {
                 Map<String, Object> best = recorder.best();
                 out.println(

@@ -253,6 +253,12 @@ public final class Training {
         return recorder.refusal() != null;
     }
 
+    /** After the run: why it has failed or diverged; else empty. */
+    public String failure() {
+        Report.Finished end = recorder.finished();
+        return end == null || end.outcome() == Report.Outcome.STOPPED ? "" : end.reason();
+    }
+
     private int resumed(Trial trial) throws Exception {
         try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file("experiment.conf")))) {
             // Check before any row is dropped. The run rereads the state, so that no second copy stays in memory.

@@ -309,7 +309,7 @@ public record MemberConfig(
         return withAkka(AkkaSettings.SERVER_NAME, address);
     }
 
-    private MemberConfig withAkka(String key, Object value) {
+    public MemberConfig withAkka(String key, Object value) {
         Config marked = akka.withFallback(ConfigFactory.parseMap(Map.of(key, value)));
         return new MemberConfig(
                 role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, site);

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.rules.Roster;
 import laconic.cluster.site.Connection.Hello;
 import laconic.cluster.site.Connection.Welcome;
 import laconic.coding.Records;
@@ -167,6 +168,14 @@ public final class FirstSite extends Site {
     void onOwnPacket(Packet packet) {
         if (packet.kind() == Packet.Kind.RATE) {
             onReport(packet.from(), packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.NOTICE) {
+            String why = new String(packet.content().toBytes(), StandardCharsets.UTF_8);
+            String line = "%.500s".formatted(why).replaceAll("\\p{Cc}", " ");
+            LOG.warn("{} is refused, and reads: {}", Roster.readable(packet.from() + ":0"), line);
+            Link link = links().get(packet.from());
+            if (link != null) {
+                link.threads().end("the site is refused");
+            }
         }
     }
 

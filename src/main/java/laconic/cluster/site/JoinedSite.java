@@ -35,6 +35,7 @@ public final class JoinedSite extends Site {
     private final Consumer<String> notices;
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final CompletableFuture<Link> firstLink = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
     private volatile MeasuredLinks measured = MeasuredLinks.UNKNOWN;
     private volatile Consumer<Fault> crash = fault -> {};
@@ -147,6 +148,7 @@ public final class JoinedSite extends Site {
         add(link);
         link.filler().assume(measured.uplink());
         link.start(outage());
+        firstLink.complete(link);
         return link.threads().ended().join();
     }
 
@@ -181,6 +183,15 @@ public final class JoinedSite extends Site {
     /** What the first site has said of its run. */
     public String terms() {
         return welcome.join().terms();
+    }
+
+    /** Tells the first site why this one cannot join. That site confirms by ending the link. */
+    public void reportRefusal(String why) {
+        Packet notice = new Packet(Packet.Kind.NOTICE, name(), firstName(), why.getBytes(StandardCharsets.UTF_8));
+        firstLink.thenAccept(link -> link.send(notice, sent -> {}));
+        CompletableFuture<String> ended =
+                firstLink.thenCompose(link -> link.threads().ended());
+        ended.completeOnTimeout("", PEER_RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     /** Completes with a sentence if another run has taken the first machine's place. */

@@ -21,7 +21,7 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         FRAME,
         /** From the first site: a {@link Directory}. */
         DIRECTORY,
-        /** From the first site: a sentence for the user. */
+        /** A sentence for the user. To the first site: why the sender is refused. */
         NOTICE,
         /** From the first site: begin to measure the links. See {@link Filler}. */
         MEASURE,

@@ -266,8 +266,7 @@ public final class LoopHub extends NodeWrapper {
             if (sites.lack() != null) {
                 warn(sites.lack() + ". The model may have forgotten these rows.");
             }
-            boolean isKept =
-                    end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0 && node.keepModel(modelRound, this);
+            boolean isKept = hasFinalModel() && node.keepModel(modelRound, this);
             endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
         } else if (pinnedFile != null) {
             pinnedFile.thenAccept(isWritten -> {
@@ -282,6 +281,10 @@ public final class LoopHub extends NodeWrapper {
         } else {
             endScripts(new LoopRequest.Abort());
         }
+    }
+
+    private boolean hasFinalModel() {
+        return end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0;
     }
 
     /** A worker may have a round that this hub does not know, as with slices. */
@@ -360,7 +363,9 @@ public final class LoopHub extends NodeWrapper {
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
             long present =
                     exits.stream().filter(exit -> exit.getNow(null) != null).count();
-            host().report(failed ? end.failed(errors.get(0)) : withEarlyEnds(present));
+            String saved =
+                    hasFinalModel() ? "the training is over and its model is saved, but a script failed on " : "";
+            host().report(failed ? end.failed(saved + errors.get(0)) : withEarlyEnds(present));
         });
     }
 

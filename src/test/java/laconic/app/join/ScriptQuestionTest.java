@@ -85,7 +85,8 @@ class ScriptQuestionTest {
     void aRunThatAnEarlierReleaseHasAveragedIsContinuedButNotOneOfAnotherCommand() throws IOException {
         ExperimentOptions options = options("from laconic import sync\n");
         JoinTraining asked = new JoinTraining(options, List.of(), false, MEMBERS);
-        String stored = "# laconic join --members 4\n" + RunChoice.portable(asked.ifServed());
+        String stored = "# laconic join --members 4\n"
+                + RunChoice.portable(asked.options(List.of()).ifServed());
 
         Files.writeString(directory.resolve("join"), stored);
         assertThat(RunChoice.isOf(new RunRecord(directory), asked)).isTrue();

@@ -48,8 +48,9 @@ class SharedSettingsTest {
     void theOthersTypeOnlyWhatDoesNotTravel() throws IOException {
         JoinTraining first = typed("local.steps=8", "problem.processes-per-worker=2", "faults={ loss = 0.1 }");
         assertThat(first.commandOfOthers(Invitation.create().token("127.0.0.1:1")))
-                .containsOnlyOnce(" --set ")
-                .contains("--set problem.processes-per-worker=2");
+                .doesNotContain("--set")
+                .contains(" --processes-per-worker 2 ");
+        assertThat(first.training()).as("the stored form").contains("--set problem.processes-per-worker=2");
     }
 
     @Test

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
+import laconic.node.Row;
 import laconic.node.Stop;
 import org.junit.jupiter.api.Test;
 
@@ -68,5 +70,23 @@ class ProgressLineTest {
         progress.accept(new Report.Script(1, 0, LoopProgress.parse("10,0,40,,,,0.5,,,0.25,1,0,0,0,0,,,1\n")));
 
         assertThat(progress.ofLoops(0)).isEqualTo("step 40  the exchange waits");
+    }
+
+    @Test
+    void theLastTurnIsNoStandstill() {
+        after(10, 1000, 5, 0.05);
+        assertThat(after(35, 1000, 0, 0.05)).isEqualTo("step 1000  last exchange or evaluation for 25 s");
+    }
+
+    @Test
+    void theUntrainedModelsLossDoesNotStandBesideALaterStep() {
+        progress.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0).set(Column.LOSS, 2.3)));
+        assertThat(after(5, 100, 5, 0.05)).doesNotContain("eval");
+    }
+
+    @Test
+    void littleTrafficIsNotShownAsNone() {
+        progress.accept(new Report.Script(1, 0, LoopProgress.parse("5,0,20,,,,0.5,,,0.25,1,0,0,0,5,0.0031,,1\n")));
+        assertThat(progress.ofLoops(0)).contains(" 0.003 Mbit/s");
     }
 }

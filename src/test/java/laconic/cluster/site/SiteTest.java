@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -354,5 +357,19 @@ class SiteTest {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(3))
                 .hasMessageStartingWith("no run has answered at " + relay.address());
+    }
+
+    @Test
+    void theFirstSiteSaysWhyAnotherIsRefused() throws Exception {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        ((Logger) Site.LOG).addAppender(log);
+        opened(() -> ((Logger) Site.LOG).detachAppender(log));
+
+        join(token(), null).reportRefusal("the script\ndiffers");
+
+        assertThat(List.copyOf(log.list))
+                .map(ILoggingEvent::getFormattedMessage)
+                .contains("the machine at 127.0.0.1 is refused, and reads: the script differs");
     }
 }
