@@ -88,7 +88,7 @@ record Npz(Path file, List<Npy> all, List<String> parts) {
             double[] numbers = y.hasWords()
                     ? Arrays.stream(texts).mapToDouble(Double::parseDouble).toArray()
                     : classes(y);
-            return new SampleFile(new Samples(rows, numbers), format, where, List.of(), List.of(), 0);
+            return new SampleFile(new Samples(rows, numbers), format, where, List.of(), 0);
         }
         if (!y.hasWords()) {
             throw new DataException(file + ": array " + y.name() + " has numbers; the labels of the training data are "
@@ -106,7 +106,7 @@ record Npz(Path file, List<Npy> all, List<String> parts) {
                                 : "the labels of the training data are " + String.join(", ", distinct)));
             }
         }
-        return new SampleFile(new Samples(rows, labels), format, where, distinct, List.of(), 0);
+        return new SampleFile(new Samples(rows, labels), format, where, distinct, 0);
     }
 
     /** The numbers of one column; of several, which are 0 but for a 1 at each sample's class, the numbers of the classes. */

@@ -49,14 +49,8 @@ public record SampleFile(
     private static final int MAGIC = 2000;
 
     /** Samples of another format than a table. */
-    public SampleFile(
-            Samples samples, String format, String labels, List<String> words, List<String> features, int firstIndex) {
-        this(samples, format, labels, words, features, firstIndex, Map.of(), null);
-    }
-
-    /** Samples of a format without names. */
-    SampleFile(Samples samples, String format, int firstIndex) {
-        this(samples, format, "", List.of(), List.of(), firstIndex);
+    public SampleFile(Samples samples, String format, String labels, List<String> words, int firstIndex) {
+        this(samples, format, labels, words, List.of(), firstIndex, Map.of(), null);
     }
 
     /**
@@ -93,7 +87,7 @@ public record SampleFile(
         if (head.startsWith("\0\0")) {
             refuseTable(file, reading);
             refuse(file, label, "IDX files have their labels in a file beside them");
-            return new SampleFile(Idx.read(file), "IDX", 0);
+            return new SampleFile(Idx.read(file), "IDX", "", List.of(), 0);
         }
         String foreign = UnsupportedFormats.name(head);
         if (foreign != null) {
@@ -133,7 +127,8 @@ public record SampleFile(
                 ? LibSvmParser.parse(file, count(file, reading.features()), LibSvmParser.ANY)
                 : LibSvmParser.parse(file, first.samples.rows().dimension(), first.firstIndex);
         Samples samples = parser.finish();
-        return new SampleFile(samples, "LIBSVM, indices from " + parser.firstIndex(), parser.firstIndex());
+        return new SampleFile(
+                samples, "LIBSVM, indices from " + parser.firstIndex(), "", List.of(), parser.firstIndex());
     }
 
     /** Parses the option for the number of features; 0 for as many as the file has. */

@@ -9,9 +9,4 @@ import laconic.loop.choice.RoundSettings;
  * @param automatic chooses the compressors; null if the experiment gives them
  * @param hasOwnData whether the loop has {@code data="own"}
  */
-public record ScriptKind(boolean loop, RoundSettings automatic, boolean hasOwnData) {
-
-    public ScriptKind(boolean loop, RoundSettings automatic) {
-        this(loop, automatic, false);
-    }
-}
+public record ScriptKind(boolean loop, RoundSettings automatic, boolean hasOwnData) {}

@@ -6,9 +6,4 @@ package laconic.node;
  * @param step the trainer's finished steps
  * @param accuracy as the trainer reports it; NaN for none
  */
-public record Validation(long step, double loss, double accuracy) implements RunEvent {
-
-    public Validation(long step, double loss) {
-        this(step, loss, Double.NaN);
-    }
-}
+public record Validation(long step, double loss, double accuracy) implements RunEvent {}

@@ -49,10 +49,6 @@ public sealed interface ScriptRequest {
     /** The displacement x − x′, where {@code count} steps of the script's own optimizer lead from x to x′. */
     record Steps(int worker, long round, int count, Map<String, Object> extraFields) implements ScriptRequest {
 
-        public Steps(int worker, long round, int count) {
-            this(worker, round, count, Map.of());
-        }
-
         @Override
         public Map<String, Object> fields() {
             Map<String, Object> fields = new HashMap<>(extraFields);

@@ -1,6 +1,7 @@
 package laconic.process;
 
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
@@ -40,7 +41,7 @@ public final class ServedModel extends WorkerModel<ServedModel.Result> {
         state.committed(result.state);
         ScriptRequest request = localSteps == 0
                 ? new ScriptRequest.Gradient(worker, round)
-                : new ScriptRequest.Steps(worker, round, localSteps);
+                : new ScriptRequest.Steps(worker, round, localSteps, Map.of());
         return new Answer<>(request, x, result, processes.ask(worker, request, x, result.state, result.gradient));
     }
 

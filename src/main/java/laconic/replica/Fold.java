@@ -72,10 +72,6 @@ public interface Fold {
      */
     record Rounded(Add add, boolean isPacked) implements Fold {
 
-        public Rounded(Add add) {
-            this(add, false);
-        }
-
         @Override
         public void move(double[] state, Payload payload, long version) {
             add.move(state, payload, version);

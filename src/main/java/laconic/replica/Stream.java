@@ -92,12 +92,11 @@ public record Stream(
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true, range);
     }
 
-    /** The same stream, whose state is rounded to float32 after each increment. Its fold must be a {@link Fold.Add}. */
-    public Stream inFloat32() {
-        return inFloat32(false);
-    }
-
-    /** @param mayPack whether all readers use {@link Reader#state}, so that the state can be stored in float32 */
+    /**
+     * The same stream, whose state is rounded to float32 after each increment. Its fold must be a {@link Fold.Add}.
+     *
+     * @param mayPack whether all readers use {@link Reader#state}, so that the state can be stored in float32
+     */
     public Stream inFloat32(boolean mayPack) {
         Fold rounded = new Fold.Rounded((Fold.Add) fold, mayPack && origin.isZero() && !retainsBefore);
         return new Stream(name, way, copies, mode, origin, width, rounded, compressor, purpose, retainsBefore, range);

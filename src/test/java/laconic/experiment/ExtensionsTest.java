@@ -156,7 +156,7 @@ class ExtensionsTest {
                 1,
                 false,
                 null,
-                new ScriptKind(false, null));
+                new ScriptKind(false, null, false));
 
         assertThatThrownBy(() -> mine.builder().maker().apply(recipe))
                 .isInstanceOf(BadInputException.class)

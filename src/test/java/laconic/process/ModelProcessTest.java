@@ -209,7 +209,8 @@ class ModelProcessTest {
                             .join())
                     .isEmpty();
             assertThat(file).exists();
-            assertThat(sentence(process.ask(new ScriptRequest.Steps(1, 7, 3), Parameters.of(x), NONE, new float[4])))
+            assertThat(sentence(process.ask(
+                            new ScriptRequest.Steps(1, 7, 3, Map.of()), Parameters.of(x), NONE, new float[4])))
                     .isEqualTo("train.py: NotImplementedError: the reply to begin says so");
         }
     }

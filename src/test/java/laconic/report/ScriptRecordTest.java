@@ -67,7 +67,7 @@ class ScriptRecordTest {
     }
 
     private static Report validated(int worker, long step, double loss) {
-        return new Report.Script(worker, 0, new Validation(step, loss));
+        return new Report.Script(worker, 0, new Validation(step, loss, Double.NaN));
     }
 
     @Test

@@ -155,7 +155,7 @@ public final class ExperimentOptions {
     /** What replaces {@link #readForCluster} if the script turns out to have no training loop; null if nothing does. */
     public Experiment ifServed() {
         try {
-            return leavesSettingsOpen() && readForCluster().isAutomatic() ? checkedForCluster(read()) : null;
+            return leavesSettingsOpen() && readForCluster().isAutomatic() ? readForActors() : null;
         } catch (BadInputException e) { // An override needs the automatic settings, and so a training loop.
             return null;
         }
@@ -246,15 +246,12 @@ public final class ExperimentOptions {
      */
     public Experiment readForCluster() {
         try {
-            return checkedForCluster(read(leavesSettingsOpen()));
+            Experiment experiment = read(leavesSettingsOpen());
+            experiment.checkActors();
+            return experiment;
         } catch (BadInputException e) { // What only the automatic settings refuse may suit a served model.
-            return checkedForCluster(read());
+            return readForActors();
         }
-    }
-
-    private static Experiment checkedForCluster(Experiment experiment) {
-        experiment.checkActors();
-        return experiment;
     }
 
     /** For a cluster without a token, whose server cannot crash a member. */

@@ -344,7 +344,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
 
     @Override
     public void release(ActorRef<Commands.Member> member) {
-        member.tell(new Control.End(run.session()));
+        member.tell(new Control.End(run.session(), false));
     }
 
     @Override

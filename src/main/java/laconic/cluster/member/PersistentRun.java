@@ -96,13 +96,9 @@ final class PersistentRun implements NodeActor.StateStore {
     /**
      * Opens a run that this server or an earlier one stored.
      *
+     * @param isLonger whether a run that has ended goes on from its last checkpoint
      * @throws IOException if the run is missing or unreadable; the message is one sentence
      */
-    static PersistentRun open(long session, Path states) throws IOException {
-        return open(session, states, false);
-    }
-
-    /** @param isLonger whether a run that has ended goes on from its last checkpoint */
     static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
         RunLog log = RunLog.open(states, session, isLonger);
         PersistentRun run = new PersistentRun(log.head(), log);

@@ -82,7 +82,8 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
         super(context);
         this.host = host;
         storedRuns(host.states())
-                .forEach((session, since) -> enqueue(session, since, () -> PersistentRun.open(session, host.states())));
+                .forEach((session, since) ->
+                        enqueue(session, since, () -> PersistentRun.open(session, host.states(), false)));
         next();
     }
 

@@ -221,12 +221,7 @@ public sealed interface Control {
     record Released(ActorRef<Commands.Member> member, long process) implements Control, Commands.Deployment {}
 
     /** Server to member: stop this run's nodes. {@code over} is true if the run has ended, so that their checkpoints are not needed. */
-    record End(long session, boolean over) implements Control, Commands.Member {
-
-        public End(long session) {
-            this(session, false);
-        }
-    }
+    record End(long session, boolean over) implements Control, Commands.Member {}
 
     /** Server to member: this single-run cluster ends. Only members of {@code laconic join} obey, and show the reason to their user. */
     record Dismiss(int exitCode, String reason) implements Control, Commands.Member {}

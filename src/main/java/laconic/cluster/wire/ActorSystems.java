@@ -24,12 +24,11 @@ public final class ActorSystems {
 
     private ActorSystems() {}
 
-    /** Creates an actor system with remoting. A failure's message is one sentence for the user. */
-    public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings) throws ClusterException {
-        return create(guardian, settings, null);
-    }
-
-    /** @param site carries the system's messages; null for TCP. The guardian must be the first to send any */
+    /**
+     * Creates an actor system with remoting. A failure's message is one sentence for the user.
+     *
+     * @param site carries the system's messages; null for TCP. The guardian must be the first to send any
+     */
     public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings, Site site)
             throws ClusterException {
         if (settings.getBoolean("akka.actor.allow-java-serialization")) {

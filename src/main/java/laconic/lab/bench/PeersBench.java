@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -93,7 +94,7 @@ public final class PeersBench {
         for (int turn = 0; turn < TURNS; turn++) {
             gloo = gloo.best(gloo(script, each, d));
             for (LargeBench.Case method : LargeBench.CASES) {
-                Stopwatch watch = new Stopwatch(each.rounds);
+                Stopwatch watch = new Stopwatch(each.rounds, () -> Duration.ZERO, () -> {});
                 cluster.run(LargeBench.trial(method, each.problem, each.rounds), watch);
                 walls.merge(method.name(), watch.wall(), Math::min);
             }

@@ -19,11 +19,6 @@ final class Stopwatch implements Consumer<Report> {
     private Reading first;
     private Reading last;
 
-    /** A stopwatch for wall-clock time only. */
-    Stopwatch(int rounds) {
-        this(rounds, () -> Duration.ZERO, () -> {});
-    }
-
     /** @param mark runs when the timed rounds begin, and when they end */
     Stopwatch(int rounds, Supplier<Duration> processor, Runnable mark) {
         this.rounds = rounds;

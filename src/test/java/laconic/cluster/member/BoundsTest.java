@@ -132,7 +132,7 @@ class BoundsTest {
         assertThat(deployment.expectMessageClass(Control.Declined.class).reason())
                 .isEqualTo("it hosts nodes of 8 runs already");
         assertThat(reached("sessions")).isEqualTo(1);
-        member.tell(new Control.End(3));
+        member.tell(new Control.End(3, false));
         member.tell(host(8, deployment));
         deployment.expectMessageClass(Control.Hosted.class);
     }

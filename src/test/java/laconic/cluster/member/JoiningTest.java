@@ -150,7 +150,8 @@ class JoiningTest {
                         "server",
                         "127.0.0.1",
                         port,
-                        List.of(seed)));
+                        List.of(seed)),
+                null);
         CompletableFuture<ClusterMember> first = starting(seed);
         assertThat(removed).succeedsWithin(TIMEOUT);
         CompletableFuture<ClusterMember> second = starting(seed);
@@ -176,7 +177,8 @@ class JoiningTest {
         String seed = "127.0.0.1:" + port;
         ActorSystem<Void> server = ActorSystems.create(
                 Behaviors.empty(),
-                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)));
+                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)),
+                null);
         try {
             Cluster cluster = Cluster.get(Adapter.toClassic(server));
             ClusterMember worker = start(MemberConfig.Role.WORKER, "127.0.0.1", 0, seed, ConfigFactory.empty());
@@ -198,7 +200,8 @@ class JoiningTest {
         String seed = "127.0.0.1:" + port;
         ActorSystem<Void> server = ActorSystems.create(
                 Behaviors.empty(),
-                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)));
+                AkkaSettings.member(Members.LONG_FAILURE_TIMEOUT, "server", "127.0.0.1", port, List.of(seed)),
+                null);
         Cluster cluster = Cluster.get(Adapter.toClassic(server));
         ClusterMember worker = start(MemberConfig.Role.WORKER, "127.0.0.1", 0, seed, ConfigFactory.empty());
         try {

@@ -70,7 +70,7 @@ class PersistentRunTest {
         first.report(model(12)); // of a round that is lost with the server
         first.close(PersistentRun.Retention.STATE);
 
-        PersistentRun second = made(PersistentRun.open(SESSION, states));
+        PersistentRun second = made(PersistentRun.open(SESSION, states, false));
 
         assertThat(models(second, -1)).containsExactly(model(2), model(4), model(8), model(9));
         assertThat(models(second, 4)).containsExactly(model(8), model(9));

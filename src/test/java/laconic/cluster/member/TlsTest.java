@@ -259,7 +259,7 @@ class TlsTest {
     private static ActorSystem<Void> dialling(String seed) throws ClusterException {
         Config settings = AkkaSettings.tls(other).withFallback(Members.LONG_FAILURE_TIMEOUT);
         return ActorSystems.create(
-                Behaviors.empty(), AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of(seed)));
+                Behaviors.empty(), AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of(seed)), null);
     }
 
     @Test
@@ -370,14 +370,14 @@ class TlsTest {
     void beyondTheLoopbackThereIsTlsOrAWordThatThereIsNone() throws Exception {
         Config anywhere = ConfigFactory.parseString("akka.remote.artery.bind.hostname = 0.0.0.0");
         Config unsaid = AkkaSettings.member(anywhere, "worker", "127.0.0.1", 0, List.of());
-        assertThatThrownBy(() -> ActorSystems.create(Behaviors.empty(), unsaid))
+        assertThatThrownBy(() -> ActorSystems.create(Behaviors.empty(), unsaid, null))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageStartingWith("host = 0.0.0.0 is not the loopback and there is no tls.directory")
                 .extracting(e -> ((ClusterException) e).exitCode())
                 .isEqualTo(ClusterException.BAD_INPUT);
         Config configured = AkkaSettings.plaintext().withFallback(anywhere);
         ActorSystem<Void> system = ActorSystems.create(
-                Behaviors.empty(), AkkaSettings.member(configured, "worker", "127.0.0.1", 0, List.of()));
+                Behaviors.empty(), AkkaSettings.member(configured, "worker", "127.0.0.1", 0, List.of()), null);
         system.terminate();
         assertThat(system.getWhenTerminated()).succeedsWithin(TIMEOUT);
     }

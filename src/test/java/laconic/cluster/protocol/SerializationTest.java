@@ -249,7 +249,8 @@ class SerializationTest {
                         akka.actor.typed.javadsl.Behaviors.empty(),
                         ConfigFactory.parseString("akka.actor.allow-java-serialization = on")
                                 .withFallback(AkkaSettings.member(
-                                        ConfigFactory.empty(), "worker", "127.0.0.1", 0, List.of()))))
+                                        ConfigFactory.empty(), "worker", "127.0.0.1", 0, List.of())),
+                        null))
                 .isInstanceOf(ClusterException.class)
                 .hasMessageContaining("stays off");
     }

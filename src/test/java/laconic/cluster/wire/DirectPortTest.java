@@ -47,7 +47,7 @@ class DirectPortTest {
 
     private ActorSystem<Void> system(Config settings) throws ClusterException {
         ActorSystem<Void> system = ActorSystems.create(
-                Behaviors.empty(), AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of()));
+                Behaviors.empty(), AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of()), null);
         systems.add(system);
         return system;
     }
@@ -66,7 +66,8 @@ class DirectPortTest {
                     name.complete(ActorRefResolver.get(context.getSystem()).toSerializationFormat(actor));
                     return Behaviors.empty();
                 }),
-                AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of()));
+                AkkaSettings.member(settings, "worker", "127.0.0.1", 0, List.of()),
+                null);
         systems.add(system);
         receiver = ActorRefResolver.get(sender).resolveActorRef(name.get());
         return DirectPort.of(system);
