@@ -184,7 +184,7 @@ final class SweepCommand extends Subcommand {
         if (resumed == null) {
             request.write(folder.path());
         }
-        sweep = new Sweep(folder.path(), this::read, this::ended);
+        sweep = new Sweep(folder.path(), point -> read(point.values(), "name=" + point.label()), this::ended);
         progress(extent(points.size(), first));
         Thread interruption = new Thread(this::interrupted, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
@@ -225,10 +225,6 @@ final class SweepCommand extends Subcommand {
         }
         experiment.chooseRuleByPace(Stream.concat(over.stream(), tune.stream()).toList());
         return new SweepFile(experiment.file(), experiment.overrides(), over, tune, criterionText, seeds, "", Map.of());
-    }
-
-    private Experiment read(Sweep.Point point) {
-        return read(point.values(), "name=" + point.label());
     }
 
     private Experiment read(Map<String, String> values, String... more) {

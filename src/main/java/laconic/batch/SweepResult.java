@@ -78,16 +78,12 @@ public final class SweepResult {
         return found.stream().flatMap(each -> each.tuning.tried().stream()).toList();
     }
 
-    private boolean hasValues(RankingMetric what) {
-        return all().stream().anyMatch(each -> !Double.isNaN(each.of(what)));
-    }
-
     /** The table's columns. Some appear only if the runs have values for them. */
     private List<RankingMetric> columns() {
         return Stream.concat(RankingMetric.USUAL.stream(), Stream.of(by))
                 .distinct()
                 .filter(what -> what.equals(RankingMetric.ACCURACY) || what.equals(RankingMetric.GAP)
-                        ? hasValues(what)
+                        ? all().stream().anyMatch(each -> !Double.isNaN(each.of(what)))
                         : what.equals(by)
                                 || !what.equals(RankingMetric.CONSENSUS) && !what.equals(RankingMetric.SECONDS)
                                 || all().stream().anyMatch(each -> each.of(what) > 0))

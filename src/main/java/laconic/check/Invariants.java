@@ -78,7 +78,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
                 ? null
                 : new SliceShadows(trial.sliceSetup(), violations::add, () -> closed = now);
         copies = new ReplicaCheck(trial, nodes, what -> violations.add("after round " + round + ", " + what));
-        gossip = !served && copies.exist() ? new PeerShadow(trial, violations::add) : null;
+        gossip = !served && copies.exist ? new PeerShadow(trial, violations::add) : null;
     }
 
     @Override
@@ -294,7 +294,7 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
             all.add("the run did not end");
         } else if (finished.outcome() == Report.Outcome.FAILED) {
             all.add("the run failed: " + finished.reason());
-        } else if (copies.compared() == 0 && lost == 0 && copies.exist()) {
+        } else if (copies.compared() == 0 && lost == 0 && copies.exist) {
             all.add("no two copies ever had equal versions");
         }
         return all;

@@ -126,8 +126,8 @@ public final class PlainServer {
             workers[step.worker].count();
         }
         Arrays.stream(responders).forEach(lost::clear);
-        int[] members = IntStream.range(0, plan.n()).filter(this::takesPart).toArray();
-        if (members.length == 0) {
+        int[] members = IntStream.range(0, plan.n()).filter(i -> !lost.get(i)).toArray();
+        if (members.length == 0 || plan.lost() == Plan.Lost.STAND_IN) {
             members = IntStream.range(0, plan.n()).toArray();
         }
         double[] inverse = new double[responders.length];
@@ -145,10 +145,6 @@ public final class PlainServer {
         }
         half.close(round, new Responders(responders, weights, inverse, members));
         asked = responders;
-    }
-
-    private boolean takesPart(int worker) {
-        return plan.lost() == Plan.Lost.STAND_IN || !lost.get(worker);
     }
 
     /** A worker's response rate: (k + 1) / (m + 1) for k answers in the last m ≤ 64 rounds that asked it while it was not lost. */

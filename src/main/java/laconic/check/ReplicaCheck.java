@@ -28,7 +28,8 @@ final class ReplicaCheck {
     private final Node[] nodes;
     private final Consumer<String> wrong;
     private final int streams;
-    private final boolean exist;
+    /** Whether nodes hold copies at all, and not one sum of them. */
+    final boolean exist;
     /** For each asynchronous peer, the digests of the vectors that it has sent, by version. */
     private final List<TreeMap<Long, Set<Long>>> shown = new ArrayList<>();
 
@@ -48,11 +49,6 @@ final class ReplicaCheck {
         for (int i = 0; i < trial.n(); i++) {
             shown.add(new TreeMap<>());
         }
-    }
-
-    /** Whether nodes hold copies at all, and not one sum of them. */
-    boolean exist() {
-        return exist;
     }
 
     /** How many times two copies of one version have been compared. */

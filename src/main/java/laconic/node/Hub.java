@@ -206,7 +206,7 @@ public final class Hub {
      */
     public boolean onAnswer(int node, Message answer, BitSet available, Outbox out) {
         if (answer instanceof Message.EvaluationFailure failure && isOpen(failure.round())) {
-            long round = evaluation.counts().round();
+            long round = evaluation.counts.round();
             out.report(new Report.Incident(Report.Incident.Kind.DECLINED, node, round, failure.why()));
             if (!evaluation.refused(node, available, out)) {
                 String why = endReason == null ? failure.why() : endReason;
@@ -220,7 +220,7 @@ public final class Hub {
                 boolean common = isFinal
                         || !model.isHeldBy(node)
                         || IntStream.range(0, plan.n()).allMatch(model::isHeldBy);
-                fetched = common ? evaluation.counts().round() : fetched;
+                fetched = common ? evaluation.counts.round() : fetched;
                 return complete(evaluation.result(), file, out);
             }
         }
@@ -232,7 +232,7 @@ public final class Hub {
     }
 
     private boolean onResult(int node, Message.EvaluationResult result, Outbox out) {
-        Row row = row(result.at(), evaluation.counts());
+        Row row = row(result.at(), evaluation.counts);
         boolean met = seemsMet(result.at(), row, out);
         if (result.round() < 0 && met) {
             evaluation = null;
@@ -257,7 +257,7 @@ public final class Hub {
 
     /** Reports an evaluation. A round that is evaluated again, for its file alone, gets no second row. */
     private boolean complete(Message.EvaluationResult result, Chunks file, Outbox out) {
-        Row row = evaluation.counts();
+        Row row = evaluation.counts;
         evaluation = null;
         if (schedule.remote().files() == RemoteEvaluation.Files.KEPT && row.count(Column.WIRE_BYTES) >= 0) {
             row.add(Column.WIRE_BYTES, out.wireBytes() - wireBytes); // This counts the model file, too.

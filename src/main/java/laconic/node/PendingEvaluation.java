@@ -16,7 +16,7 @@ final class PendingEvaluation {
     private static final float[] HELD = {};
 
     private final long number;
-    private final Row counts;
+    final Row counts;
     private final HubModel model;
     private final long timeoutNanos;
     private final BitSet refused = new BitSet();
@@ -58,10 +58,6 @@ final class PendingEvaluation {
                     : new Message.EvaluationRequest(number, ranges.floats(0, ranges.length()));
         }
         return withModel;
-    }
-
-    Row counts() {
-        return counts;
     }
 
     boolean matches(long round) {

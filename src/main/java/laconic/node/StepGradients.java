@@ -6,9 +6,7 @@ import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
-import laconic.compress.Payload;
 import laconic.math.Ranges;
-import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.Oracle;
 
@@ -30,7 +28,9 @@ public final class StepGradients {
 
     private static final long NONE = Long.MIN_VALUE;
 
-    private final Gradients source;
+    /** For all but the requests and the end of a step, which go through this class. */
+    public final Gradients source;
+
     private final ProgressHeartbeat heartbeat;
     private final SavedState initialState;
     private final Oracle oracle = new Oracle() {
@@ -153,14 +153,6 @@ public final class StepGradients {
         waiting = false;
     }
 
-    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
-        source.beforeChange(offset, x, span, counted);
-    }
-
-    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
-        source.beforeAdding(offset, x, increment, rate);
-    }
-
     /** Resets the source to its initial state, as in a new process. */
     public void reset() {
         settle(false);
@@ -171,13 +163,5 @@ public final class StepGradients {
                 throw new IllegalStateException("gradients cannot read what they wrote: " + e.getMessage(), e);
             }
         }
-    }
-
-    public void save(StateWriter out) {
-        source.save(out);
-    }
-
-    public void load(StateReader in) throws DecodeException {
-        source.load(in);
     }
 }

@@ -412,8 +412,8 @@ public final class Recorder implements Consumer<Report> {
         summary.put("step", trial.step());
         summary.put("workers", trial.n());
         summary.put("epochs_per_round", trial.epochsPerRound());
-        summary.put("classes", SummaryJson.labels(trial.classes()));
-        summary.put("features", trial.features());
+        summary.put("classes", SummaryJson.labels(trial.sharedProblem().classes()));
+        summary.put("features", trial.sharedProblem().features());
         if (models.best() != null) {
             summary.put("best_model", models.best());
         }
@@ -429,7 +429,7 @@ public final class Recorder implements Consumer<Report> {
         RunReport.write(
                 RunDirectory.read(directory),
                 RunDirectory.progress(directory),
-                script.validations(),
+                script.validations.all(),
                 directory.resolve("report.html"));
     }
 

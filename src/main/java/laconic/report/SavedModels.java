@@ -66,7 +66,7 @@ final class SavedModels {
     /** Saves the run's last model. */
     void end(Report.Finished end) throws IOException {
         if (!trial.experiment().hasScript()) {
-            ModelFiles.write(directory, end.model(), trial.layers());
+            ModelFiles.write(directory, end.model(), trial.sharedProblem().layers());
         }
     }
 
@@ -79,7 +79,7 @@ final class SavedModels {
                 }
             });
         } else {
-            ModelFiles.writeNpz(file, newest.numbers(), trial.layers());
+            ModelFiles.writeNpz(file, newest.numbers(), trial.sharedProblem().layers());
         }
     }
 

@@ -37,7 +37,7 @@ final class ScriptRecord {
     private final Path directory;
     private final Trial trial;
     private final Set<RunEvent.Trouble> warnings = new LinkedHashSet<>();
-    private final ValidationCsv validations;
+    final ValidationCsv validations;
     private String understood;
     private String pace;
     private String refusal;
@@ -113,10 +113,6 @@ final class ScriptRecord {
 
     private void append(String name, String text) throws IOException {
         Files.writeString(directory.resolve(name), text, StandardOpenOption.CREATE, StandardOpenOption.APPEND);
-    }
-
-    List<Validation> validations() {
-        return validations.all();
     }
 
     /** Null unless the scripts have ended the run. */

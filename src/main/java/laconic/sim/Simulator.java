@@ -140,7 +140,7 @@ public final class Simulator {
         if (crash.backNanos() < Long.MAX_VALUE) {
             at(crash.backNanos(), WORLD, (hub, out) -> {
                 boot(node);
-                reachable.set(node, !parted(node));
+                reachable.set(node, !links.parted(node, now, DETECTION_NANOS));
                 notifyHub();
             });
         }
@@ -191,13 +191,9 @@ public final class Simulator {
 
     private void believe() {
         for (int i = 0; i < n; i++) {
-            reachable.set(i, !parted(i) && (reachable.get(i) || nodes[i] != null));
+            reachable.set(i, !links.parted(i, now, DETECTION_NANOS) && (reachable.get(i) || nodes[i] != null));
         }
         notifyHub();
-    }
-
-    private boolean parted(int i) {
-        return links.parted(i, now, DETECTION_NANOS);
     }
 
     /** Fails a run that makes no progress for this long after the last node has returned. Call before {@link #run}. */

@@ -14,7 +14,7 @@ import laconic.coding.StateWriter;
  * server's restarts.
  *
  * @param secret from which the nodes' keys are derived
- * @param membersMin the number of members with which the run began
+ * @param membersMin the number of members with which the run began; 0 for all free ones
  * @param contract the values that members derived from the experiment and must agree on, by name
  */
 public record RunHead(

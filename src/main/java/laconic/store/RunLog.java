@@ -134,13 +134,13 @@ public final class RunLog implements Closeable {
             directory.deleteTemporary(name);
         }
         RunRecords found = RunRecords.of(directory, RunRecords.LOG);
-        ended = found.logged().values().stream().anyMatch(each -> each.done == END);
+        ended = found.logged.values().stream().anyMatch(each -> each.done == END);
         // Reports without an end are those of a server that has died at this point.
         if ((isLonger || !ended) && found.recovered() == null && Files.exists(directory.file(RunRecords.LAST))) {
             found = RunRecords.of(directory, RunRecords.LAST);
             ended = false;
         }
-        logged.putAll(found.logged());
+        logged.putAll(found.logged);
         reported = logged.isEmpty() ? 0 : logged.lastKey() + 1;
         repaired = found.repaired();
         if (!ended) {

@@ -25,7 +25,9 @@ final class RunRecords {
     private static final int ENTRY = 1;
     private static final int REPORT = 2;
 
-    private final SortedMap<Long, RunLog.LogRecord> logged = new TreeMap<>();
+    /** The reports by number. */
+    final SortedMap<Long, RunLog.LogRecord> logged = new TreeMap<>();
+
     private RunLog.Recovered recovered;
     private long repaired;
 
@@ -83,11 +85,6 @@ final class RunRecords {
     private void takeReport(StateReader in) throws DecodeException {
         logged.put(in.count(), new RunLog.LogRecord(in.number(), in.blob()));
         in.end();
-    }
-
-    /** The reports by number. */
-    SortedMap<Long, RunLog.LogRecord> logged() {
-        return logged;
     }
 
     /** The newest state with the entries after it; null where there is none. */

@@ -13,7 +13,7 @@ abstract class DrawnMixing implements Mixing {
 
     private final int n;
     private final double probability;
-    private final Randomness randomness;
+    final Randomness randomness;
 
     /** @param probability the probability that two neighbours meet at a tick */
     DrawnMixing(int n, double probability, Randomness randomness) {
@@ -31,10 +31,6 @@ abstract class DrawnMixing implements Mixing {
     /** The random choices of a tick. */
     final Draw draw(long tick) {
         return randomness.draw(Purpose.GRAPH, 0, tick);
-    }
-
-    final Randomness randomness() {
-        return randomness;
     }
 
     @Override

@@ -32,6 +32,6 @@ public final class FailingEdges extends DrawnMixing {
 
     @Override
     public FailingEdges among(BitSet nodes) {
-        return new FailingEdges(whole.among(nodes), activation, randomness());
+        return new FailingEdges(whole.among(nodes), activation, randomness);
     }
 }

@@ -69,6 +69,6 @@ public final class RandomMatching extends DrawnMixing {
     public RandomMatching among(BitSet some) {
         BitSet left = (BitSet) nodes.clone();
         left.and(some);
-        return new RandomMatching(n(), left, randomness());
+        return new RandomMatching(n(), left, randomness);
     }
 }

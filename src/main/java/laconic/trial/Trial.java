@@ -34,7 +34,6 @@ import laconic.node.RetryBounds;
 import laconic.node.server.Sampling;
 import laconic.node.slice.SliceSetup;
 import laconic.node.slice.Slices;
-import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.process.MachineResources;
 import laconic.process.ModelProcesses;
@@ -223,21 +222,6 @@ public record Trial(
     /** The number of the model's coordinates, d. */
     public int dimension() {
         return sharedProblem.dimension();
-    }
-
-    /** The named parts of the model in their order, without gaps. */
-    public List<Layer> layers() {
-        return sharedProblem.layers();
-    }
-
-    /** The data's labels of the classes, as {@link Problem#classes} gives them. */
-    public List<String> classes() {
-        return sharedProblem.classes();
-    }
-
-    /** The names of the data's features, as {@link Problem#features} gives them. */
-    public List<String> features() {
-        return sharedProblem.features();
     }
 
     /** Warnings about the data or the file, one sentence each: what makes training slow, or its result meaningless. */

@@ -74,7 +74,7 @@ class DataFilesTest {
     void csvWithAHeader() {
         Trial trial = trial("type = softmax, data = iris.csv", 4, 0.1);
 
-        assertThat(trial.classes()).containsExactly("0", "1", "2");
+        assertThat(trial.sharedProblem().classes()).containsExactly("0", "1", "2");
         assertThat(loss(trial)).isCloseTo(0.5825257282686435, within(1e-12));
     }
 
@@ -86,7 +86,7 @@ class DataFilesTest {
                 2,
                 0.1);
 
-        assertThat(trial.classes()).containsExactly("lily", "rosé", "数");
+        assertThat(trial.sharedProblem().classes()).containsExactly("lily", "rosé", "数");
         assertThat(trial.problem().dimension()).isEqualTo((6 + 1) * 3);
         assertThat(trial.experiment().text()).contains("label = \"words\", features = \"fortran\"");
     }
@@ -180,7 +180,7 @@ class DataFilesTest {
         Files.move(file, here.resolve("pets.csv"));
 
         Experiment member = Experiment.parse(resolved, "here", here, List.of());
-        assertThat(Trial.of(member).classes()).containsExactly("cat", "dog");
+        assertThat(Trial.of(member).sharedProblem().classes()).containsExactly("cat", "dog");
         for (String typed : List.of(text, text.replace(file.toString(), "valid/pets.csv"))) {
             assertThatThrownBy(() -> Trial.of(Experiment.parse(typed, "here", here, List.of())))
                     .hasMessageContaining("pets.csv does not exist");
@@ -195,7 +195,7 @@ class DataFilesTest {
         Trial trial = trial("type = logistic, test = 1, " + data, 1, 0.1);
 
         assertThat(trial.notes().get(0)).endsWith("(labels in column pet: cat counts as -1, dog as +1)");
-        assertThat(trial.classes()).containsExactly("cat", "dog");
+        assertThat(trial.sharedProblem().classes()).containsExactly("cat", "dog");
         assertThat(trial("type = softmax, " + data, 1, 0.1).notes().get(0))
                 .endsWith("(labels in column pet: cat, dog)");
         assertThatThrownBy(() -> trial("type = least-squares, " + data, 1, 0.1))

@@ -112,7 +112,7 @@ class SampleProblemsTest {
         assertThat(rows.get(0).loss()).isCloseTo(Math.log(2), within(1e-15));
         assertThat(rows.get(0).gradNormSq()).isCloseTo(0.75 * 0.75, within(1e-15));
         assertThat(rows.get(rows.size() - 1).get(Column.ACCURACY)).isEqualTo(1);
-        assertThat(trial.classes())
+        assertThat(trial.sharedProblem().classes())
                 .extracting(Double::parseDouble)
                 .containsExactly(Double.parseDouble(smaller), Double.parseDouble(larger));
         assertThat(trial.notes().get(0))

@@ -255,7 +255,7 @@ enum Mutant {
     JOIN_OF_A_PEER_NOT_REPEATED("node/gossip/PeerNode.java", "            onStart(out);\n", ""),
     EPOCH_BEFORE_ALL_PAUSE(
             "node/gossip/CoordinatorNode.java", "live.isEmpty() || !live.equals(paused)", "live.isEmpty()"),
-    FLOW_WITH_THE_CURRENT_OWN_VECTOR("node/gossip/AsynchronousPeerNode.java", "edge.mine(), edge", "own.now(), edge"),
+    FLOW_WITH_THE_CURRENT_OWN_VECTOR("node/gossip/AsynchronousPeerNode.java", "edge.mine, edge", "own.now(), edge"),
     EXCHANGE_TAKEN_FOR_ANOTHER(
             "node/gossip/AsynchronousEdge.java",
             "if (meeting.number() != completed || receivedHalf != null) {",

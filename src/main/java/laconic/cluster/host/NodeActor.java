@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import laconic.cluster.protocol.Commands;
+import laconic.cluster.tls.RateLimiter;
 import laconic.cluster.wire.TransportMessage;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -124,11 +125,13 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             StepTimer timer,
             FaultInjector injector) {}
 
+    private static final int JOINS_MIN = 100;
+
     private final ActorRef<Commands.Node> self = getContext().getSelf();
     private final Hosting hosting;
     private final Node node;
     private final Router router;
-    private final JoinLimiter joins;
+    private final RateLimiter joins;
     private final StepTimer timer;
     private final FaultInjector injector;
     private final List<Runnable> held = new ArrayList<>();
@@ -144,7 +147,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         this.hosting = hosting;
         node = hosting.node();
         router = hosting.router();
-        joins = new JoinLimiter(hosting.hub(), router.meter());
+        joins = new RateLimiter(JOINS_MIN + 2.0 * hosting.hub(), JOINS_MIN + hosting.hub());
         timer = hosting.timer();
         injector = hosting.injector();
         began = System.nanoTime() - hosting.keeper().nanos();
@@ -245,7 +248,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (injector == null || !injector.loses(from, nanos())) {
             node.onMessage(from, message, this);
         } else {
-            router.meter().dropped(Traffic.Loss.INJECTED);
+            router.meter.dropped(Traffic.Loss.INJECTED);
         }
     }
 
@@ -258,20 +261,29 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             FrameCodec.Envelope envelope = router.receive(message);
             if (envelope != null && envelope.message() == null) {
                 report(envelope.report());
-            } else if (envelope != null && joins.admits(envelope.message())) {
+            } else if (envelope != null && admits(envelope.message())) {
                 deliver(envelope.from(), envelope.message());
             }
         } catch (DecodeException e) {
-            router.meter().dropped(Traffic.Loss.UNDECODABLE);
+            router.meter.dropped(Traffic.Loss.UNDECODABLE);
             report(new Report.Incident(Report.Incident.Kind.UNDECODABLE, hosting.number(), -1, e.getMessage()));
         }
+    }
+
+    /** Limits the rate of joins, and counts refused ones. Each node may join twice at once, and then once a second. */
+    private boolean admits(Message message) {
+        boolean admitted = !(message instanceof Message.Join) || joins.tryAcquire(System.nanoTime());
+        if (!admitted) {
+            router.meter.reached(Traffic.Bound.JOINS);
+        }
+        return admitted;
     }
 
     @Override
     public void send(int to, Message message) {
         Odds.Fate fate = injector == null ? Odds.Fate.FAIR : injector.fate(to, nanos());
         if (fate.lost()) {
-            router.meter().dropped(Traffic.Loss.INJECTED);
+            router.meter.dropped(Traffic.Loss.INJECTED);
             long again = injector.retransmissionNanos(to, nanos());
             if (again >= 0) {
                 tellAfter(again, new Retransmit(to, message));
@@ -351,6 +363,6 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
 
     @Override
     public long wireBytes() {
-        return router.meter().wireBytes();
+        return router.meter.wireBytes();
     }
 }

@@ -25,7 +25,7 @@ public final class Router {
     private final int self;
     private final int hub;
     private final FrameCodec codec;
-    private final TrafficMeter meter;
+    final TrafficMeter meter;
     private final Transports transports;
     private final StepTimer timer;
     private final List<ActorRef<Commands.Node>> actors;
@@ -157,9 +157,5 @@ public final class Router {
 
     private boolean isRemote(int node) {
         return node <= hub && remote[node] != null;
-    }
-
-    TrafficMeter meter() {
-        return meter;
     }
 }

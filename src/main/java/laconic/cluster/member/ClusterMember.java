@@ -173,7 +173,7 @@ public final class ClusterMember {
                 throw new ClusterException(
                         dismissal.join().exitCode(), dismissal.join().reason());
             }
-            boolean removed = membership.end().isDone();
+            boolean removed = membership.end.isDone();
             known |= removed || membership.isKnown();
             rejoin();
             if (failure != null) {
@@ -278,9 +278,7 @@ public final class ClusterMember {
             return false;
         }
         for (int worker = 1; worker < members; worker++) {
-            found.get(worker)
-                    .tell(new Control.Resolve(
-                            experiment.apply(worker), membership.system().ignoreRef()));
+            found.get(worker).tell(new Control.Resolve(experiment.apply(worker), membership.system.ignoreRef()));
         }
         return true;
     }
@@ -296,7 +294,7 @@ public final class ClusterMember {
         if (asked == null) {
             return CompletableFuture.failedFuture(ResolveActor.lost(member));
         }
-        membership.system().systemActorOf(ResolveActor.create(asked, experiment, answer), "resolve", Props.empty());
+        membership.system.systemActorOf(ResolveActor.create(asked, experiment, answer), "resolve", Props.empty());
         return answer;
     }
 
@@ -313,12 +311,12 @@ public final class ClusterMember {
      */
     public int await() {
         if (membership != null) {
-            membership.end().join();
+            membership.end.join();
             while (!leaving) {
                 rejoin();
-                membership.end().join();
+                membership.end.join();
             }
-            if (!membership.system().getWhenTerminated().toCompletableFuture().isDone()) {
+            if (!membership.system.getWhenTerminated().toCompletableFuture().isDone()) {
                 LOG.info("Akka has not ended within {} s, and is left alone", Membership.END_SECONDS);
             }
         }
@@ -334,10 +332,10 @@ public final class ClusterMember {
     }
 
     private void rejoinAfterRemovals() {
-        membership.end().join();
+        membership.end.join();
         while (!leaving && !dismissal.isDone() && wasRemoved()) {
             rejoin();
-            membership.end().join();
+            membership.end.join();
         }
     }
 
@@ -346,7 +344,7 @@ public final class ClusterMember {
     }
 
     private synchronized void rejoin() {
-        if (leaving || !membership.end().isDone()) {
+        if (leaving || !membership.end.isDone()) {
             return;
         }
         Object reason = membership.reason();

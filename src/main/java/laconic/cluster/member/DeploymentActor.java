@@ -129,10 +129,10 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 program.n(),
                 program.peerToPeer(),
                 program.survives(),
-                run.members(),
+                run.head.membersMin(),
                 run.term(),
                 run.resumes(),
-                known == 0 && givesUp ? run.members() : known,
+                known == 0 && givesUp ? run.head.membersMin() : known,
                 run.hub().lost(),
                 server.wires(),
                 server.membersTimeout(),
@@ -294,7 +294,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private Control.Host request(Placement.Host host) {
         return new Control.Host(
                 run.session(),
-                run.experiment(),
+                run.head.experiment(),
                 host.slots(),
                 keys(host.slots()),
                 host.process(),
@@ -377,7 +377,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         hub.tell(new NodeActor.Reachable(slots));
         plan.live().reachable(slots);
         int present = slots.get(0, program.n()).cardinality();
-        boolean grows = server.assembler().membersMax() > run.members();
+        boolean grows = server.assembler().membersMax() > run.head.membersMin();
         expected = grows ? Math.max(expected, present) : program.n();
         server.runs().lost(program.outline(), expected - present);
     }

@@ -47,7 +47,7 @@ record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, P
 
     private <T> T ask(Function<ActorRef<T>, Commands.Server> question) throws InterruptedException, ClusterException {
         Membership now = membership.get();
-        Scheduler scheduler = now.system().scheduler();
+        Scheduler scheduler = now.system.scheduler();
         try {
             return AskPattern.ask(now.runner(), question::apply, REPLY_TIMEOUT, scheduler)
                     .toCompletableFuture()

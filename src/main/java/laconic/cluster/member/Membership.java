@@ -76,10 +76,12 @@ final class Membership {
     private final Set<String> names = new ConcurrentSkipListSet<>();
 
     private final JoinDiagnosis diagnosis;
-    private final ActorSystem<Void> system;
+    final ActorSystem<Void> system;
     private final Cluster cluster;
     private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
-    private final CompletableFuture<Void> end;
+    /** Done when Akka has ended, or has had {@value #END_SECONDS} seconds for it. */
+    final CompletableFuture<Void> end;
+
     private volatile ActorRef<Commands.Server> runner;
     private volatile boolean strayed;
 
@@ -179,7 +181,7 @@ final class Membership {
                 return Behaviors.same();
             });
             events.tell(new EventStream.Subscribe<>(Control.Dismiss.class, context.spawn(dismissed, "dismissed")));
-            ActorRef<Commands.Contact> contact = context.spawn(ContactActor.create(), ContactActor.NAME);
+            ActorRef<Commands.Contact> contact = context.spawn(Behaviors.setup(ContactActor::new), ContactActor.NAME);
             FrameVersions wires =
                     AkkaSettings.versions(context.getSystem().settings().config());
             Path states = config.recovery().states();
@@ -341,11 +343,6 @@ final class Membership {
         end.completeOnTimeout(null, END_SECONDS, TimeUnit.SECONDS);
     }
 
-    /** Done when Akka has ended, or has had {@value #END_SECONDS} seconds for it. */
-    CompletableFuture<Void> end() {
-        return end;
-    }
-
     /** Whether the membership has ended because the server is in another cluster. */
     boolean strayed() {
         return strayed;
@@ -357,10 +354,6 @@ final class Membership {
                 .getShutdownReason()
                 .map(Object.class::cast)
                 .orElse("an unknown reason");
-    }
-
-    ActorSystem<Void> system() {
-        return system;
     }
 
     /** The server's actor; null if this member is no server. */

@@ -52,7 +52,7 @@ final class PersistentRun implements NodeActor.StateStore {
     /** How many runs are retained on disk: the newest, ended or not. */
     private static final int RUNS_MAX = 32;
 
-    private final RunHead head;
+    final RunHead head;
     private final RunLog log;
     private final List<Report> reports = new ArrayList<>();
     private final FrameCodec codec;
@@ -233,19 +233,6 @@ final class PersistentRun implements NodeActor.StateStore {
     String name() {
         Matcher match = NAME.matcher(head.experiment());
         return match.find() ? match.group(1) : "";
-    }
-
-    byte[] secret() {
-        return head.secret();
-    }
-
-    String experiment() {
-        return head.experiment();
-    }
-
-    /** How many members the run uses; 0 for all free ones. */
-    int members() {
-        return head.membersMin();
     }
 
     /** Names the member that is to host worker 0, as host:port. It counts only for the first placement, and is not stored. */

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import laconic.cluster.host.LocalClient;
@@ -92,16 +93,9 @@ final class ReportSubscribers {
         subscriber.next = earlier.deliver(subscriber::deliver);
     }
 
-    void remove(ActorRef<Commands.Submit> client) {
-        all.remove(client);
-    }
-
-    boolean none() {
-        return all.isEmpty();
-    }
-
-    void forEach(Consumer<ActorRef<Commands.Submit>> each) {
-        all.keySet().forEach(each);
+    /** A view: a client that is removed from it gets no more reports. */
+    Set<ActorRef<Commands.Submit>> clients() {
+        return all.keySet();
     }
 
     /** Forwards a report. A client with too many queued reports is notified and unsubscribed. */

@@ -184,7 +184,10 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                         Suspended.class,
                         it -> hasEnded ? this : suspend(new Report.Finished(it.outcome, it.reason, new double[0])))
                 .onMessageEquals(Event.BEGIN, this::begin)
-                .onMessageEquals(Event.BEGUN, this::begun)
+                .onMessageEquals(Event.BEGUN, () -> {
+                    server.tell(new ServerActor.Placed(run.session()));
+                    return this;
+                })
                 .onMessageEquals(Event.CANCEL, this::cancel)
                 .onMessageEquals(Event.CLEARED, this::cleared)
                 .onSignal(PostStop.class, stop -> close())
@@ -208,8 +211,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             return this;
         }
         long from = Math.min(request.round, run.settledRound());
-        Control.Started started =
-                new Control.Started(run.session(), wires.newest(), run.isPersistent(), from, run.experiment(), self);
+        Control.Started started = new Control.Started(
+                run.session(), wires.newest(), run.isPersistent(), from, run.head.experiment(), self);
         request.client.tell(started);
         if (newest != null && !reported) {
             request.client.tell(new Control.Notice(newest.text));
@@ -229,12 +232,12 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     }
 
     private Behavior<Commands.Run> gone(Gone client) {
-        subscribers.remove(client.client);
+        subscribers.clients().remove(client.client);
         if (!hasEnded && run.isPersistent()) {
             LOG.info("a client of run {} disconnected; the run continues", name);
             return this;
         }
-        if (!subscribers.none()) {
+        if (!subscribers.clients().isEmpty()) {
             return this;
         }
         if (!hasEnded) {
@@ -257,7 +260,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         LOG.info("run {}: {}", name, notice.text);
         newest = notice;
         live.notice(notice.text);
-        subscribers.forEach(client -> client.tell(new Control.Notice(notice.text)));
+        subscribers.clients().forEach(client -> client.tell(new Control.Notice(notice.text)));
         return this;
     }
 
@@ -293,7 +296,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
             reports().accept(new Report.Script(hub, run.settledRound(), back));
         }
-        NodeKeys keys = new NodeKeys(run.secret());
+        NodeKeys keys = new NodeKeys(run.head.secret());
         FrameCodec codec = new FrameCodec(run.session(), hub, keys);
         TrafficMeter meter = new TrafficMeter(hub, hub, host.metrics(), run.wireBytes());
         Transports transports = Transports.of(getContext().getSystem());
@@ -318,11 +321,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         var plan = new DeploymentActor.Plan(run, NodeActor.create(hosting), codec, keys, host, live, self);
         deployment = getContext().spawn(DeploymentActor.create(plan), "deployment");
         getContext().watchWith(deployment, Event.CLEARED);
-        return this;
-    }
-
-    private Behavior<Commands.Run> begun() {
-        server.tell(new ServerActor.Placed(run.session()));
         return this;
     }
 
@@ -459,8 +457,8 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         LOG.warn("run {} was refused: {}", name, reason);
         live.refused(reason);
         boolean never = !run.resumes();
-        subscribers.forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
-        if (never && subscribers.none()) {
+        subscribers.clients().forEach(client -> client.tell(new Control.Rejected(exitCode, reason, never)));
+        if (never && subscribers.clients().isEmpty()) {
             run.report(failed(reason));
             retention = PersistentRun.Retention.REPORTS;
         } else if (never) {

@@ -6,7 +6,6 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Behavior;
 import akka.actor.typed.javadsl.AbstractBehavior;
 import akka.actor.typed.javadsl.ActorContext;
-import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import java.time.Duration;
@@ -32,16 +31,12 @@ public final class ContactActor extends AbstractBehavior<Commands.Contact> {
     private Set<ActorRef<Commands.Member>> workers = Set.of();
     private Set<ActorRef<Commands.Member>> peers = Set.of();
 
-    private ContactActor(ActorContext<Commands.Contact> context) {
+    public ContactActor(ActorContext<Commands.Contact> context) {
         super(context);
         ActorRef<Receptionist.Listing> listener =
                 context.messageAdapter(Receptionist.Listing.class, ListingChanged::new);
         Stream.of(Services.SERVERS, Services.WORKERS, Services.PEERS)
                 .forEach(kind -> context.getSystem().receptionist().tell(Receptionist.subscribe(kind, listener)));
-    }
-
-    public static Behavior<Commands.Contact> create() {
-        return Behaviors.setup(ContactActor::new);
     }
 
     /** The contact actor of the member at {@code hostPort}. */

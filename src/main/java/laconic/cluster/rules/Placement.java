@@ -320,7 +320,7 @@ public final class Placement<M, N> {
             enter(Phase.WAITING, terms.timeout, null);
             place();
         } else {
-            roster.adopt(terms.n, recalling.tasks(), Math.max(1, terms.most));
+            roster.adopt(terms.n, recalling.tasks, Math.max(1, terms.most));
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
             if (terms.survives) { // Slots that a free member can host do not miss a round.
                 hostUnhosted();

@@ -16,7 +16,7 @@ final class RecallState<M> {
 
     private final Set<M> asked = new HashSet<>();
     private final Set<Integer> slots = new HashSet<>();
-    private final List<Roster.Task<M>> tasks = new ArrayList<>();
+    final List<Roster.Task<M>> tasks = new ArrayList<>();
 
     /** Returns the members that were not asked yet, and marks them as asked. */
     List<M> unasked(List<M> members) {
@@ -41,9 +41,5 @@ final class RecallState<M> {
     /** Whether all of 0 … n-1 are found except perhaps lost ones. */
     boolean isComplete(int n, BitSet lost) {
         return IntStream.range(0, n).allMatch(slot -> slots.contains(slot) || lost.get(slot));
-    }
-
-    List<Roster.Task<M>> tasks() {
-        return tasks;
     }
 }

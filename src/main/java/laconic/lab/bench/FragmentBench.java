@@ -12,7 +12,7 @@ import laconic.lab.bench.FragmentPasses.Pass;
 import laconic.lab.bench.FragmentPasses.Settings;
 
 /** The benchmark {@code bench fragment}: nanoseconds for each entry in each pass of a fragment's way, beside a plain copy of the same memory. */
-public final class FragmentBench {
+public record FragmentBench(boolean json, PrintStream out) {
 
     /** The vectors of such a model do not fit the processor's cache. */
     public static final int DIMENSION = 100_000_000;
@@ -22,14 +22,6 @@ public final class FragmentBench {
 
     private static final String TABLE = "%-58s %10s %10s %10s%n";
     private static final String JSON = "{\"pass\":\"%s\",\"automatic_ns\":%s,\"own_data_ns\":%s,\"fixed_ns\":%s}%n";
-
-    private final boolean json;
-    private final PrintStream out;
-
-    public FragmentBench(boolean json, PrintStream out) {
-        this.json = json;
-        this.out = out;
-    }
 
     public void run(int dimension) throws IOException, InterruptedException, DecodeException {
         if (!json) {

@@ -31,8 +31,10 @@ final class AsynchronousEdge extends Edge {
 
     private static final long NOTHING = -1;
 
-    private final double weight;
-    private final double[] mine;
+    final double weight;
+    /** This peer's vector in the last half sent. */
+    final double[] mine;
+
     private long sentVersion;
     private long completed;
     private long lastExchangeTick;
@@ -121,18 +123,9 @@ final class AsynchronousEdge extends Edge {
         return epoch > 0 && completed == 0;
     }
 
-    /** This peer's vector in the last half sent. */
-    double[] mine() {
-        return mine;
-    }
-
     /** The version of {@link #mine}. */
     long sentVersion() {
         return sentVersion;
-    }
-
-    double weight() {
-        return weight;
     }
 
     /** Whether this end has sent its half of the open exchange and awaits the neighbour's. */

@@ -74,7 +74,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         for (AsynchronousEdge edge : edges) {
             edge.save(out);
         }
-        steps.gradients.save(out);
+        steps.gradients.source.save(out);
         return out.saved();
     }
 
@@ -88,7 +88,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
         for (AsynchronousEdge edge : edges) {
             edge.load(in);
         }
-        steps.gradients.load(in);
+        steps.gradients.source.load(in);
         in.end();
     }
 
@@ -316,7 +316,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
             return false;
         }
         edge.timeout.onDependentReply(out.nanos());
-        half.absorb(edge.weight(), edge.mine(), edge.theirs.now());
+        half.absorb(edge.weight, edge.mine, edge.theirs.now());
         if (edge.takeDeferred() instanceof Message.AsyncExchange early) {
             receive(edge, early, out);
         }

@@ -85,7 +85,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
         if (sum != null) {
             out.vector(sum);
         }
-        steps.gradients.save(out);
+        steps.gradients.source.save(out);
         return out.saved();
     }
 
@@ -124,7 +124,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
             in.vector(sum);
         }
         if (!in.isBefore(3)) {
-            steps.gradients.load(in);
+            steps.gradients.source.load(in);
         }
         in.end();
     }

@@ -104,6 +104,6 @@ final class PeerSteps implements GossipMethod.PeerEnds {
 
     @Override
     public void beforeChange(StateVector model, Span span) {
-        gradients.beforeChange(0, model, span, null);
+        gradients.source.beforeChange(0, model, span, null);
     }
 }

@@ -47,7 +47,8 @@ final class ResidualFeed {
             Range range = ranges.get(end);
             if (range != null) {
                 Payload payload = counted ? range.uplink.pendingPayload() : null;
-                gradients.beforeChange(range.offset, range.x, payload == null ? Span.EMPTY : payload.span(), payload);
+                gradients.source.beforeChange(
+                        range.offset, range.x, payload == null ? Span.EMPTY : payload.span(), payload);
             }
         }
     }
@@ -56,10 +57,10 @@ final class ResidualFeed {
     void beforeChange(Replica replica, Payload increment) {
         Range range = ranges.get(replica);
         if (range != null && increment != null && replica.stream().fold() instanceof Fold.Rounded fold) {
-            gradients.beforeAdding(
+            gradients.source.beforeAdding(
                     range.offset, range.x, increment, fold.add().rate().applyAsDouble(replica.version()));
         } else if (range != null) {
-            gradients.beforeChange(
+            gradients.source.beforeChange(
                     range.offset, range.x, increment == null ? Span.all(range.x.length()) : increment.span(), null);
         }
     }

@@ -98,7 +98,7 @@ public final class ServerNode implements Node {
                 ? uplinks.absent()
                 : IntStream.range(0, plan.n())
                         .filter(round::isMissing)
-                        .mapToObj(i -> new Report.Absent(i, uplinks.attendance().absentSince(i)))
+                        .mapToObj(i -> new Report.Absent(i, uplinks.attendance.absentSince(i)))
                         .toList();
     }
 
@@ -209,7 +209,7 @@ public final class ServerNode implements Node {
     private long loadLegacy(StateReader in) throws DecodeException {
         long last = in.number() - (policy.isAsynchronous() ? 1 : 0);
         history.loadLegacy(in, last, policy.isAsynchronous());
-        uplinks.attendance().onRoundClosed(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
+        uplinks.attendance.onRoundClosed(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
         return last;
     }
 
@@ -244,7 +244,7 @@ public final class ServerNode implements Node {
 
     @Override
     public BitSet lost() {
-        return Arrays.stream(uplinks.attendance().lost()).collect(BitSet::new, BitSet::set, BitSet::or);
+        return Arrays.stream(uplinks.attendance.lost()).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
     /** An open round that awaits no reachable worker is below its quorum. */
@@ -261,7 +261,7 @@ public final class ServerNode implements Node {
         StateWriter out =
                 new StateWriter().borrowing(ranged).number(round.number()).real(history.medianNanos());
         boolean result = ends.resultBytes() < uplinks.bytes(history.answered());
-        out.workers(uplinks.attendance().lost()).flag(result);
+        out.workers(uplinks.attendance.lost()).flag(result);
         uplinks.saveRound(history.answered(), !result, out);
         if (result) {
             ends.saveResult(out);
@@ -482,7 +482,7 @@ public final class ServerNode implements Node {
     /** Ends the run when workers have left, and the rest are lost or have only missed rounds to make up for. */
     private void endIfOthersLeft(Outbox out) {
         BitSet left = round.left();
-        if (!hub.isEnding() && !hub.finished() && uplinks.attendance().hasOnlyStragglers(round.remaining(), left)) {
+        if (!hub.isEnding() && !hub.finished() && uplinks.attendance.hasOnlyStragglers(round.remaining(), left)) {
             String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
             hub.end(
                     round.isDeserted() ? Cause.TRAINED : Cause.DESERTED,
@@ -554,7 +554,7 @@ public final class ServerNode implements Node {
         int[] workers = Arrays.stream(policy.isAsynchronous() ? answered : asked)
                 .filter(uplinks::counts)
                 .toArray();
-        Attendance attendance = uplinks.attendance();
+        Attendance attendance = uplinks.attendance;
         attendance.onRoundClosed(round.number(), workers, away);
         Responders weighted =
                 policy.weigh(workers, attendance.members(), i -> uplinks.link(i).responseRate());
@@ -587,7 +587,7 @@ public final class ServerNode implements Node {
             diverged(e, out);
             return;
         }
-        uplinks.attendance().report(round.number(), round::absenceReason, out);
+        uplinks.attendance.report(round.number(), round::absenceReason, out);
         closedRounds = Math.max(0, round.number() + 1);
         hub.checkpointer().logRound(closedRounds, this::entry, this::save, out);
         reportClosed(out);

@@ -28,7 +28,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     private static final String MODEL = "x";
 
     private final Plan plan;
-    private final List<Stream> streams;
+    final List<Stream> streams;
     private final Replica[][] copies;
     private final List<StateVector> vectors = new ArrayList<>();
     /** The vectors that make up the model, each with the index of the stream that broadcasts it. */
@@ -190,10 +190,6 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
                 outlet.append(Increment.load(in));
             }
         }
-    }
-
-    List<Stream> streams() {
-        return streams;
     }
 
     /** The copy of stream {@code s} that a worker shares. */

@@ -38,7 +38,7 @@ final class Uplinks {
     private final ServerStreams ends;
     private final WorkerLink[] links;
     private final BitCounter bitCounter;
-    private final Attendance attendance;
+    final Attendance attendance;
     private final Message.Uplink[] buffered;
     /** The decoded payloads of each worker's buffered uplink, until they are folded. */
     private final List<List<Payload>> payloads = new ArrayList<>();
@@ -143,10 +143,6 @@ final class Uplinks {
 
     WorkerLink link(int worker) {
         return links[worker];
-    }
-
-    Attendance attendance() {
-        return attendance;
     }
 
     /** The workers that are absent if the run ends now: those that are lost, and those that are always late. */

@@ -71,11 +71,11 @@ final class WorkerLink {
     WorkerLink(int worker, ServerStreams ends, RetryBounds retry) {
         this.worker = worker;
         this.ends = ends;
-        uplinks = IntStream.range(0, ends.streams().size())
+        uplinks = IntStream.range(0, ends.streams.size())
                 .mapToObj(s -> ends.shared(s, worker))
                 .filter(copy -> copy.stream().way() == Stream.Way.UP)
                 .toList();
-        acknowledged = new long[ends.streams().size()];
+        acknowledged = new long[ends.streams.size()];
         sent = new long[acknowledged.length];
         updateVersions = new long[acknowledged.length];
         timeout = new AdaptiveTimeout(retry);

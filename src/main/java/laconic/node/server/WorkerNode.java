@@ -135,7 +135,7 @@ public final class WorkerNode implements Node {
             out.count(sent.incarnation()).number(sent.round()).numbers(sent.versions());
             out.flag(sent.increments().isEmpty()).count(sent.lostBits()).count(sent.repeatedBits());
         }
-        gradients.save(out);
+        gradients.source.save(out);
         return out.saved();
     }
 
@@ -174,7 +174,7 @@ public final class WorkerNode implements Node {
             round = Message.Downlink.NONE;
         }
         if (!in.isBefore(3)) {
-            gradients.load(in);
+            gradients.source.load(in);
         }
         in.end();
     }

@@ -54,7 +54,7 @@ final class ModelCheckpoints {
             round = in.number();
             List<List<Replica>> loaded = new ArrayList<>();
             for (SliceWorker slice : slices) {
-                loaded.add(setup.fetchesInPlace() ? slice.node().replicas() : slice.initialReplicas());
+                loaded.add(setup.fetchesInPlace() ? slice.node.replicas() : slice.initialReplicas.get());
                 for (Replica replica : SliceWorker.model(loaded.get(loaded.size() - 1))) {
                     replica.load(in);
                 }
@@ -69,7 +69,7 @@ final class ModelCheckpoints {
 
     private static List<Replica> model(List<SliceWorker> slices) {
         return slices.stream()
-                .flatMap(each -> SliceWorker.model(each.node().replicas()).stream())
+                .flatMap(each -> SliceWorker.model(each.node.replicas()).stream())
                 .toList();
     }
 

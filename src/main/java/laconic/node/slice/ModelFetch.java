@@ -42,12 +42,12 @@ final class ModelFetch {
 
     /** Whether the worker has all ranges, and the server knows that. */
     boolean isComplete() {
-        return Math.min(held, heldBefore) == worker.node().replicas().size();
+        return Math.min(held, heldBefore) == worker.node.replicas().size();
     }
 
     /** The share of the slice that the worker has. */
     double share() {
-        return (double) held / worker.node().replicas().size();
+        return (double) held / worker.node.replicas().size();
     }
 
     int setbacks() {
@@ -65,7 +65,7 @@ final class ModelFetch {
 
     /** @param newest the highest round of any slice's reply. A complete slice keeps up with the others */
     void proceed(long newest) {
-        if (worker.node().joining()) {
+        if (worker.node.joining()) {
             restart();
         } else if (!open && (!isComplete() || newest > Math.max(round, followed))) {
             followed = newest;
@@ -102,6 +102,6 @@ final class ModelFetch {
     }
 
     private void send() {
-        worker.toServer(worker.node().requestRanges(number, held));
+        worker.toServer(worker.node.requestRanges(number, held));
     }
 }

@@ -63,7 +63,7 @@ record SliceBarrier(Barrier barrier, SliceSetup setup, SliceServer server) imple
 
     @Override
     public Responders weigh(int[] workers, int[] members, IntToDoubleFunction responseRate) {
-        return barrier.weigh(workers, members, responseRate).withEffectiveWorkers(server.effectiveWorkers());
+        return barrier.weigh(workers, members, responseRate).withEffectiveWorkers(server.owner.effectiveWorkers());
     }
 
     @Override

@@ -27,11 +27,11 @@ import laconic.node.server.ServerNode;
  */
 final class SliceServer extends ForwardingOutbox {
 
-    private final SlicedNode owner;
+    final SlicedNode owner;
     private final SliceSetup setup;
     private final int slice;
     private final int term;
-    private final ServerNode node;
+    final ServerNode node;
     private final AdaptiveTimeout timeout;
 
     /** The part that is resent until the hub answers; null if there is none. */
@@ -61,12 +61,8 @@ final class SliceServer extends ForwardingOutbox {
                 Durable.Policy.NONE,
                 ModelRetention.NOTHING,
                 RemoteEvaluation.withoutFetching(setup.sendsModel()));
-        node = new ServerNode(setup.slices().methods().get(slice), plan, policy, schedule, 0, owner.scratch());
+        node = new ServerNode(setup.slices().methods().get(slice), plan, policy, schedule, 0, owner.scratch);
         timeout = new AdaptiveTimeout(plan.retry());
-    }
-
-    ServerNode node() {
-        return node;
     }
 
     /** Whether the slice is about to move. */
@@ -82,10 +78,6 @@ final class SliceServer extends ForwardingOutbox {
     /** Whether the run is ending. This server then closes only rounds that another slice has closed. */
     boolean isHalted() {
         return halted;
-    }
-
-    double effectiveWorkers() {
-        return owner.effectiveWorkers();
     }
 
     boolean isOvertaken() {
@@ -132,7 +124,7 @@ final class SliceServer extends ForwardingOutbox {
             pendingPart = null;
             forEvaluation = false;
             halted = false;
-            node.onMessage(owner.self(), result, this);
+            node.onMessage(owner.self, result, this);
         } else {
             repeat();
         }

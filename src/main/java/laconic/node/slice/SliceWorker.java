@@ -17,7 +17,7 @@ final class SliceWorker extends ForwardingOutbox {
 
     private final SlicedNode owner;
     private final int slice;
-    private final WorkerNode node;
+    final WorkerNode node;
 
     /** Retained while the node rejoins, in case no other worker has the slice. Null for the initial state. */
     private List<Replica> replicas;
@@ -33,7 +33,8 @@ final class SliceWorker extends ForwardingOutbox {
 
     private long servedRound = Message.Downlink.NONE;
 
-    private final Supplier<List<Replica>> initialReplicas;
+    /** Makes new replicas at version 0. */
+    final Supplier<List<Replica>> initialReplicas;
 
     /** @param returning whether this process replaces one that was lost */
     SliceWorker(
@@ -43,10 +44,6 @@ final class SliceWorker extends ForwardingOutbox {
         this.slice = slice;
         this.node = node;
         live = !returning;
-    }
-
-    WorkerNode node() {
-        return node;
     }
 
     @Override
@@ -126,11 +123,6 @@ final class SliceWorker extends ForwardingOutbox {
                 .toList();
     }
 
-    /** New replicas at version 0. */
-    List<Replica> initialReplicas() {
-        return initialReplicas.get();
-    }
-
     void adoptCheckpoint(List<Replica> loaded, long round) {
         replicas = loaded;
         replicaRound = round;
@@ -175,7 +167,7 @@ final class SliceWorker extends ForwardingOutbox {
         boolean declines =
                 report instanceof Report.Incident incident && incident.kind() == Report.Incident.Kind.DECLINED;
         if (declines) {
-            String why = "worker " + owner.self() + " has nothing to send: " + ((Report.Incident) report).detail();
+            String why = "worker " + owner.self + " has nothing to send: " + ((Report.Incident) report).detail();
             // A failure's own reason follows, and replaces this one.
             toServer(new Message.NodeFailure(Report.Outcome.DIVERGED, why));
         }

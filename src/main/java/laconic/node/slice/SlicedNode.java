@@ -54,7 +54,7 @@ public final class SlicedNode implements Node {
     private final SliceSetup setup;
     private final Slices slices;
     private final int hub;
-    private final int self;
+    final int self;
     private final long process;
     private final Gradients data;
     private final SharedGradient gradient;
@@ -66,7 +66,7 @@ public final class SlicedNode implements Node {
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
     private final Fetches fetches;
-    private final SharedScratch scratch = new SharedScratch();
+    final SharedScratch scratch = new SharedScratch();
 
     /** The old answers for machines that return; null for none. More than a model's bytes would save nothing. */
     private final Ring answers;
@@ -148,9 +148,9 @@ public final class SlicedNode implements Node {
 
     private SliceServer newServer(int slice, int term) {
         SliceServer server = new SliceServer(this, setup, slice, term);
-        List<Replica> replicas = workers.get(slice).node().replicas();
+        List<Replica> replicas = workers.get(slice).node.replicas();
         for (int s = 0; s < replicas.size() && answers != null; s++) {
-            if (server.node().shared(s, self) instanceof Outlet outlet) {
+            if (server.node.shared(s, self) instanceof Outlet outlet) {
                 outlet.replayFrom(replicas.get(s).keepHistory(answers));
             }
         }
@@ -168,19 +168,19 @@ public final class SlicedNode implements Node {
 
     /** A slice's worker, for invariant checks; null until it has received a downlink from the slice's current server. */
     public WorkerNode worker(int slice) {
-        WorkerNode node = workers.get(slice).node();
+        WorkerNode node = workers.get(slice).node;
         return node.caughtUp() == Message.Downlink.NONE ? null : node;
     }
 
     /** A slice's server, for invariant checks; null if it is not here. */
     public ServerNode server(int slice) {
-        return servers.containsKey(slice) ? servers.get(slice).node() : null;
+        return servers.containsKey(slice) ? servers.get(slice).node : null;
     }
 
     private List<Node> nodes() {
         return java.util.stream.Stream.<Node>concat(
-                        workers.stream().map(SliceWorker::node),
-                        servers.values().stream().map(SliceServer::node))
+                        workers.stream().map(each -> each.node),
+                        servers.values().stream().map(each -> each.node))
                 .toList();
     }
 
@@ -222,7 +222,7 @@ public final class SlicedNode implements Node {
     @Override
     public Ranges heldModel(long rounds) {
         List<Ranges> held =
-                workers.stream().map(each -> each.node().heldModel(rounds)).toList();
+                workers.stream().map(each -> each.node.heldModel(rounds)).toList();
         return held.stream().anyMatch(Objects::isNull) ? null : Ranges.joined(held);
     }
 
@@ -241,7 +241,7 @@ public final class SlicedNode implements Node {
     public void onStart(Outbox host) {
         on(host, () -> {
             if (assigned) {
-                workers.forEach(each -> each.node().onStart(each));
+                workers.forEach(each -> each.node.onStart(each));
                 servers.values().forEach(this::start);
             } else {
                 checkpoints.read(workers, out);
@@ -251,8 +251,8 @@ public final class SlicedNode implements Node {
     }
 
     private void start(SliceServer server) {
-        server.node().onPeers(assignment.reachable(), server);
-        server.node().onStart(server);
+        server.node.onPeers(assignment.reachable(), server);
+        server.node.onStart(server);
     }
 
     @Override
@@ -298,7 +298,7 @@ public final class SlicedNode implements Node {
         if (!assigned && next.processes().get(self) == process) {
             assigned = true;
             assignment = next;
-            workers.forEach(each -> each.node().onStart(each));
+            workers.forEach(each -> each.node.onStart(each));
         } else if (assigned && next.number() > assignment.number()) {
             change(next);
         }
@@ -341,7 +341,7 @@ public final class SlicedNode implements Node {
             if (previous != null
                     && before.frozen().get(s)
                     && host(s).term() == before.hosts().get(s).term() + 1) {
-                handovers.put(s, new ResidualHandover(workers.get(s), previous.node(), setup.plan()));
+                handovers.put(s, new ResidualHandover(workers.get(s), previous.node, setup.plan()));
             }
             workers.get(s).changeServer();
             fetches.onNewServer(s);
@@ -350,7 +350,7 @@ public final class SlicedNode implements Node {
             if (moved.length > 0) {
                 server.resume();
             }
-            server.node().onPeers(next.reachable(), server);
+            server.node.onPeers(next.reachable(), server);
         }
         Arrays.stream(moved).filter(s -> host(s).worker() == self).forEach(this::takeOver);
     }
@@ -358,8 +358,8 @@ public final class SlicedNode implements Node {
     private void takeOver(int slice) {
         SliceWorker worker = workers.get(slice);
         SliceServer server = newServer(slice, host(slice).term());
-        server.node().takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
-        observer.onTakeOver(slice, host(slice).term(), server.node().nextRound(), worker.replicas());
+        server.node.takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
+        observer.onTakeOver(slice, host(slice).term(), server.node.nextRound(), worker.replicas());
         servers.put(slice, server);
         start(server);
     }
@@ -368,10 +368,10 @@ public final class SlicedNode implements Node {
     long newestRound() {
         long newest = announcedRound;
         for (SliceWorker each : workers) {
-            newest = Math.max(newest, each.node().caughtUp());
+            newest = Math.max(newest, each.node.caughtUp());
         }
         for (SliceServer each : servers.values()) {
-            newest = Math.max(newest, each.node().nextRound());
+            newest = Math.max(newest, each.node.nextRound());
         }
         return newest;
     }
@@ -385,9 +385,9 @@ public final class SlicedNode implements Node {
             Timer inner = new Timer(cause, Math.floorDiv(encoded, (long) CAUSES.length));
             SliceServer server = servers.get(timerOwner - slices.count());
             if (timerOwner < slices.count()) {
-                workers.get(timerOwner).node().onTimer(inner, workers.get(timerOwner));
+                workers.get(timerOwner).node.onTimer(inner, workers.get(timerOwner));
             } else if (server != null) {
-                server.node().onTimer(inner, server);
+                server.node.onTimer(inner, server);
             } else if (timerOwner == ownTimerOwner() && cause == Timer.Cause.FUTURE_DONE) {
                 awaitsGradient = false;
                 if (gradient.isPending()) {
@@ -434,7 +434,7 @@ public final class SlicedNode implements Node {
                             assignment.hosts().stream().mapToInt(SliceMessage.Host::worker),
                             servers.values().stream()
                                     .filter(SliceServer::isOvertaken)
-                                    .flatMapToInt(each -> each.node().awaited()))
+                                    .flatMapToInt(each -> each.node.awaited()))
                     .filter(i -> i != self && assignment.reachable().get(i))
                     .distinct()
                     .forEach(i -> out.send(i, new SliceMessage.Ahead(assignment.number(), newest)));
@@ -538,14 +538,6 @@ public final class SlicedNode implements Node {
 
     Outbox out() {
         return out;
-    }
-
-    SharedScratch scratch() {
-        return scratch;
-    }
-
-    int self() {
-        return self;
     }
 
     Observer observer() {

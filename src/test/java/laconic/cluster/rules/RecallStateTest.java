@@ -23,7 +23,7 @@ class RecallStateTest {
 
         Roster<String> roster = new Roster<>(String::compareTo);
         roster.update("worker", Set.of("a", "b", "c"), Set.of("a", "b", "c"));
-        roster.adopt(6, recalling.tasks(), 1);
+        roster.adopt(6, recalling.tasks, 1);
         assertThat(roster.hosts()).containsExactly("a", "b");
         assertThat(roster.confirmedHosts()).containsExactly("a", "b");
         assertThat(roster.isComplete()).isFalse();
