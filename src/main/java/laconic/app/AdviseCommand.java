@@ -17,7 +17,6 @@ import laconic.app.advise.Probe;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
-import laconic.app.training.Subcommand;
 import laconic.cluster.client.LinkProbe;
 import laconic.cluster.protocol.ClusterException;
 import laconic.compress.Payoff;
@@ -37,7 +36,7 @@ import picocli.CommandLine.Option;
         name = "advise",
         description =
                 "Predicts which method and compressor reach a target fastest on a link, from trials on this machine.")
-final class AdviseCommand extends Subcommand {
+final class AdviseCommand extends JsonCommand {
 
     /** Evaluations of a script's model in one probe. */
     private static final int EVALUATIONS = 20;
@@ -89,9 +88,6 @@ final class AdviseCommand extends Subcommand {
             description = "A configuration to compare, as an override such as method={ type = ef21, … }; replaces the "
                     + "usual ones; repeatable.")
     private List<String> tries = new ArrayList<>();
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     private LinkProbe measured;
 
@@ -150,9 +146,8 @@ final class AdviseCommand extends Subcommand {
         }
         for (Candidate candidate : candidates) {
             if (file.hasScript()) {
-                PrintWriter err = err();
-                err.println("probing " + (probes.size() + 1) + " of " + candidates.size() + ": " + candidate.name());
-                err.flush();
+                err().println("probing " + (probes.size() + 1) + " of " + candidates.size() + ": " + candidate.name());
+                err().flush();
             }
             try (Trial trial = Trial.of(probing(candidate))) {
                 Probe probed = Probe.of(trial);
@@ -163,12 +158,9 @@ final class AdviseCommand extends Subcommand {
         double loss = loss(file, probes.get(0));
         List<Advice> ranked = new ArrayList<>();
         for (int i = 0; i < probes.size(); i++) {
-            ranked.add(new Advice(
-                    candidates.get(i),
-                    probes.get(i),
-                    costs.get(i),
-                    Forecast.of(probes.get(i), costs.get(i), link, loss),
-                    Forecast.atMost(probes.get(i), costs.get(i), link, loss)));
+            Forecast forecast = Forecast.of(probes.get(i), costs.get(i), link, loss);
+            Forecast longest = Forecast.atMost(probes.get(i), costs.get(i), link, loss);
+            ranked.add(new Advice(candidates.get(i), probes.get(i), costs.get(i), forecast, longest));
         }
         boolean ownIsDense = probing(candidates.get(0))
                 .text()

@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.app.training.ExitCodes;
-import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.lab.bench.FragmentBench;
 import laconic.lab.bench.KernelBench;
@@ -21,7 +20,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code laconic bench}: runs benchmarks and prints each result beside a limit or baseline from the same run. */
 @Command(name = "bench", description = "Measures speed and sizes, each beside a limit or baseline.")
-final class BenchCommand extends Subcommand {
+final class BenchCommand extends JsonCommand {
 
     private static final List<String> NAMES =
             List.of("kernels", "wire", "rounds", "process", "large", "peers", "split", "fragment");
@@ -35,9 +34,6 @@ final class BenchCommand extends Subcommand {
                             + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce), split (the split rule beside PyTorch's products) or fragment (each pass of a training loop's exchange); by default "
                             + "the first three. Numbers are dimensions, except for rounds and split.")
     private List<String> arguments = new ArrayList<>();
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Option(names = "--data", paramLabel = "FILE", description = "For rounds: the data set a9a in LIBSVM format.")
     private Path data;

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExitCodes;
-import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.report.JsonLine;
 import laconic.report.directory.Run;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Parameters;
 
 /** {@code laconic compare}: compares finished runs in a table, an HTML page or a figure. */
 @Command(name = "compare", description = "Compares several runs on one page and in one table.")
-final class CompareCommand extends Subcommand {
+final class CompareCommand extends JsonCommand {
 
     @Parameters(
             arity = "1..*",
@@ -43,9 +42,6 @@ final class CompareCommand extends Subcommand {
 
     @Mixin
     private FigureOptions figure;
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Override
     public Integer call() throws IOException {

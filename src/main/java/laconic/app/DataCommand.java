@@ -12,7 +12,6 @@ import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import java.util.stream.IntStream;
 import laconic.app.training.ExitCodes;
-import laconic.app.training.Subcommand;
 import laconic.data.Classes;
 import laconic.data.DataException;
 import laconic.data.SampleFile;
@@ -35,7 +34,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic data}: prints how a data file is parsed: its format, rows, features, labels and smoothness. */
@@ -43,15 +41,12 @@ import picocli.CommandLine.Parameters;
         name = "data",
         description = "Shows how a data file is read: format, rows, features, labels, smoothness.",
         modelTransformer = DataCommand.Flags.class)
-final class DataCommand extends Subcommand {
+final class DataCommand extends JsonCommand {
 
     private static final int CLASSES_SHOWN = 12;
 
     @Parameters(paramLabel = "FILE", description = "LIBSVM, CSV, TSV, .npz or IDX, plain or gzip.")
     private Path file;
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     /** Adds a flag for each of an experiment's data file options. */
     static final class Flags implements IModelTransformer {

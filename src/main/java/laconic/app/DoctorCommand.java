@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
-import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.process.Check;
 import laconic.process.MachineChecks;
@@ -17,12 +16,11 @@ import laconic.process.PythonChecks;
 import laconic.process.Scripts;
 import laconic.report.JsonLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic doctor}: prints one line for each check of this machine, and fails if the machine is not ready for a script. */
 @Command(name = "doctor", description = "Checks within a minute whether this machine is ready to train a script.")
-final class DoctorCommand extends Subcommand {
+final class DoctorCommand extends JsonCommand {
 
     private static final Duration PYTHON_LIMIT = Duration.ofSeconds(55);
 
@@ -32,9 +30,6 @@ final class DoctorCommand extends Subcommand {
             description =
                     "Also checks that this script compiles, finds its imports and calls Laconic. It does not run.")
     private Path script;
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Override
     public Integer call() throws IOException, InterruptedException {

@@ -10,7 +10,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.app.training.ExitCodes;
-import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
@@ -19,12 +18,11 @@ import laconic.lab.claims.Claim;
 import laconic.lab.claims.Claims;
 import laconic.report.JsonLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic list}: prints the available methods, compressors, topologies and problems, with their keys. */
 @Command(name = "list", description = "Lists what experiment files can name, with keys and papers.")
-final class ListCommand extends Subcommand {
+final class ListCommand extends JsonCommand {
 
     private static final String CLAIMS = "claims";
 
@@ -34,9 +32,6 @@ final class ListCommand extends Subcommand {
             description = "methods, compressors, topologies, weights, problems, schedules, experiments or claims; by "
                     + "default all.")
     private List<String> names = new ArrayList<>();
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Override
     public Integer call() throws JsonProcessingException {

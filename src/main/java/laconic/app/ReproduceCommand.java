@@ -11,7 +11,6 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.RunFolder;
-import laconic.app.training.Subcommand;
 import laconic.batch.SeedRange;
 import laconic.experiment.BadInputException;
 import laconic.lab.claims.Claim;
@@ -27,16 +26,13 @@ import picocli.CommandLine.Parameters;
 
 /** {@code laconic reproduce}: runs experiments that check the main claims of the implemented papers. */
 @Command(name = "reproduce", description = "Checks published claims by experiments; exit code 1 if one fails.")
-final class ReproduceCommand extends Subcommand {
+final class ReproduceCommand extends JsonCommand {
 
     @Parameters(
             arity = "0..*",
             paramLabel = "NAME",
             description = "Claims or groups of claims, as laconic list claims shows them; by default all.")
     private List<String> names = new ArrayList<>();
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Option(
             names = "--out",

@@ -19,7 +19,6 @@ import java.util.stream.Stream;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
 import laconic.app.training.RunFolder;
-import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
 import laconic.batch.Criterion;
 import laconic.batch.Grid;
@@ -45,7 +44,7 @@ import picocli.CommandLine.Option;
 
 /** {@code laconic sweep}: runs a hyperparameter search on all cores and reports the best run of each configuration. */
 @Command(name = "sweep", description = "Runs an experiment for every combination of values and reports the best.")
-final class SweepCommand extends Subcommand {
+final class SweepCommand extends JsonCommand {
 
     @Mixin
     private ExperimentOptions experiment;
@@ -87,9 +86,6 @@ final class SweepCommand extends Subcommand {
 
     @Option(names = "--quiet", description = "Prints only the result, not the progress.")
     private boolean quiet;
-
-    @Option(names = "--json", description = "Prints JSON, one object per line.")
-    private boolean json;
 
     @Option(
             names = "--out",

@@ -146,6 +146,10 @@ final class FrameReader {
         return items;
     }
 
+    long[] longs(Item<Long> item) throws DecodeException {
+        return list(1, item).stream().mapToLong(Long::longValue).toArray();
+    }
+
     long fixed64() throws DecodeException {
         return next(8).getLong();
     }

@@ -98,11 +98,7 @@ final class PeerFrames {
         Message.PeerStatus status = status(in);
         long requestNumber = in.varint();
         int both = in.number();
-        long[] exchanges = new long[in.count(1)];
-        for (int e = 0; e < exchanges.length; e++) {
-            exchanges[e] = in.varint();
-        }
-        return new Message.Progress(status, requestNumber, (both & 1) == 1, both >>> 1, exchanges);
+        return new Message.Progress(status, requestNumber, (both & 1) == 1, both >>> 1, in.longs(in::varint));
     }
 
     private static CatchUp edgeOffer(FrameReader in) throws DecodeException {
@@ -150,10 +146,7 @@ final class PeerFrames {
         }
         long begins = in.varint();
         double scale = in.float64();
-        long[] processes = new long[in.count(1)];
-        for (int i = 0; i < processes.length; i++) {
-            processes[i] = in.zigzag();
-        }
+        long[] processes = in.longs(in::zigzag);
         BitSet returning = set(processes.length, in);
         Epoch epoch = new Epoch(number, begins, scale, processes, returning);
         return new Message.Grant(tick, epoch, set(processes.length, in));

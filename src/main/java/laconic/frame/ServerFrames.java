@@ -78,10 +78,7 @@ final class ServerFrames {
     static Message.Uplink uplink(FrameReader in) throws DecodeException {
         int incarnation = in.number();
         long round = in.zigzag();
-        long[] versions = new long[in.count(1)];
-        for (int s = 0; s < versions.length; s++) {
-            versions[s] = round - in.zigzag();
-        }
+        long[] versions = in.longs(() -> round - in.zigzag());
         List<Increment> increments = CatchUpFrames.increments(in.number(), round, 0, in);
         return new Message.Uplink(incarnation, round, versions, increments, in.varint(), in.varint());
     }

@@ -1,6 +1,5 @@
 package laconic.metrics;
 
-import java.util.ArrayList;
 import java.util.List;
 import laconic.node.Stop;
 import laconic.topology.Mixing;
@@ -40,14 +39,8 @@ public record RunOutline(
 
     public static RunOutline of(Trial trial) {
         Mixing mixing = trial.mixing();
-        List<int[]> edges = new ArrayList<>();
         double messages = trial.slices() == null ? 0 : 2.0 * trial.n();
         for (int i = 0; mixing != null && i < trial.n(); i++) {
-            for (int j : mixing.neighbours(i)) {
-                if (i < j && edges.size() < EDGES_MAX) {
-                    edges.add(new int[] {i, j});
-                }
-            }
             messages += mixing.neighboursPerTick(i);
         }
         return new RunOutline(
@@ -56,7 +49,7 @@ public record RunOutline(
                 trial.n(),
                 mixing != null,
                 (long) trial.dimension() * trial.experiment().wire().bits(),
-                List.copyOf(edges),
+                mixing == null ? List.of() : mixing.edges().limit(EDGES_MAX).toList(),
                 messages,
                 mixing == null || trial.n() > SPECTRUM_N_MAX
                         ? Double.NaN

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,10 +77,8 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
     /** Deletes the loops' saved states, unless they are in the run directory. No further process will start. */
     void discard() {
         File[] saved = script.output() == null ? states.toFile().listFiles() : null;
-        for (File each : saved == null ? new File[0] : saved) {
-            each.delete();
-        }
         if (saved != null) {
+            Arrays.stream(saved).forEach(File::delete);
             states.toFile().delete();
         }
     }

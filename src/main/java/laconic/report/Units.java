@@ -1,11 +1,11 @@
 package laconic.report;
 
+import static laconic.report.directory.NumberText.PREFIXES;
+
 import java.util.Locale;
 
 /** Formats bit counts and durations with their units, for terminal output. */
 public final class Units {
-
-    private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
 
     private Units() {}
 

@@ -286,7 +286,7 @@ public final class Checkpoint implements Closeable {
         return round;
     }
 
-    private interface Task {
+    interface Task {
         void run() throws IOException;
     }
 
@@ -322,12 +322,7 @@ public final class Checkpoint implements Closeable {
     private void settle() throws IOException {
         afterWanted.complete(null);
         committed.complete(null);
-        disk.shutdown();
-        try {
-            disk.awaitTermination(1, TimeUnit.MINUTES);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        awaitEnd(disk);
         if (pending != null) {
             pending.close();
         }
@@ -338,5 +333,15 @@ public final class Checkpoint implements Closeable {
     public void close() throws IOException {
         settle();
         directory.close();
+    }
+
+    /** Lets a disk thread finish its writes, for up to a minute. */
+    static void awaitEnd(ExecutorService disk) {
+        disk.shutdown();
+        try {
+            disk.awaitTermination(1, TimeUnit.MINUTES);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 }

@@ -16,7 +16,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import laconic.coding.DecodeException;
@@ -82,7 +81,8 @@ public final class RunLog implements Closeable {
     private Recovered recovered;
     private boolean first = true;
     private Executor disk = Runnable::run;
-    private ExecutorService background;
+    private final ExecutorService background =
+            Executors.newSingleThreadExecutor(task -> new Thread(task, "laconic-run-log"));
     private volatile IOException failure;
     private LongConsumer durable = bytes -> {};
 
@@ -245,7 +245,6 @@ public final class RunLog implements Closeable {
 
     /** From now on states are written in the background. */
     public RunLog inBackground() {
-        background = Executors.newSingleThreadExecutor(task -> new Thread(task, "laconic-run-log"));
         disk = background;
         return this;
     }
@@ -255,11 +254,7 @@ public final class RunLog implements Closeable {
         durable = bytes;
     }
 
-    private interface Task {
-        void run() throws IOException;
-    }
-
-    private synchronized void tried(Task task) {
+    private synchronized void tried(Checkpoint.Task task) {
         if (failure != null) {
             return;
         }
@@ -360,7 +355,7 @@ public final class RunLog implements Closeable {
      * @throws IOException if that report could not be written: then the state stays, too
      */
     public void finish(boolean keepsLast) throws IOException {
-        settleBackground();
+        Checkpoint.awaitEnd(background);
         if (failure != null) {
             throw failure;
         }
@@ -383,19 +378,8 @@ public final class RunLog implements Closeable {
         directory.delete(FILES);
     }
 
-    private void settleBackground() {
-        if (background != null) {
-            background.shutdown();
-            try {
-                background.awaitTermination(1, TimeUnit.MINUTES);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
-    }
-
     private void settle() throws IOException {
-        settleBackground();
+        Checkpoint.awaitEnd(background);
         if (log != null) {
             log.close();
         }

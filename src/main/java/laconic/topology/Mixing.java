@@ -4,6 +4,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A gossip topology over time: which peers average their models at each tick, and with what weights. It is one {@link MixingMatrix}, a
@@ -77,5 +79,12 @@ public interface Mixing {
             }
         }
         return met.stream().toArray();
+    }
+
+    /** The pairs of nodes that ever meet, each with the lower number first, in ascending order. */
+    default Stream<int[]> edges() {
+        return IntStream.range(0, n())
+                .boxed()
+                .flatMap(i -> IntStream.of(neighbours(i)).filter(j -> i < j).mapToObj(j -> new int[] {i, j}));
     }
 }

@@ -68,7 +68,7 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
         if (!Files.isRegularFile(path.resolve("experiment.conf"))) {
             throw new BadInputException(path + " is not a run directory: it has no experiment.conf");
         }
-        RunFolder folder = new RunFolder(path, false, false);
+        RunFolder folder = existing(path);
         String reason = Files.isDirectory(folder.checkpoint()) ? "" : folder.stopReason();
         if (folder.hasEnded() && Files.isDirectory(folder.file(Script.STATES)) && folder.hasScriptEnded(reason)) {
             return folder;

@@ -97,7 +97,10 @@ public final class EmbeddedRun {
             if (e.getCause() instanceof IOException disk) {
                 throw disk;
             }
-            throw asUnchecked(e.getCause());
+            if (e.getCause() instanceof Error error) {
+                throw error;
+            }
+            throw e.getCause() instanceof RuntimeException it ? it : new IllegalStateException(e.getCause());
         } finally {
             system.terminate();
             system.getWhenTerminated().toCompletableFuture().join();
@@ -344,12 +347,5 @@ public final class EmbeddedRun {
             noticed.forEach(each -> each.workers().forEach(reachable::clear));
             actors.get(hub).tell(new NodeActor.Reachable(reachable));
         }
-    }
-
-    private static RuntimeException asUnchecked(Throwable e) {
-        if (e instanceof Error error) {
-            throw error;
-        }
-        return e instanceof RuntimeException unchecked ? unchecked : new IllegalStateException(e);
     }
 }

@@ -22,6 +22,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.site.Threads;
 import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.web.LivePage;
@@ -326,9 +327,7 @@ public final class ClusterMember {
 
     /** For a member whose owner has other work than {@link #await}. */
     public void rejoinInBackground() {
-        Thread thread = new Thread(this::rejoinAfterRemovals, "laconic-rejoin");
-        thread.setDaemon(true);
-        thread.start();
+        Threads.daemon("laconic-rejoin", this::rejoinAfterRemovals);
     }
 
     private void rejoinAfterRemovals() {

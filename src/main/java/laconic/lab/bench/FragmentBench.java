@@ -56,10 +56,8 @@ public record FragmentBench(boolean json, PrintStream out) {
             rounds[k] = passes.round();
         }
         return IntStream.range(0, Pass.values().length)
-                .mapToDouble(pass -> Arrays.stream(rounds)
-                        .mapToDouble(each -> each[pass])
-                        .sorted()
-                        .toArray()[ROUNDS / 2])
+                .mapToDouble(pass -> RoundsBench.median(
+                        Arrays.stream(rounds).mapToDouble(each -> each[pass]).toArray()))
                 .toArray();
     }
 

@@ -169,15 +169,11 @@ public record Laboratory(Path data, SeedRange seeds, Path files) {
     List<List<RunHistory>> runInTurn(List<String> texts) throws InterruptedException {
         write(texts);
         endWhereWritten();
-        List<List<RunHistory>> histories = new ArrayList<>();
-        for (String text : texts) {
-            List<RunHistory> ofText = new ArrayList<>();
-            for (long seed = seeds.first(); seed <= seeds.last(); seed++) {
-                ofText.add(run(text + "\nseed = " + seed + "\n"));
-            }
-            histories.add(ofText);
-        }
-        return histories;
+        return texts.stream()
+                .map(text -> seeds.each()
+                        .mapToObj(seed -> run(text + "\nseed = " + seed + "\n"))
+                        .toList())
+                .toList();
     }
 
     /** The mean of a number over several runs; infinite if one run diverges. */

@@ -3,6 +3,7 @@ package laconic.node.gossip;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -218,13 +219,9 @@ public abstract class Coordinator implements Node {
     }
 
     final int suspendedEdges(BitSet live) {
-        int suspended = 0;
-        for (int i = 0; live.cardinality() < plan.n() && i < plan.n(); i++) {
-            for (int j : mixing.neighbours(i)) {
-                suspended += i < j && !(live.get(i) && live.get(j)) ? 1 : 0;
-            }
-        }
-        return suspended;
+        Stream<int[]> edges = live.cardinality() < plan.n() ? mixing.edges() : Stream.empty();
+        return (int)
+                edges.filter(edge -> !live.get(edge[0]) || !live.get(edge[1])).count();
     }
 
     /** Payload bits that all peers have sent so far. */

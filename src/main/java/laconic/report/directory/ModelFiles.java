@@ -118,7 +118,7 @@ public final class ModelFiles {
         }
     }
 
-    private static ByteBuffer littleEndian(int bytes) {
+    public static ByteBuffer littleEndian(int bytes) {
         return ByteBuffer.allocate(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

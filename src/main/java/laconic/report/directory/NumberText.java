@@ -8,7 +8,7 @@ import laconic.experiment.Decimal;
 
 /** Formats numbers, quantities and durations for display, identically on every JDK and in every locale. */
 public final class NumberText {
-    private static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
+    public static final String[] PREFIXES = {"", "k", "M", "G", "T", "P", "E"};
 
     private NumberText() {}
 

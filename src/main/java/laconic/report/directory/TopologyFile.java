@@ -23,14 +23,7 @@ public record TopologyFile(int n, List<int[]> edges, double spectralGap) {
     private static final int SPECTRUM_N_MAX = 512;
 
     public static TopologyFile of(Mixing mixing) {
-        List<int[]> edges = new ArrayList<>();
-        for (int i = 0; i < mixing.n(); i++) {
-            for (int j : mixing.neighbours(i)) {
-                if (i < j) {
-                    edges.add(new int[] {i, j});
-                }
-            }
-        }
+        List<int[]> edges = mixing.edges().toList();
         boolean small = mixing.n() <= SPECTRUM_N_MAX;
         return new TopologyFile(mixing.n(), edges, small ? mixing.mean().spectralGap() : Double.NaN);
     }

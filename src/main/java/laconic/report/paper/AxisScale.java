@@ -118,7 +118,7 @@ public record AxisScale(Plot.Axis axis, double low, double high, boolean zero) {
             return new Unit("", 1);
         }
         int power = (int) Math.max(0, Math.min(6, Math.floor(Math.log10(most) / 3 + EDGE)));
-        return new Unit(new String[] {"", "k", "M", "G", "T", "P", "E"}[power], Math.pow(10, 3 * power));
+        return new Unit(NumberText.PREFIXES[power], Math.pow(10, 3 * power));
     }
 
     String label() {
