@@ -1,9 +1,10 @@
 package laconic.report.page;
 
-import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -141,54 +142,37 @@ public final class Page {
         return "<figure class=\"plot\" data-plot=\"" + number + "\"></figure>\n";
     }
 
-    private static String data(List<Run> runs, List<String> labels, List<Plot> plots, String first) throws IOException {
+    private static String data(List<Run> runs, List<String> labels, List<Plot> plots, String first) {
         List<int[]> selected = Downsampling.rows(runs, ROWS_MAX);
-        StringWriter text = new StringWriter();
-        try (JsonGenerator json = SummaryJson.JSON.getFactory().createGenerator(text)) {
-            json.writeStartObject();
-            json.writeObjectFieldStart("columns");
-            for (Column column : Column.ALL) {
-                boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
-                Plot.Axis axis = plain ? new Plot.Axis(column.label(), false) : axis(column.key());
-                writeColumn(json, column.key(), column.label(), axis);
-            }
-            Stream<String> derived = Stream.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS);
-            for (String name : Stream.concat(further(runs), derived).toList()) {
-                writeColumn(json, name, axis(name).label(), axis(name));
-            }
-            json.writeEndObject();
-            json.writeStringField("first", first);
-            json.writePOJOField("markers", CurveStyle.MARKERS);
-            json.writePOJOField("dashes", CurveStyle.DASHES);
-            json.writeArrayFieldStart("plots");
-            for (Plot plot : plots) {
-                writePlot(json, plot);
-            }
-            json.writeEndArray();
-            json.writePOJOField("x", xAxes(runs));
-            json.writePOJOField("y", yAxes(runs));
-            json.writeArrayFieldStart("runs");
-            for (int i = 0; i < runs.size(); i++) {
-                writeRun(json, runs.get(i), labels.get(i), selected.get(i));
-            }
-            json.writeEndArray();
-            json.writeArrayFieldStart("groups");
-            for (SeedGroup group : SeedGroup.of(runs)) {
-                json.writeStartObject();
-                json.writeStringField("label", group.label());
-                json.writePOJOField("members", group.members());
-                json.writeNumberField("style", group.style().number());
-                json.writeEndObject();
-            }
-            json.writeEndArray();
-            if (runs.size() == 1 && runs.get(0).peers() != null) {
-                json.writeFieldName("peers");
-                json.writeRawValue(runs.get(0).peers().json().toString());
-            }
-            json.writeEndObject();
+        ObjectNode json = SummaryJson.JSON.createObjectNode();
+        ObjectNode columns = json.putObject("columns");
+        for (Column column : Column.ALL) {
+            boolean plain = column == Column.LOSS && runs.stream().allMatch(Run::hasScript);
+            Plot.Axis axis = plain ? new Plot.Axis(column.label(), false) : axis(column.key());
+            putColumn(columns, column.key(), column.label(), axis);
+        }
+        Stream.concat(further(runs), Stream.of(Run.TOTAL_BITS, Run.BITS_PER_WORKER, Run.EPOCHS))
+                .forEach(name -> putColumn(columns, name, axis(name).label(), axis(name)));
+        json.put("first", first).putPOJO("markers", CurveStyle.MARKERS).putPOJO("dashes", CurveStyle.DASHES);
+        ArrayNode ofPlots = json.putArray("plots");
+        plots.forEach(plot -> putPlot(ofPlots.addObject(), plot));
+        json.putPOJO("x", xAxes(runs)).putPOJO("y", yAxes(runs));
+        ArrayNode ofRuns = json.putArray("runs");
+        for (int i = 0; i < runs.size(); i++) {
+            putRun(ofRuns.addObject(), runs.get(i), labels.get(i), selected.get(i));
+        }
+        ArrayNode groups = json.putArray("groups");
+        for (SeedGroup group : SeedGroup.of(runs)) {
+            groups.addObject()
+                    .put("label", group.label())
+                    .putPOJO("members", group.members())
+                    .put("style", group.style().number());
+        }
+        if (runs.size() == 1 && runs.get(0).peers() != null) {
+            json.set("peers", runs.get(0).peers().json());
         }
         // Inside a script element only "<" could end the element.
-        return text.toString().replace("<", "\\u003c");
+        return json.toString().replace("<", "\\u003c");
     }
 
     /** The axis of a standard, problem-specific or derived column. */
@@ -199,101 +183,61 @@ public final class Page {
                 : new Plot.Axis(key.replace('_', ' '), key.contains("bits") ? "bit" : "", false);
     }
 
-    private static void writeColumn(JsonGenerator json, String key, String label, Plot.Axis axis) throws IOException {
-        json.writeObjectFieldStart(key);
-        json.writeStringField("label", label);
-        json.writeStringField("axis", axis.label());
-        json.writeStringField("unit", axis.unit());
-        json.writeBooleanField("geometric", SeedMean.isGeometric(key));
-        json.writeEndObject();
+    private static void putColumn(ObjectNode columns, String key, String label, Plot.Axis axis) {
+        columns.putObject(key)
+                .put("label", label)
+                .put("axis", axis.label())
+                .put("unit", axis.unit())
+                .put("geometric", SeedMean.isGeometric(key));
     }
 
-    private static void writePlot(JsonGenerator json, Plot plot) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("title", plot.title());
-        writeAxis(json, "x", plot.x());
-        writeAxis(json, "y", plot.y());
-        json.writeArrayFieldStart("curves");
+    private static void putPlot(ObjectNode json, Plot plot) {
+        json.put("title", plot.title());
+        putAxis(json.putObject("x"), plot.x());
+        putAxis(json.putObject("y"), plot.y());
+        ArrayNode curves = json.putArray("curves");
         for (Plot.Curve curve : plot.curves()) {
-            json.writeStartObject();
-            json.writeStringField("label", curve.label());
-            writeNumbers(json, "xs", curve.x());
-            writeNumbers(json, "ys", curve.y());
+            ObjectNode one = curves.addObject().put("label", curve.label());
+            addNumbers(one.putArray("xs"), curve.x());
+            addNumbers(one.putArray("ys"), curve.y());
             if (curve.low().length > 0) {
-                writeNumbers(json, "lo", curve.low());
-                writeNumbers(json, "hi", curve.high());
-            }
-            json.writeEndObject();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
-    }
-
-    private static void writeAxis(JsonGenerator json, String name, Plot.Axis axis) throws IOException {
-        json.writeObjectFieldStart(name);
-        json.writeStringField(
-                "key",
-                axis.equals(LoopReport.TIME)
-                        ? Column.TIME_S.key()
-                        : axis.label().replaceAll("\\W+", "_"));
-        json.writeStringField("label", axis.label());
-        json.writeStringField("unit", axis.unit());
-        json.writeBooleanField("log", axis.log());
-        json.writeEndObject();
-    }
-
-    private static void writeNumbers(JsonGenerator json, String name, double[] values) throws IOException {
-        json.writeArrayFieldStart(name);
-        for (double value : values) {
-            writeNumber(json, value);
-        }
-        json.writeEndArray();
-    }
-
-    private static void writeRun(JsonGenerator json, Run run, String label, int[] rows) throws IOException {
-        json.writeStartObject();
-        json.writeStringField("label", label);
-        json.writeNumberField("rows", run.rows());
-        json.writeObjectFieldStart("columns");
-        for (String key : Stream.concat(Column.ALL.stream().map(Column::key), run.further().stream())
-                .toList()) {
-            if (run.hasValues(key)) {
-                json.writeArrayFieldStart(key);
-                for (int row : rows) {
-                    writeNumber(json, run.rounds().get(row).get(key));
-                }
-                json.writeEndArray();
+                addNumbers(one.putArray("lo"), curve.low());
+                addNumbers(one.putArray("hi"), curve.high());
             }
         }
-        writeNumbers(
-                json,
-                Run.TOTAL_BITS,
-                Arrays.stream(rows).mapToDouble(run::totalBits).toArray());
-        json.writeEndObject();
-        json.writeFieldName("workers");
-        writeNumber(json, run.number("workers"));
-        json.writeFieldName("epochs");
-        writeNumber(json, run.number("epochs_per_round"));
-        json.writeArrayFieldStart("marks");
-        for (IncidentMark mark :
-                run.marks().subList(0, Math.min(MARKS_MAX, run.marks().size()))) {
-            json.writeStartArray();
-            writeNumber(json, mark.round());
-            writeNumber(json, mark.timeS());
-            json.writeString(mark.kind());
-            json.writeNumber(mark.node());
-            json.writeEndArray();
-        }
-        json.writeEndArray();
-        json.writeEndObject();
     }
 
-    private static void writeNumber(JsonGenerator json, double value) throws IOException {
-        if (Double.isFinite(value)) {
-            json.writeNumber(NumberText.number(value, 9));
-        } else {
-            json.writeNull();
+    private static void putAxis(ObjectNode json, Plot.Axis axis) {
+        String key = axis.equals(LoopReport.TIME)
+                ? Column.TIME_S.key()
+                : axis.label().replaceAll("\\W+", "_");
+        json.put("key", key).put("label", axis.label()).put("unit", axis.unit()).put("log", axis.log());
+    }
+
+    private static void putRun(ObjectNode json, Run run, String label, int[] rows) {
+        ObjectNode columns = json.put("label", label).put("rows", run.rows()).putObject("columns");
+        Stream<String> keys = Stream.concat(Column.ALL.stream().map(Column::key), run.further().stream());
+        Stream.concat(keys.filter(run::hasValues), Stream.of(Run.TOTAL_BITS)).forEach(key -> {
+            double[] values = run.column(key);
+            Arrays.stream(rows).mapToObj(row -> number(values[row])).forEach(columns.putArray(key)::addRawValue);
+        });
+        json.putRawValue("workers", number(run.number("workers")));
+        json.putRawValue("epochs", number(run.number("epochs_per_round")));
+        ArrayNode marks = json.putArray("marks");
+        for (IncidentMark mark : run.marks().stream().limit(MARKS_MAX).toList()) {
+            addNumbers(marks.addArray(), mark.round(), mark.timeS())
+                    .add(mark.kind())
+                    .add(mark.node());
         }
+    }
+
+    private static ArrayNode addNumbers(ArrayNode array, double... values) {
+        Arrays.stream(values).mapToObj(Page::number).forEach(array::addRawValue);
+        return array;
+    }
+
+    private static RawValue number(double value) {
+        return new RawValue(Double.isFinite(value) ? NumberText.number(value, 9) : "null");
     }
 
     private static String resource(String name) throws IOException {
