@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Hocon;
@@ -94,10 +95,8 @@ public record Grid(Map<String, List<String>> axes) {
         if (from > to || to - from >= POINTS_MAX) {
             throw new BadInputException(option + ": " + value + " must go up, by less than " + POINTS_MAX + " values");
         }
-        List<String> values = new ArrayList<>();
-        for (int k = from; k <= to; k++) {
-            values.add(power ? Decimal.exact(Math.scalb(1.0, k)) : Integer.toString(k));
-        }
-        return values;
+        return IntStream.rangeClosed(from, to)
+                .mapToObj(k -> power ? Decimal.exact(Math.scalb(1.0, k)) : Integer.toString(k))
+                .toList();
     }
 }

@@ -126,15 +126,14 @@ public final class PlainServer {
             workers[step.worker].count();
         }
         Arrays.stream(responders).forEach(lost::clear);
-        int[] members = IntStream.range(0, plan.n()).filter(i -> !lost.get(i)).toArray();
-        if (members.length == 0 || plan.lost() == Plan.Lost.STAND_IN) {
-            members = IntStream.range(0, plan.n()).toArray();
-        }
+        int[] present = IntStream.range(0, plan.n()).filter(i -> !lost.get(i)).toArray();
+        boolean allCount = present.length == 0 || plan.lost() == Plan.Lost.STAND_IN;
+        int[] members = allCount ? IntStream.range(0, plan.n()).toArray() : present;
         double[] inverse = new double[responders.length];
         double p = sampling == null ? 1 : sampling.probability();
-        for (int r = 0; r < inverse.length; r++) {
-            inverse[r] = sampling == null ? (double) members.length / responders.length : 1 / (p * rate(responders[r]));
-        }
+        Arrays.setAll(
+                inverse,
+                r -> sampling == null ? (double) members.length / responders.length : 1 / (p * rate(responders[r])));
         double[] weights = inverse.clone();
         if (p == 1) {
             Arrays.fill(weights, 1);

@@ -5,6 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import laconic.math.SeededRandomness;
 
 /**
@@ -249,15 +251,12 @@ public final class Swarm {
 
     /** One worker, or about half of them. */
     private String side(int n) {
-        List<String> side = new ArrayList<>();
         boolean isolated = random.nextBoolean();
         int one = random.nextInt(n);
-        for (int i = 0; i < n; i++) {
-            if (i == one || !isolated && random.nextBoolean()) {
-                side.add("worker-" + i);
-            }
-        }
-        return String.join(", ", side);
+        return IntStream.range(0, n)
+                .filter(i -> i == one || !isolated && random.nextBoolean())
+                .mapToObj(i -> "worker-" + i)
+                .collect(Collectors.joining(", "));
     }
 
     /** Half of the time nothing; otherwise up to {@code most}. */

@@ -76,10 +76,7 @@ public final class Idx {
 
     private SparseRows images() throws IOException {
         int[] sizes = header(2, "images");
-        long width = 1;
-        for (int i = 1; i < sizes.length; i++) {
-            width = Math.min(MOST, width * sizes[i]);
-        }
+        long width = Arrays.stream(sizes).skip(1).asLongStream().reduce(1, (all, size) -> Math.min(MOST, all * size));
         if (width > MOST_PIXELS) {
             throw new DataException(file + ", byte 8: images of more than 2^24 pixels, which is the most allowed");
         }

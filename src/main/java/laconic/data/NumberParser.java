@@ -3,6 +3,7 @@ package laconic.data;
 import ch.randelshofer.fastdoubleparser.JavaDoubleParser;
 import java.text.Normalizer;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Parses numbers in the formats of different locales and spreadsheets: {@code 1234.5}, {@code 1,234.5}, {@code 1.234,5}, {@code 1 234,5},
@@ -80,10 +81,7 @@ final class NumberParser {
 
     /** The form of a cell that is not in plain notation. */
     static Form written(char[] text, int from, int to) {
-        boolean digit = false;
-        for (int i = from; i < to && !digit; i++) {
-            digit = Character.isDigit(text[i]);
-        }
+        boolean digit = IntStream.range(from, to).anyMatch(i -> Character.isDigit(text[i]));
         if (!digit && to - from != "true".length() && to - from != "false".length()) {
             return Form.NONE;
         }

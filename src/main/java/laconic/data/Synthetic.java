@@ -1,5 +1,6 @@
 package laconic.data;
 
+import java.util.Arrays;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.Randomness;
@@ -57,9 +58,9 @@ public final class Synthetic {
                     + " classes: at least 1, 1 and 2 are needed");
         }
         double[][] planted = new double[classes][];
-        for (int c = 0; c < classes; c++) {
-            planted[c] = Normal.vector(randomness.draw(Purpose.DATA, PLANTED, 0).part(c), features);
-        }
+        Arrays.setAll(
+                planted,
+                c -> Normal.vector(randomness.draw(Purpose.DATA, PLANTED, 0).part(c), features));
         double[][] values = new double[rows][];
         double[] labels = new double[rows];
         for (int r = 0; r < rows; r++) {

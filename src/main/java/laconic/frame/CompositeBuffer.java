@@ -219,9 +219,7 @@ public final class CompositeBuffer {
     /** The parts, to be read from their beginning. */
     ByteBuffer[] read() {
         ByteBuffer[] read = new ByteBuffer[parts.length];
-        for (int k = 0; k < parts.length; k++) {
-            read[k] = parts[k].bytes(0, parts[k].length()).order(ByteOrder.LITTLE_ENDIAN);
-        }
+        Arrays.setAll(read, k -> parts[k].bytes(0, parts[k].length()).order(ByteOrder.LITTLE_ENDIAN));
         return read;
     }
 

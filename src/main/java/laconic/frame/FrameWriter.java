@@ -141,11 +141,8 @@ final class FrameWriter {
 
     /** Bytes so far. */
     long length() {
-        long length = bytes.position();
-        for (CompositeBuffer.Part part : parts) {
-            length += part.length();
-        }
-        return length;
+        return bytes.position()
+                + parts.stream().mapToLong(CompositeBuffer.Part::length).sum();
     }
 
     /** The bytes so far, for another writer to take. */

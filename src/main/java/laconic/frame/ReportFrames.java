@@ -1,6 +1,7 @@
 package laconic.frame;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
@@ -73,9 +74,7 @@ final class ReportFrames {
 
     static void closed(Report.RoundClosed closed, FrameWriter out) {
         out.zigzag(closed.round()).varint(closed.participants()).varint(closed.responders().length);
-        for (int responder : closed.responders()) {
-            out.varint(responder);
-        }
+        Arrays.stream(closed.responders()).forEach(out::varint);
         out.varint(closed.upBits()).varint(closed.downBits()).varint(closed.gossipBits());
     }
 
@@ -133,11 +132,7 @@ final class ReportFrames {
     }
 
     private static int[] numbers(FrameReader in) throws DecodeException {
-        int[] numbers = new int[in.count(1)];
-        for (int k = 0; k < numbers.length; k++) {
-            numbers[k] = in.number();
-        }
-        return numbers;
+        return in.list(1, in::number).stream().mapToInt(Integer::intValue).toArray();
     }
 
     static Row row(FrameReader in) throws DecodeException {

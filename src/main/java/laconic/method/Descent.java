@@ -1,5 +1,6 @@
 package laconic.method;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import laconic.math.Vectors;
@@ -21,9 +22,7 @@ public final class Descent {
         this.optimiser = optimiser;
         this.x = x;
         memories = new double[optimiser.memories()][];
-        for (int k = 0; k < memories.length; k++) {
-            memories[k] = ends.vector(new double[x.length]);
-        }
+        Arrays.setAll(memories, k -> ends.vector(new double[x.length]));
         direction = memories.length == 0 ? null : ends.scratch("direction", x.length);
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The device of each worker's script; null for a worker that is lost. */
 public record Devices(List<Device> all) implements RunEvent.News {
@@ -33,13 +34,10 @@ public record Devices(List<Device> all) implements RunEvent.News {
     }
 
     private Map<String, List<Integer>> workersBy(Function<Device, String> key) {
-        Map<String, List<Integer>> workers = new LinkedHashMap<>();
-        for (int worker = 0; worker < all.size(); worker++) {
-            workers.computeIfAbsent(
-                            all.get(worker) == null ? "" : key.apply(all.get(worker)), absent -> new ArrayList<>())
-                    .add(worker);
-        }
-        return workers;
+        Function<Integer, String> keyOf = worker -> all.get(worker) == null ? "" : key.apply(all.get(worker));
+        return IntStream.range(0, all.size())
+                .boxed()
+                .collect(Collectors.groupingBy(keyOf, LinkedHashMap::new, Collectors.toList()));
     }
 
     /** Such as {@code workers 0-3, 6}. */

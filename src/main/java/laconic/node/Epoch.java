@@ -2,6 +2,7 @@ package laconic.node;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
@@ -61,11 +62,7 @@ public record Epoch(int number, long tick, double scale, long[] processes, BitSe
     }
 
     public BitSet members() {
-        BitSet members = new BitSet();
-        for (int i = 0; i < processes.length; i++) {
-            members.set(i, has(i));
-        }
-        return members;
+        return IntStream.range(0, processes.length).filter(this::has).collect(BitSet::new, BitSet::set, BitSet::or);
     }
 
     /** The mixing weights among this epoch's members, by the same rule as the whole graph's. */

@@ -93,8 +93,8 @@ final class Disk {
         if (first < 0) {
             return;
         }
-        List<SavedState> entries = new ArrayList<>();
-        parts.subList(first + 1, parts.size()).forEach(each -> entries.add(each.saved));
+        List<SavedState> entries =
+                parts.stream().skip(first + 1).map(Part::saved).toList();
         try {
             hub.restore(parts.get(first).saved, entries);
         } catch (DecodeException e) {

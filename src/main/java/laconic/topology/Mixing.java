@@ -72,13 +72,11 @@ public interface Mixing {
 
     /** The nodes that node i may meet at some tick, ascending. */
     default int[] neighbours(int i) {
-        BitSet met = new BitSet();
-        for (int tick = 0; tick < period(); tick++) {
-            for (int j : at(tick).neighbours(i)) {
-                met.set(j);
-            }
-        }
-        return met.stream().toArray();
+        return IntStream.range(0, period())
+                .flatMap(tick -> IntStream.of(at(tick).neighbours(i)))
+                .distinct()
+                .sorted()
+                .toArray();
     }
 
     /** The pairs of nodes that ever meet, each with the lower number first, in ascending order. */

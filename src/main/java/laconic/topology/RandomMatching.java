@@ -1,6 +1,7 @@
 package laconic.topology;
 
 import java.util.BitSet;
+import java.util.stream.IntStream;
 import laconic.math.Randomness;
 
 /**
@@ -20,18 +21,12 @@ public final class RandomMatching extends DrawnMixing {
     private final Matching[] recent = new Matching[RECENT];
 
     public RandomMatching(int n, Randomness randomness) {
-        this(n, all(n), randomness);
+        this(n, IntStream.range(0, n).collect(BitSet::new, BitSet::set, BitSet::or), randomness);
     }
 
     private RandomMatching(int n, BitSet nodes, Randomness randomness) {
         super(n, 1.0 / (n % 2 == 0 ? n - 1 : n), randomness);
         this.nodes = nodes;
-    }
-
-    private static BitSet all(int n) {
-        BitSet all = new BitSet();
-        all.set(0, n);
-        return all;
     }
 
     @Override

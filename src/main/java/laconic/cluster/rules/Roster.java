@@ -202,13 +202,10 @@ public final class Roster<M> {
 
     /** Frees and returns the blocks of members that have left the cluster since the last call. */
     List<Task<M>> lost() {
-        List<Task<M>> lost = new ArrayList<>();
-        for (M member : hosts()) {
-            if (present.values().stream().noneMatch(all -> all.contains(member))) {
-                lost.addAll(release(member));
-            }
-        }
-        return lost;
+        return hosts().stream()
+                .filter(member -> present.values().stream().noneMatch(all -> all.contains(member)))
+                .flatMap(member -> release(member).stream())
+                .toList();
     }
 
     private void free(M member) {

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.EnumMap;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordedThread;
@@ -106,11 +106,8 @@ final class CpuProfile {
     }
 
     private static Map<Thread, Long> threadTimes() {
-        Map<Thread, Long> times = new HashMap<>();
-        Thread.getAllStackTraces()
-                .keySet()
-                .forEach(thread -> times.put(thread, THREADS.getThreadCpuTime(thread.getId())));
-        return times;
+        return Thread.getAllStackTraces().keySet().stream()
+                .collect(Collectors.toMap(thread -> thread, thread -> THREADS.getThreadCpuTime(thread.getId())));
     }
 
     /** The first call begins the measurement, the second one ends it. */

@@ -208,9 +208,7 @@ public final class KernelBench {
     private void entropy(String name, int[] alphabet, double width) throws DecodeException {
         int[] level = new int[d];
         int most = alphabet[alphabet.length - 1];
-        for (int j = 0; j < d; j++) {
-            level[j] = (int) Math.max(-most, Math.min(most, Math.rint(width * x[j])));
-        }
+        Arrays.setAll(level, j -> (int) Math.max(-most, Math.min(most, Math.rint(width * x[j]))));
         LevelCode code = new LevelCode();
         Sink bytes = new Sink();
         print(name + " rans encode", time(d, () -> {

@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.IntStream;
 import laconic.compress.AdaptiveRandom;
 import laconic.compress.Bernoulli;
 import laconic.compress.Blocks;
@@ -104,15 +105,12 @@ public record WireBench(Sample sample, int d, double[] x, boolean json, PrintStr
         for (int levels : new int[] {4, 8}) {
             Payload payload = encode(new ContractiveComposition(top, Dithering.natural(levels, Norm.L2)));
             double[] values = decoded(payload);
-            double[] symbols = new double[d];
-            int k = 0;
-            for (int j = 0; j < d; j++) {
-                if (at[j] != 0) {
-                    symbols[k++] = values[j];
-                }
-            }
-            double positions = picked.theoryBits() - (double) FLOAT * k;
-            double bound = positions + entropy(Arrays.copyOf(symbols, k)) + FLOAT;
+            double[] symbols = IntStream.range(0, d)
+                    .filter(j -> at[j] != 0)
+                    .mapToDouble(j -> values[j])
+                    .toArray();
+            double positions = picked.theoryBits() - (double) FLOAT * symbols.length;
+            double bound = positions + entropy(symbols) + FLOAT;
             print("top-k 1 % then natural-dithering " + levels, payload, bound);
         }
     }

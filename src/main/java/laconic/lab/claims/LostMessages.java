@@ -167,9 +167,7 @@ final class LostMessages {
         faults.putAll(each.faults());
 
         List<String> texts = new ArrayList<>();
-        for (Faults fault : faults.values()) {
-            texts.addAll(each.texts(fault, each.rounds));
-        }
+        faults.values().forEach(fault -> texts.addAll(each.texts(fault, each.rounds)));
         List<RunHistory> histories = laboratory.simulate(texts);
         List<String> starts = each.texts(Faults.NONE, each.gossips() ? 1 : each.rounds);
         List<RunHistory> begun = each.gossips() ? laboratory.run(starts) : histories.subList(0, SEEDS);

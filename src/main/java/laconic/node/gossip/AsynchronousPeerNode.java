@@ -253,12 +253,7 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     /** Whether an edge, or the coordinator, is too far behind for another step. */
     private boolean isAhead() {
-        for (AsynchronousEdge edge : edges) {
-            if (edge.lag(tick) >= lagMax) {
-                return true;
-            }
-        }
-        return tick >= until;
+        return tick >= until || Arrays.stream(edges).anyMatch(edge -> edge.lag(tick) >= lagMax);
     }
 
     @Override

@@ -226,11 +226,9 @@ public abstract class Coordinator implements Node {
 
     /** Payload bits that all peers have sent so far. */
     final long gossipBits() {
-        long bits = 0;
-        for (int i = 0; i < plan.n(); i++) {
-            bits += formerCounts[i].gossipBits() + statuses[i].gossipBits();
-        }
-        return bits;
+        return IntStream.range(0, plan.n())
+                .mapToLong(i -> formerCounts[i].gossipBits() + statuses[i].gossipBits())
+                .sum();
     }
 
     @Override

@@ -251,9 +251,10 @@ public final class CoordinatorNode extends Coordinator {
 
     @Override
     void end(Outbox out) {
-        for (Message.PeerStatus each : statuses) {
-            granted = each == statuses[0] ? each.tick() : Math.max(granted, each.tick());
-        }
+        granted = Arrays.stream(statuses)
+                .mapToLong(Message.PeerStatus::tick)
+                .max()
+                .orElseThrow();
         evaluate(out);
     }
 

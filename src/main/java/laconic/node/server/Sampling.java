@@ -67,9 +67,7 @@ public interface Sampling {
         return of((double) size / n, round -> {
             Draw draw = randomness.draw(Purpose.PARTICIPATION, n, round);
             int[] drawn = new int[size];
-            for (int k = 0; k < size; k++) {
-                drawn[k] = (int) (draw.uniform(k) * n);
-            }
+            Arrays.setAll(drawn, k -> (int) (draw.uniform(k) * n));
             Arrays.sort(drawn);
             return drawn;
         });

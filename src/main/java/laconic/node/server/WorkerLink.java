@@ -221,9 +221,7 @@ final class WorkerLink {
             replyOutstanding = false;
             timeout.onReply(now);
         }
-        for (int s = 0; s < acknowledged.length; s++) {
-            acknowledged[s] = Math.max(acknowledged[s], uplink.versions()[s]);
-        }
+        Arrays.setAll(acknowledged, s -> Math.max(acknowledged[s], uplink.versions()[s]));
         lostBits = Math.max(lostBits, uplink.lostBits());
         repeatedBits = Math.max(repeatedBits, uplink.repeatedBits());
     }

@@ -1,6 +1,5 @@
 package laconic.node.server;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
@@ -530,8 +529,6 @@ public final class WorkerNode implements Node {
 
     /** The increments of the step, in the order of the uplink streams. */
     private List<Increment> pending() {
-        List<Increment> increments = new ArrayList<>();
-        streams.uplinks().forEach(uplink -> increments.add(uplink.pending()));
-        return increments;
+        return streams.uplinks().stream().map(Proposal::pending).toList();
     }
 }

@@ -1,9 +1,11 @@
 package laconic.report.page;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import laconic.report.directory.Run;
 
 /**
@@ -30,10 +32,11 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
                 .map(group -> runs.get(group.get(0)).method())
                 .toList());
         List<SeedGroup> groups = new ArrayList<>();
+        Set<String> labels = new HashSet<>();
         for (List<Integer> group : members.values()) {
             String name = names.get(group.get(0));
             String label = name;
-            for (int k = 2; taken(groups, label); k++) {
+            for (int k = 2; !labels.add(label); k++) {
                 label = name + ", no. " + k;
             }
             groups.add(new SeedGroup(label, group, styles.get(groups.size())));
@@ -46,10 +49,6 @@ public record SeedGroup(String label, List<Integer> members, CurveStyle style) {
         return one.seed() == other.seed()
                 && digest != null
                 && digest.equals(other.summary().get("digest"));
-    }
-
-    private static boolean taken(List<SeedGroup> groups, String label) {
-        return groups.stream().anyMatch(group -> group.label.equals(label));
     }
 
     /** Everything but the seed and what was computed from it: digests, and numbers of more digits than a person writes. */
