@@ -23,6 +23,7 @@ class Dealer:
         self.repeated = {}  # after dealing a key's number, the dealer gives out these numbers again
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
+        self.step_limit, self.steps = PASS, {}  # with equal steps: the first that must wait; by rank, the last request
         self._finished, self._settled = set(), {}
         self._told = {}  # by lane, the highest settled number that any worker has told
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
@@ -43,6 +44,9 @@ class Dealer:
                     drawn.setdefault(lane, []).extend([number] * (number >= 0))
                     limit = self._limits.get((lane, request["floor"] // PASS), -1)
                     _reply(connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request))
+                elif request["do"] == "step":
+                    self.steps[rank] = request
+                    _reply(connection, number=request["floor"] if request["floor"] < self.step_limit else -1)
                 elif request["do"] in ("ledger", "settle"):
                     _reply(connection, **self._ledger(request))
                 elif request["do"] == "receive":

@@ -183,7 +183,7 @@ class Run:
         self.description.update(answers)
         for worker in new if not self.errors else ():
             worker.side.connect(f"{os.path.dirname(worker.file)}/side")
-            if answers[worker.rank].get("deals"):
+            if os.path.exists(f"{os.path.dirname(worker.file)}/deals"):
                 self.dealer.serve(f"{os.path.dirname(worker.file)}/deals", worker.rank)
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])

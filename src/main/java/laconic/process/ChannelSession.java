@@ -115,7 +115,7 @@ final class ChannelSession {
                         memory, (int) dimension, (int) Math.max(setup.range(), dimension / ScriptSetup.RANGES_MAX));
         model = ModelDescription.of(begun, precision, first ? transfer.start(this) : null);
         side = begun.path(SIDE).asBoolean() ? new SideChannel(file.resolveSibling(SIDE)) : null;
-        deals = begun.path(DEALS).asBoolean() ? new DealChannel(file.resolveSibling(DEALS)) : null;
+        deals = Files.exists(file.resolveSibling(DEALS)) ? new DealChannel(file.resolveSibling(DEALS)) : null;
     }
 
     ModelDescription model() {

@@ -50,10 +50,8 @@ final class PublishedState {
     /** Whether the others train without this loop, and so must not wait for it. */
     volatile boolean away;
 
-    // The last lines with a round's times, with its level, and with the loop's position.
+    // The last lines with a round's times, and with the loop's position.
     final AtomicReference<JsonNode> times = new AtomicReference<>();
-
-    final AtomicReference<Note.Level> post = new AtomicReference<>();
 
     volatile JsonNode position = NullNode.instance;
 
@@ -87,9 +85,6 @@ final class PublishedState {
     void onProgress(JsonChannel.Line line) {
         JsonNode fields = line.fields();
         position = fields.has("step") ? fields : position;
-        if (fields.has("level")) {
-            post.set(JSON.convertValue(fields.get("level"), Note.Level.class));
-        }
         if (fields.has("publish") && fields.has("round")) {
             long round = fields.get("round").longValue();
             buffers.put(round, line.bytes());

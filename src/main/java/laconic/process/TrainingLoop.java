@@ -365,11 +365,6 @@ public final class TrainingLoop implements Loop {
     }
 
     @Override
-    public Note.Level takeLevel() {
-        return published.post.getAndSet(null);
-    }
-
-    @Override
     public Calibration.Timings takeTimings() {
         return machine.automatic() instanceof SettingsSchedule schedule ? schedule.take(worker) : null;
     }
@@ -391,13 +386,8 @@ public final class TrainingLoop implements Loop {
     }
 
     @Override
-    public void onBoard(Note answered, Board board) {
+    public void onBoard(Board board) {
         published.checkpoints.pin(board.pin());
-        if (answered.level() != null) {
-            Note.Level it = board.slowest();
-            Object slowest = it == null ? "" : List.of(it.round(), it.step(), it.taken());
-            process.fields.put("slowest", slowest.toString());
-        }
         if (machine.automatic() instanceof SettingsSchedule schedule) {
             schedule.follow(board.decision());
         }

@@ -39,7 +39,7 @@
  * start {}                      → {}; the loop writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "write", range}
- * {progress, steps, trained, waited, copied, samples, tokens, loss}; the round's figures, as far as known
+ * {progress, steps, trained, waited, copied, held, samples, tokens, loss}; the round's figures, as far as known
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
@@ -55,7 +55,7 @@
  * </pre>
  *
  * A loop that listens at the socket {@code side}, beside the file {@code vectors}, sets {@code side} in its reply to {@code begin}. The
- * same holds for {@code deals}, the socket of a {@link laconic.process.channel.DealChannel}.
+ * socket {@code deals} is a {@link laconic.process.channel.DealChannel}. The field {@code deals} says that the loop has its own pace.
  *
  * <p>The JVM itself sends {@code state} with {@code {tensors: round}} if it needs buffers that the loop has not published; see
  * {@link laconic.loop.worker.BufferMean}.

@@ -1,4 +1,4 @@
-"""A socket to the JVM, on which a script with `pace="own"` draws its numbers at any time. `DealChannel.java` describes the requests."""
+"""A socket to the JVM, on which a script draws its numbers at any time. `DealChannel.java` describes the requests."""
 
 from __future__ import annotations
 

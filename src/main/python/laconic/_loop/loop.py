@@ -36,6 +36,7 @@ from laconic._exchange.ranges import Ranges
 from laconic._exchange.second_moments import SecondMoments
 from laconic._pace.averages import Averages
 from laconic._pace.common_moments import CommonMoments
+from laconic._pace.equal_steps import EqualSteps
 from laconic._pace.lanes import Lanes
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
@@ -52,7 +53,6 @@ from laconic._recovery.soundness import Soundness
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.common_model import CommonModel, Evaluate, Weights
 from laconic._rounds.connection import Connection, Request
-from laconic._rounds.level import Level
 from laconic._rounds.logged_metrics import LoggedMetrics
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
@@ -188,7 +188,7 @@ class Loop:
         if side and not group.current.process:
             side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
-        deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.dealt_to and not group.current.process else None
+        deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.workers > 1 and not group.current.process else None
         if self.sharing.dealt_to:
             of_sites = SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids) if self.sites else None
             schedules = Schedules(self.objects, connection.warn_once, of_sites)
@@ -197,7 +197,9 @@ class Loop:
             lanes.before_suspect = self._accidents.before_suspect
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
             self.recovery.follow(self.pace)
-        self.channel.send({**self._description(), "ends": ends, "side": side, "deals": deals is not None})
+        else:
+            self._equal_steps = EqualSteps(connection, self.rounds, deals, lambda: self.position.step - self._meetings.surplus)
+        self.channel.send({**self._description(), "ends": ends, "side": side, "deals": self.pace is not None})
         request = connection.next_round()
         if request:
             with self.reporting_errors():
@@ -237,7 +239,7 @@ class Loop:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
         peers.devices, peers.sharded_topics = self.trained.devices(), ("moments", "older", "digests") if self.trained.is_sharded else ()
         events = Events(peers.have_finished_first, self._collect, self._heals, self._reported, self._merging, self._merged, self._exchanged)
-        self.rounds = rounds = Rounds(connection, exchange, events, Level(connection, self.position))
+        self.rounds = rounds = Rounds(connection, exchange, events)
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self._meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
@@ -341,6 +343,8 @@ class Loop:
         return True
 
     def _exchanged(self) -> None:
+        if not self.pace:
+            self._equal_steps.wait()
         if self._accidents.is_retired and not self.ended:
             self.leave(f"the weights were not finite again at step {self.position.step}")
 

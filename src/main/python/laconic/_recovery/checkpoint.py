@@ -34,7 +34,7 @@ SavedState = dict[str, Any]
 and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
 `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and `pace` that of `OwnPace`.
 `loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`. A site also saves its `local` tensors, and its number as a `worker`.
-With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Level`, and beside a checkpoint
+With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Meetings`, and beside a checkpoint
 the worker's own `model`.
 """
 

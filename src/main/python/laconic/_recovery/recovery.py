@@ -127,7 +127,7 @@ class Recovery:
             "sites": self.sites and self.sites.roster,
             "site": self.sites and self.sites.index,
             "site_steps": self.sites and self.sites.steps,
-            "surplus": self._rounds.level.surplus,
+            "surplus": self._meetings.surplus,
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
@@ -452,7 +452,7 @@ class Recovery:
         self._pass_ends.clear()
         self._position.step, self._position.verdicts = target.step, target.verdicts
         self._saved_step = self.merged_step = target.step
-        self._rounds.level.surplus = saved.get("surplus", 0)
+        self._meetings.surplus = saved.get("surplus", 0)
         if bool(self.sites) != (saved.get("sites") is not None):
             raise UsageError(f'the run began {"without" if self.sites else "with"} data="own": set that back, or begin a new run')
         if self.sites:

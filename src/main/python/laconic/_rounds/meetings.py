@@ -29,6 +29,7 @@ class Meetings:
         """The step at which this process has resumed. It may or may not meet the others there, so nobody waits for it at this step."""
         self._open: Occasion = "round"
         self._waiting: Status = {}
+        self.surplus = 0  # this worker's steps beyond the others' at the last meeting, as with a longer loader
         self.mark = 0
         """With `pace="own"`, the step for which this worker comes to a meeting; afterwards the highest of all workers. Else 0."""
         self.on_met: Callable[[bool], None] = lambda _: None  # all steps are in the common model; learns whether they were the last
@@ -119,7 +120,7 @@ class Meetings:
                 if all("since" in each and each["since"] <= connection.round and each["leaves"] >= leaves for each in awaited):
                     steps = [each["step"] for each in awaited if "step" in each and not each["leaves"] and not each.get("missed")]
                     self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
-                    rounds.level.meet(min(steps, default=self._position.step))
+                    self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
 
     def _are_all_here(self) -> bool:

@@ -7,12 +7,12 @@ from collections.abc import Iterator
 from contextlib import contextmanager
 from typing import Literal
 
-Activity = Literal["trained", "waited", "copied"]
+Activity = Literal["trained", "waited", "copied", "held"]
 
 
 class RoundTimer:
     def __init__(self) -> None:
-        self._seconds = {"trained": 0.0, "waited": 0.0, "copied": 0.0}
+        self._seconds = {"trained": 0.0, "waited": 0.0, "copied": 0.0, "held": 0.0}
         self._since = time.monotonic()
         self._activity: Activity = "trained"
 
@@ -33,7 +33,7 @@ class RoundTimer:
             self._activity = before
 
     def take(self) -> dict[str, float]:
-        """The seconds since the last call. Copying counts as waiting, too."""
+        """The seconds since the last call. Copying and being held for a slower worker count as waiting, too."""
         self._count()
         taken, self._seconds = self._seconds, dict.fromkeys(self._seconds, 0.0)
-        return {**taken, "waited": taken["waited"] + taken["copied"]}
+        return {**taken, "waited": taken["waited"] + taken["copied"] + taken["held"]}

@@ -15,13 +15,15 @@ from laconic._channel import group
 from laconic._exchange.exchange import Exchange, OnPiece
 from laconic._exchange.residual_check import ResidualCheck
 from laconic._rounds.connection import LEFT, Connection, Request
-from laconic._rounds.level import AHEAD_ROUNDS, AHEAD_STEPS, Level
 from laconic._rounds.round_timer import RoundTimer
 from laconic._rounds.wait_budget import WaitBudget
 from laconic._rounds.worker_state import Phase
 
 AUTO = -1
 """The value of `delay` for a loop that merges an answer as soon as it arrives."""
+
+AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
+"""A loop waits for a late answer after this many rounds' steps plus this many steps."""
 
 AHEAD_SECONDS = 60
 """With `pace="own"` a loop waits for a late answer only after this time. A round lasts at least the slowest worker's step."""
@@ -52,9 +54,10 @@ class Events(NamedTuple):
 class Rounds:
     """The state of a loop's open round, and its exchanges."""
 
-    def __init__(self, connection: Connection, exchange: Exchange, events: Events, level: Level) -> None:
-        self._connection, self._exchange, self._events, self.level = connection, exchange, events, level
+    def __init__(self, connection: Connection, exchange: Exchange, events: Events) -> None:
+        self._connection, self._exchange, self._events = connection, exchange, events
         self.steps = self.taken = 0  # of the open round: the steps requested, and the steps taken
+        self.reported_steps = 0  # of the last round
         self.delay = 0
         self.warm_up_rounds = 0
         self.fragments = 1
@@ -92,10 +95,13 @@ class Rounds:
         """Counts the `with` block as waiting."""
         return self._timer.counting("waited") if whether else nullcontext()
 
+    def holding(self) -> AbstractContextManager[None]:
+        """Counts the `with` block as waiting for a slower worker."""
+        return self._timer.counting("held")
+
     def count_step(self) -> None:
         self.before_step()
         self._wait_budget.end_step()
-        self.level.count_step()
         self.taken += 1
 
     def before_step(self) -> None:
@@ -106,7 +112,7 @@ class Rounds:
     @property
     def due(self) -> bool:
         """Whether `exchange` has something to do."""
-        return self.taken >= self.steps or self.ahead and self.taken >= self.delay or self.level.is_ahead
+        return self.taken >= self.steps or self.ahead and self.taken >= self.delay
 
     @property
     def owed(self) -> int:
@@ -114,10 +120,10 @@ class Rounds:
         return self.fragments if self.taken else self.unsent
 
     def exchange(self) -> None:
-        """Merges the last answer if it is due, and reports the open round if it has all its steps. Then waits for slower workers."""
+        """Merges the last answer if it is due, and reports the open round if it has all its steps."""
         with self.waiting():
-            keeps_level = self.delay == AUTO and not self._connection.sharing.dealt_to
-            if keeps_level and self.ahead and self.taken == self.steps and not self.level.is_ahead:
+            aligns = self.delay == AUTO and not self._connection.sharing.dealt_to
+            if aligns and self.ahead and self.taken == self.steps:
                 self._wait_budget.wait(self._connection.channel.has_line)
             if self._warms_up and self.ahead and self.taken >= WARM_UP_STEPS:
                 self._connection.channel.has_line(WARM_UP_WAIT_SECONDS)
@@ -126,7 +132,6 @@ class Rounds:
                 self._report()
                 if not self.delay:
                     self.merge()
-            self._wait_for_slowest()
         self._events.exchanged()
         self._wait_budget.begin_step()
 
@@ -147,14 +152,6 @@ class Rounds:
         self.merge(wait=False)
         if not self.ahead:
             self._report()
-
-    def _wait_for_slowest(self) -> None:
-        """Takes part in rounds without further steps, because the slowest worker needs the rounds to go on."""
-        while self.level.is_ahead:
-            with self.level.holding():
-                self.merge()
-                if self.level.is_ahead or self.taken >= self.steps:
-                    self._report()
 
     def exchange_now(self) -> None:
         """Reports the steps so far, and waits for the answer."""
@@ -215,10 +212,9 @@ class Rounds:
             if self.residual_check:
                 self.residual_check.reported(exchange.vector, self._request["report"])
             logged, progress = collected()
-        times = self._timer.take()
-        post = self.level.post(self.taken, times["trained"]) if self.delay == AUTO else {}
+        times, self.reported_steps = self._timer.take(), self.taken
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
-        connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress, **post})
+        connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress})
         # Such a round may be too short for the script to log anything, or have no steps at all.
         self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
         self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()
@@ -245,7 +241,6 @@ class Rounds:
         self.steps, self.delay = request["count"], request["delay"]
         if self._warms_up:
             self.steps = min(self.steps, WARM_UP_STEPS)
-        self.level.learn(request)
         if self.fragments != request["fragments"]:  # The new fragments need a whole turn.
             self.fragments, self.unsent = request["fragments"], self.unsent and request["fragments"]
         with self._timer.counting("copied"):

@@ -58,7 +58,7 @@ class LoopNodesTest {
 
     private long draw(Node hub, int worker, Hand hand) {
         hand.draw(0, 1);
-        Note note = new Note(Note.Status.NONE, Map.of(0, hand.note(0)), null, null, null, null);
+        Note note = new Note(Note.Status.NONE, Map.of(0, hand.note(0)), null, null, null);
         hand.onBoard(call(worker, HUB, hub, note).getNow(null).hands().get(0));
         return hand.draw(0, 1);
     }

@@ -339,11 +339,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public Note.Level takeLevel() {
-        return null;
-    }
-
-    @Override
     public Calibration.Timings takeTimings() {
         return settings.take(worker);
     }
@@ -354,7 +349,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public void onBoard(Note answered, Board board) {
+    public void onBoard(Board board) {
         checkpoints.pin(board.pin());
         settings.follow(board.decision());
     }

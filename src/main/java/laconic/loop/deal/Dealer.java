@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 
 /**
  * Deals ascending {@link Numbers} to the workers' {@link Hand}s. Each number goes to the worker that would get to it first, so all workers
- * are at about the same position, and finish a pass together.
+ * are at about the same position, and finish a pass together. {@link Sites} and {@link EqualSteps} are the two other rules.
  *
  * <p>Without failures each number is trained once. The numbers of a lost worker are dealt again, unless they are done. So they are trained
  * at least once, or counted as {@link #missed}.
@@ -52,6 +52,8 @@ public final class Dealer {
 
     /** The numbers that were in an accident, each with its worker. */
     private final TreeMap<Long, Seat> suspects = new TreeMap<>();
+
+    private final EqualSteps equal = new EqualSteps();
 
     /** Null for common data. */
     private Sites sites;
@@ -90,6 +92,9 @@ public final class Dealer {
         long heard = seat.heardNanos;
         boolean hasStepped = note.speed() != seat.note.speed();
         seat.hear(note, nanos);
+        if (note.stride() != null) {
+            return Hand.Board.empty(note.count(), note.ledger(), equal.limits(seat, seats));
+        }
         learn(seat, note);
         List<Seat> players = seats.values().stream()
                 .filter(each -> each.takesPart() && !each.isSilent(heard))
@@ -150,6 +155,11 @@ public final class Dealer {
     /** Null for common data. */
     public Turnout turnout() {
         return sites == null ? null : sites.turnout(outcomes.all().sites());
+    }
+
+    /** As {@link EqualSteps#awaited}. */
+    public int awaited() {
+        return equal.awaited;
     }
 
     /** The worker cannot be reached. */

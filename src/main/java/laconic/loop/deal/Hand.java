@@ -41,12 +41,13 @@ public final class Hand {
      * @param ended the number after the last pass, or loop over {@code run.steps}, that the script has read to its end
      * @param asked how many numbers such passes had
      * @param speed numbers per second; 0 if not known yet
-     * @param waits whether the script waits for a number
+     * @param waits whether the script waits for a number; with equal steps, whether it has waited since the last note
      * @param hasLeft whether the script takes no more numbers
      * @param returned the numbers that the worker gives back
      * @param suspects those of them that may have spoiled the worker's weights
      * @param leftOut suspects of an earlier accident that have spoiled this worker's weights
      * @param site null for common data
+     * @param stride null unless all workers take equally many steps
      */
     public record Note(
             long process,
@@ -65,7 +66,11 @@ public final class Hand {
             List<Long> returned,
             List<Long> suspects,
             List<Long> leftOut,
-            Site site) {}
+            Site site,
+            Stride stride) {}
+
+    /** A worker with {@link EqualSteps} in its open round. Its rounds have so many steps. One that has missed rounds is not awaited. */
+    public record Stride(String host, long round, long steps, int fragments, boolean isAwaited) {}
 
     /**
      * A worker with data of its own.
@@ -86,7 +91,7 @@ public final class Hand {
      * @param held the worker's whole hand, {@link Numbers#packed}
      * @param recalled the worker is to give back its held numbers below this one, because another worker waits for them
      * @param undrawn the lowest number from the note's floor on that no worker has drawn
-     * @param limits those that the dealer knows, from the note's pass on
+     * @param limits those that the dealer knows, from the note's pass on; or as {@link EqualSteps#limits}
      * @param suspects among the held numbers
      * @param lastLeftOut by any worker
      * @param absent the sites whose numbers are skipped now
@@ -102,7 +107,11 @@ public final class Hand {
             List<Long> suspects,
             List<Long> lastLeftOut,
             List<Integer> absent,
-            Site finished) {}
+            Site finished) {
+        static Board empty(long count, Ledger ledger, List<Long> limits) {
+            return new Board(count, List.of(), 0, 0, ledger, limits, List.of(), List.of(), List.of(), null);
+        }
+    }
 
     private final long process;
     private final Numbers.Lane lane;
@@ -121,6 +130,8 @@ public final class Hand {
     private long ended;
     private Board board;
     private Site site;
+    private Stride stride;
+    private long boardRound;
     private long merged;
     private boolean waits;
     private boolean hasLeft;
@@ -137,7 +148,7 @@ public final class Hand {
     public Hand(long process, Numbers.Lane lane, Ledger ledger) {
         this.lane = lane;
         this.process = process;
-        board = new Board(-1, List.of(), 0, 0, ledger, List.of(), List.of(), List.of(), List.of(), null);
+        board = Board.empty(-1, ledger, List.of());
     }
 
     /** The script's next number of the pass that {@code from} is in; else {@link #WAIT} or {@link #OVER}. */
@@ -161,6 +172,17 @@ public final class Hand {
         waits = true;
         isUrgent = true;
         return WAIT;
+    }
+
+    /** With {@link EqualSteps} the script names its next step, and gets that step or {@link #WAIT}. Each round has a note. */
+    public long draw(long step, Stride now) {
+        isUrgent |= !now.equals(stride);
+        stride = now;
+        floor = step;
+        long age = now.round - boardRound;
+        boolean isAhead = age >= 0 && age < board.limits.size() && step >= board.limits.get((int) age);
+        waits |= isAhead;
+        return isAhead ? WAIT : step;
     }
 
     /** The lowest limit that any worker has for this number's pass, as after reading a stream to its end; else {@link #NO_LIMIT}. */
@@ -259,6 +281,7 @@ public final class Hand {
     public boolean isDue(long nanos) {
         return sent == null
                 || hasLeft != sent.hasLeft
+                || isUrgent && stride != null
                 || nanos - sentNanos >= (isUrgent ? URGENT_NOTE_NANOS : NOTE_NANOS);
     }
 
@@ -282,7 +305,9 @@ public final class Hand {
                 Numbers.packed(returned),
                 Numbers.packed(suspects),
                 Numbers.packed(leftOut),
-                site);
+                site,
+                stride);
+        waits &= stride == null;
         return sent;
     }
 
@@ -310,6 +335,7 @@ public final class Hand {
         }
         dealt = held.size();
         this.board = board;
+        boardRound = sent.stride == null ? 0 : sent.stride.round;
         giveBack(hasLeft ? held : held.headSet(waits ? floor : Math.max(floor, board.recalled)));
     }
 }

@@ -19,6 +19,9 @@ public final class Numbers {
         }
     }
 
+    /** The lane of {@link EqualSteps}. */
+    public static final int EQUAL_LANE = -1;
+
     private Numbers() {}
 
     static long pass(long number) {

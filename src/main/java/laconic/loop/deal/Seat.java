@@ -31,6 +31,9 @@ final class Seat {
     /** The worker gets no number below this one, unless it waits: it has been too slow to draw them. */
     long recalled;
 
+    /** With {@link EqualSteps}, the round from which on the worker has no limit. */
+    long limitedUntil;
+
     private double gapNanos;
 
     Seat(Hand.Note first, long nanos) {

@@ -22,7 +22,7 @@ import laconic.node.Tally;
 final class Noticeboard {
 
     private final int workers;
-    private final Pace pace;
+    private final WaitWatch waits;
     private final TimeMeter meter;
     private final Calibration calibration;
     private final Consumer<RunEvent> events;
@@ -49,7 +49,7 @@ final class Noticeboard {
         this.meter = meter;
         this.calibration = calibration;
         this.events = events;
-        pace = new Pace(workers, events);
+        waits = new WaitWatch(events);
     }
 
     Board answer(int worker, Note note, long nanos) {
@@ -60,6 +60,9 @@ final class Noticeboard {
             Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
             dealer.onReachable(areAllReachable);
             hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
+            if (dealer.awaited() == worker) {
+                waits.onAwaited(worker, hand.stride().host(), nanos);
+            }
         });
         sites.hear(worker, note);
         dealers.values().stream()
@@ -67,9 +70,9 @@ final class Noticeboard {
                 .filter(Objects::nonNull)
                 .findFirst()
                 .ifPresent(sites::follow);
-        Note.Level slowest = note.level() == null ? null : pace.answer(worker, note.level(), nanos);
         if (note.meter() != null) {
-            meter.add(worker, note.meter(), pace.takeHeld(worker));
+            meter.add(worker, note.meter());
+            waits.add(worker, note.meter().spent());
         }
         if (note.timings() != null && calibration != null) {
             Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
@@ -81,7 +84,6 @@ final class Noticeboard {
                 .orElse(0.0);
         return new Board(
                 hands,
-                slowest,
                 effective,
                 calibration == null ? null : calibration.decision(),
                 meter.arrivedRound(),
@@ -109,7 +111,7 @@ final class Noticeboard {
 
     /** Whether the workers train at their own pace. */
     boolean deals() {
-        return !dealers.isEmpty();
+        return dealers.keySet().stream().anyMatch(lane -> lane != Numbers.EQUAL_LANE);
     }
 
     /** By worker, where and why its script has ended before its last step. */

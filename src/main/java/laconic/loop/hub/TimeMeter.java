@@ -45,7 +45,7 @@ import laconic.node.Row;
  *
  * <p>The slowest worker waits for nobody, so it has the shortest exchange. That exchange minus the slowest link's time is Laconic's
  * overhead. A worker waits for others as far as its exchange exceeds this overhead plus its own link's time. It also does while it is
- * held to the slowest worker's {@link Pace}. The rest of its wait counts as the link's.
+ * held to the slowest worker's pace. The rest of its wait counts as the link's.
  */
 final class TimeMeter {
 
@@ -119,14 +119,13 @@ final class TimeMeter {
         worker.isLost = true;
     }
 
-    /** @param held as {@link Pace#takeHeld} */
-    void add(int number, Note.Meter meter, double held) {
+    void add(int number, Note.Meter meter) {
         Worker worker = workers.get(number);
         worker.roundTrips.addLast(meter.roundTrip());
         if (worker.roundTrips.size() > ROUND_TRIPS) {
             worker.roundTrips.removeFirst();
         }
-        TimeSpent spent = meter.spent().plus(TimeSpent.of(Figure.HELD, held));
+        TimeSpent spent = meter.spent();
         worker.isLost = false;
         worker.round = meter.link().round();
         worker.links =
@@ -222,8 +221,7 @@ final class TimeMeter {
                 .orElse(0);
         double all = spent.train() + spent.waiting();
         double own = Double.isNaN(linkSeconds) ? shortest : linkSeconds + Math.max(0, shortest - slowestLink);
-        double peers =
-                Math.min(spent.waiting(), Math.max(spent.get(Figure.HELD), spent.exchange() - own * spent.rounds()));
+        double peers = Math.min(spent.waiting(), Math.max(spent.held(), spent.exchange() - own * spent.rounds()));
         return new LoopProgress.Line()
                 .set(STEP, spent.get(Figure.STEP))
                 .set(EPOCH, spent.get(Figure.EPOCH))

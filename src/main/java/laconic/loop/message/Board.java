@@ -7,7 +7,6 @@ import laconic.loop.deal.Hand;
 /**
  * The hub's answer to a {@link Note}.
  *
- * @param slowest the slowest other worker; null if there is none
  * @param effectiveWorkers as {@link laconic.loop.deal.Dealer#effectiveWorkers}; 0 if nothing is dealt
  * @param decision null unless the hub has chosen settings
  * @param arrivedRound the messages of earlier rounds have arrived everywhere, so their times can be summed
@@ -15,7 +14,6 @@ import laconic.loop.deal.Hand;
  */
 public record Board(
         Map<Integer, Hand.Board> hands,
-        Note.Level slowest,
         double effectiveWorkers,
         Calibration.Decision decision,
         long arrivedRound,

@@ -6,18 +6,13 @@ import laconic.loop.deal.Hand;
 import laconic.node.Tally;
 
 /**
- * What a worker tells the hub beside the rounds. {@code level}, {@code timings} and {@code meter} are null without news.
+ * What a worker tells the hub beside the rounds. {@code timings} and {@code meter} are null without news.
  *
  * @param hands by lane
  * @param site null for common data, and in most notes
  */
 public record Note(
-        Status status,
-        Map<Integer, Hand.Note> hands,
-        Level level,
-        Calibration.Timings timings,
-        Meter meter,
-        SiteNote site)
+        Status status, Map<Integer, Hand.Note> hands, Calibration.Timings timings, Meter meter, SiteNote site)
         implements LoopRequest.ToHub<Board> {
 
     /**
@@ -28,15 +23,6 @@ public record Note(
     public record Status(long kept, String early, Tally tally) {
         public static final Status NONE = new Status(0, null, null);
     }
-
-    /**
-     * The last round of a loop that keeps level with the slowest worker.
-     *
-     * @param held the seconds for which this process has waited for slower workers
-     * @param step the loop's step at that report; null if the others should not wait for this worker
-     * @param taken the steps of that round, which took {@code trained} seconds
-     */
-    public record Level(String host, long round, double held, Long step, long taken, double trained) {}
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */
     public record Meter(TimeSpent spent, LinkClock.Reading link, double roundTrip) {}

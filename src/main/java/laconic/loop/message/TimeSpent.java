@@ -47,6 +47,10 @@ public record TimeSpent(long rounds, double train, double waiting, double exchan
         return status.getOrDefault(key, Double.NaN);
     }
 
+    public double held() {
+        return status.getOrDefault(Figure.HELD, 0.0);
+    }
+
     /** @param later the time of the following rounds */
     public TimeSpent plus(TimeSpent later) {
         Map<Figure, Double> both = new TreeMap<>(status);

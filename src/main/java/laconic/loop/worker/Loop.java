@@ -37,7 +37,7 @@ public interface Loop {
 
     CompletableFuture<?> answer(LoopRequest.ToScript<?> request);
 
-    /** Null unless a script with {@code pace="own"} is running. */
+    /** Null unless a script is running, and the run has several workers. */
     Hands hands();
 
     Note.Status status();
@@ -48,16 +48,14 @@ public interface Loop {
     /** Why Laconic cannot train this script; null if it can. */
     String refusal();
 
-    /** Null without news, as with the next two. */
+    /** Null without news, as with the next one. */
     Report.Script takeReport();
-
-    Note.Level takeLevel();
 
     Calibration.Timings takeTimings();
 
     TimeSpent takeTimeSpent();
 
-    void onBoard(Note answered, Board board);
+    void onBoard(Board board);
 
     void onReachable(int workers);
 

@@ -273,11 +273,10 @@ public final class LoopNode extends NodeWrapper {
         Note note = new Note(
                 told,
                 hands == null ? Map.of() : hands.takeNotes(),
-                loop.takeLevel(),
                 loop.takeTimings(),
                 meter,
                 meter != null || isLast ? loop.site() : null);
-        return isLast || !note.equals(new Note(before, Map.of(), null, null, null, null)) ? note : null;
+        return isLast || !note.equals(new Note(before, Map.of(), null, null, null)) ? note : null;
     }
 
     private void sendNote() {
@@ -297,7 +296,7 @@ public final class LoopNode extends NodeWrapper {
             if (board != null) {
                 roundTrip = (nanos() - noteNanos) / 1e9;
                 arrivedRound = board.arrivedRound();
-                loop.onBoard(note, board);
+                loop.onBoard(board);
                 Optional.ofNullable(hands).ifPresent(each -> each.onBoards(board.hands()));
             }
         });

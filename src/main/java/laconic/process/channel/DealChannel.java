@@ -34,6 +34,7 @@ import laconic.loop.worker.Loop;
  * ledger {lane} → the same without a number; settle {lane} → likewise, once the dealer has settled the ended passes
  * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}, leave {lane}
  * site {lane, site, counts, meets, finished}, as {@link Hand.Site}
+ * step {lane, floor, stride, asks} → as draw, if it asks; for equal steps, see {@link Hand.Stride}
  * </pre>
  */
 public final class DealChannel implements Loop.Hands, Closeable {
@@ -109,6 +110,11 @@ public final class DealChannel implements Loop.Hands, Closeable {
             case "undo" -> {
                 hand.undo(request.get("count").intValue());
                 hand.blame(numbers(request.path("suspects")), numbers(request.path("bad")));
+            }
+            case "step" -> {
+                Hand.Stride stride = JSON.convertValue(request.get("stride"), Hand.Stride.class);
+                long number = hand.draw(floor, stride);
+                return request.path("asks").asBoolean() ? reply(hand, number, floor) : null;
             }
             case "ledger" -> {
                 return reply(hand, Hand.WAIT, floor);

@@ -40,7 +40,9 @@ class TimeMeterTest {
                 meter.onLost(worker);
             } else {
                 LinkClock.Reading link = clocks.get(worker).take(meter.arrivedRound());
-                meter.add(worker, new Note.Meter(spent[worker], link, roundTrip), held[worker]);
+                meter.add(
+                        worker,
+                        new Note.Meter(spent[worker].plus(TimeSpent.of(Figure.HELD, held[worker])), link, roundTrip));
             }
         }
     }
