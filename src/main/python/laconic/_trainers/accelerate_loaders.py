@@ -175,6 +175,8 @@ class Loaders:
             elif not loop.ended:
                 loop.channel.progress()
             yield batch
+        if loader.trains and not loop.ended:  # A stream has no count.
+            loop.status.epoch = loader.passes
 
     def _end(self, loader: Loader, meets: bool = True) -> None:
         owner = self._owner
