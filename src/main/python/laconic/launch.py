@@ -34,6 +34,10 @@ def main() -> None:
     group.start()
     if type(group.current) is group.Group:
         _set_ranks(script)
+    else:  # The processes share one file, and an unbuffered `print` writes each of its parts alone.
+        for stream in sys.stdout, sys.stderr:
+            if hasattr(stream, "reconfigure"):
+                stream.reconfigure(line_buffering=True, write_through=False)
     seed = int(os.environ.pop("LACONIC_SEED"))
     # Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store off the network.
     generators.seed_all(seed, "script")

@@ -3,7 +3,10 @@
 from __future__ import annotations
 
 import json
+import os
+import subprocess
 import sys
+from pathlib import Path
 
 import pytest
 
@@ -115,3 +118,11 @@ def test_a_step_that_only_the_leader_takes_is_refused(finished):
     text = script().replace("run.average()", "run.average()\n        if run.rank == 0: optimizer.step()")
     answer = finished(text, workers=1, processes=2).errors[0]
     assert "must take the same steps, and make the same calls of run" in answer["error"] and answer["code"] == 2
+
+
+def test_the_lines_of_two_processes_do_not_run_together(tmp_path):
+    text = 'from laconic._channel import group\nprint("one", end=" ")\ngroup.current.barrier()\nprint("line")'
+    (tmp_path / "train.py").write_text(text)
+    variables = {"LACONIC_PROCESSES": "2", "LACONIC_SEED": "0", "PYTHONUNBUFFERED": "1", "PYTHONPATH": str(Path(__file__).parents[1])}
+    command = [sys.executable, "-c", "from laconic.launch import main; main()", tmp_path / "train.py"]
+    assert subprocess.check_output(command, env={**os.environ, **variables}, text=True, timeout=120) == 2 * "one line\n"

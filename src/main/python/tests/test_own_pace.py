@@ -209,7 +209,9 @@ def test_a_step_that_a_break_leaves_untaken_is_not_counted(finished):
             toy.loss(model, torch.arange(2)).backward()
             toy.step(optimizer)
     """
-    assert max(each["reached"] for each in finished(text, **AUTO).tallies.values()) == 13
+    run = finished(text, **AUTO)
+    assert max(each["reached"] for each in run.tallies.values()) == 13
+    assert max(own[-1]["step"] for own in run.statuses.values()) == 13
 
 
 def test_a_rhythm_of_an_earlier_release_is_restored():

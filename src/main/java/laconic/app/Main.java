@@ -9,6 +9,7 @@ import laconic.app.join.KeptCommand;
 import laconic.app.terminal.TerminalLog;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
+import laconic.app.training.GossipOption;
 import laconic.experiment.Settings;
 import laconic.report.Version;
 import picocli.CommandLine;
@@ -89,7 +90,8 @@ public final class Main {
                     + command.getCommandSpec().qualifiedName() + " --help");
             return ExitCodes.BAD_INPUT;
         });
-        line.setExecutionExceptionHandler((e, command, result) -> ExitCodes.failed(e, err));
+        line.setExecutionExceptionHandler(
+                (e, command, result) -> ExitCodes.failed(GossipOption.asTyped(e, command), err));
         try {
             return line.execute(arguments);
         } catch (OutOfMemoryError e) {

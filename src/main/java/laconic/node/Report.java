@@ -233,11 +233,14 @@ public sealed interface Report {
 
         /** How the run has ended, for its user: "finished", "stopped by rounds". */
         public String ending() {
+            String why = reason.replace(
+                    "workers have" + StoredText.LEFT + StoredText.LOOP_OVER,
+                    "workers have ended their training loops, and the rest were away or had missed rounds");
             return switch (outcome) {
                 case STOPPED ->
                     cause == Cause.TRAINED
                             ? "finished"
-                            : (cause == Cause.EARLY ? "" : isDeserted() ? "stopped because " : "stopped by ") + reason;
+                            : (cause == Cause.EARLY ? "" : isDeserted() ? "stopped because " : "stopped by ") + why;
                 case DIVERGED -> "diverged: " + reason;
                 case FAILED -> "failed: " + reason;
             };

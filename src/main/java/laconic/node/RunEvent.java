@@ -64,8 +64,8 @@ public sealed interface RunEvent
     record SlowUplink(int worker, MeasuredLinks links) implements News {
         @Override
         public String text() {
-            String words = "Worker %d has a slow uplink: %.3g Mbit/s, where the slowest downlink has %.3g."
-                    + " It gets every answer, and sends only as much as its link allows.";
+            String words = "Worker %d has a slow uplink, or was busy when it connected: %.3g Mbit/s,"
+                    + " where the slowest downlink has %.3g. It gets every answer, and sends only as much as its link allows.";
             return String.format(Locale.ROOT, words, worker, links.uplink() / 1e6, links.downlink() / 1e6);
         }
     }

@@ -19,6 +19,7 @@ public final class StoredText {
     public static final String LEFT = " left: ";
 
     public static final String LOOP_OVER = "its training loop is over";
+    public static final String TRAINING_OVER = "the training is over and its model is saved";
     public static final String FIRST_STOPPED = "the first machine was stopped";
     public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
 

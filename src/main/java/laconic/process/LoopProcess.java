@@ -86,6 +86,10 @@ final class LoopProcess {
                     return Map.of(ChannelSession.LEFT, 1.0);
                 }
                 errors.checkRestart(ModelProcess.RESTARTS);
+                if (process.session == null && !departing && process.source.canRestart()) {
+                    String news = "Worker %s starts its script again in round %s.";
+                    published.notices.add(new RunEvent.Remark(news.formatted(steps.worker(), steps.round())));
+                }
                 ChannelSession session = connected();
                 training = true;
                 return session.ask(steps, fieldsOfLoop(), x, NONE, NONE);

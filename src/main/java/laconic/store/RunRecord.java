@@ -33,9 +33,9 @@ public record RunRecord(Path folder) {
     public enum State {
         /** The run trains, or has failed. */
         BEGUN,
-        /** A signal has stopped the run, with a checkpoint. */
+        /** A signal, or an error after the training, has stopped the run, with a checkpoint. */
         STOPPED,
-        /** The same, without time for a checkpoint. */
+        /** A signal has stopped the run, without time for a checkpoint. */
         INTERRUPTED,
         FINISHED,
         /** Finished on a permanent cluster. */

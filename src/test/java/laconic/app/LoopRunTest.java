@@ -313,6 +313,7 @@ class LoopRunTest {
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(directory.resolve("killed")).exists();
+        assertThat(ran.out()).contains("Worker 1 starts its script again in round ");
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
     }
 

@@ -49,4 +49,12 @@ class StoredTextTest {
         assertThat(Records.encode(RunEvent.class, new RunEvent.Exit(7, "no")))
                 .containsExactly(1, 1, 4, 'E', 'x', 'i', 't', 14, 1, 2, 'n', 'o');
     }
+
+    @Test
+    void workersThatHaveEndedTheirLoopsAreNotSaidToHaveLeft() {
+        String reason = "2 of 3 workers have left: its training loop is over";
+
+        assertThat(new Report.Finished(Report.Outcome.STOPPED, reason, new double[0]).ending())
+                .startsWith("stopped because 2 of 3 workers have ended their training loops, and the rest were away");
+    }
 }

@@ -164,6 +164,9 @@ final class FirstMachine {
                     .asMember(this::checkpointAndExport, checked.script(), workers.survey()::warnings);
             code = train(training, ready.join(), state, settings.client(hubs.localClient()));
             failure = training.failure();
+            if (failure.startsWith(StoredText.TRAINING_OVER)) { // The workers have their last checkpoint.
+                record.enter(RunRecord.State.STOPPED);
+            }
         } catch (Exception e) {
             if (!isStopped) { // The signal's handler has stopped the server, and has said so.
                 Exception why = e instanceof CompletionException && e.getCause() instanceof Exception cause ? cause : e;

@@ -23,7 +23,9 @@ public final class LoopText {
         double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
         add(parts, (rate < 100 ? "%.3g " : "%.0f ") + (Double.isNaN(tokens) ? "samples/s" : "tokens/s"), rate);
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
-        add(parts, Math.round(loops.turn()) == 1 ? "turn %.0f step" : "turn %.0f steps", loops.turn());
+        // A run's first rounds carry almost nothing, and would predict a turn of thousands of steps.
+        double turn = loops.turn() > loops.max(Field.STEP) ? Double.NaN : loops.turn();
+        add(parts, Math.round(turn) == 1 ? "turn %.0f step" : "turn %.0f steps", turn);
         add(parts, "peers %.1f%% apart", 100 * loops.max(Field.PEER_DISTANCE_SHARE));
         double sent = loops.max(Field.SENT_MBIT_PER_S);
         add(parts, (sent < 0.01 ? "%.1g" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);

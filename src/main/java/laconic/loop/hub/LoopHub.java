@@ -27,6 +27,7 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.node.gossip.Coordinator;
 import laconic.node.gossip.LoopCoordinatorNode;
@@ -363,8 +364,7 @@ public final class LoopHub extends NodeWrapper {
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
             long present =
                     exits.stream().filter(exit -> exit.getNow(null) != null).count();
-            String saved =
-                    hasFinalModel() ? "the training is over and its model is saved, but a script failed on " : "";
+            String saved = hasFinalModel() ? StoredText.TRAINING_OVER + ", but a script failed on " : "";
             host().report(failed ? end.failed(saved + errors.get(0)) : withEarlyEnds(present));
         });
     }

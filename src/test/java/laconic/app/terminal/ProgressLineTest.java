@@ -45,6 +45,12 @@ class ProgressLineTest {
     }
 
     @Test
+    void aTurnThatIsLongerThanTheRunIsNotShown() {
+        assertThat(after(5, 5, 5, 1)).contains("640 samples/s").doesNotContain("turn");
+        assertThat(after(10, 10, 5, 1)).contains("turn 9 steps");
+    }
+
+    @Test
     void aLongStepIsNoStandstill() {
         after(20, 1, 20, 20);
         assertThat(after(35, 1, 0, 20)).contains("640 samples/s");

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalDouble;
+import laconic.app.Cli;
 import laconic.experiment.Experiment;
 import laconic.experiment.LocalConfig;
 import laconic.loop.choice.AutomaticChoice;
@@ -64,6 +65,14 @@ class GossipOptionTest {
                 LocalConfig.rounds(read("one-peer-exponential", "workers=64")).rule();
 
         assertThat(List.of(1, 2, 7, 8)).map(rule::fragments).containsExactly(1, 5, 7, 11);
+    }
+
+    @Test
+    void anErrorNamesTheOptionAndNotItsOverride() {
+        Cli ran = Cli.run("run", "--gossip", "torus", "--out", directory.resolve("run"), script);
+
+        assertThat(ran.code()).isEqualTo(ExitCodes.BAD_INPUT);
+        assertThat(ran.err()).contains("laconic: --gossip torus: topology").doesNotContain("--set topology.type");
     }
 
     @Test

@@ -423,8 +423,8 @@ class CalibrationTest {
         assertThat(machines.get(1).turns(round)).isEqualTo(5);
         assertThat(told)
                 .containsExactly(
-                        "Worker 1 has a slow uplink: 10.0 Mbit/s, where the slowest downlink has 100. It gets every answer,"
-                                + " and sends only as much as its link allows.");
+                        "Worker 1 has a slow uplink, or was busy when it connected: 10.0 Mbit/s, where the slowest downlink has 100."
+                                + " It gets every answer, and sends only as much as its link allows.");
     }
 
     /** With rows of 10 entries a direction adds 4.25 / 10 bits to the 17 / 16 of an entry. So 10 / 0.7 turns become just over 20. */
