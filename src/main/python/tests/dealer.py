@@ -1,7 +1,5 @@
 """Fakes of the JVM's dealer."""
 
-from __future__ import annotations
-
 import json
 import socket
 import threading

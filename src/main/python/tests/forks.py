@@ -1,7 +1,5 @@
 """Starts scripts as forks of one process that has imported torch already, because that import takes seconds."""
 
-from __future__ import annotations
-
 import atexit
 import gc
 import json

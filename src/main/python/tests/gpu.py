@@ -4,8 +4,6 @@ Such a tensor refuses what CUDA refuses. Each wait for the device is counted, an
 holds NaN until its device is synchronised. The device belongs to a tensor's storage, so views and parameters share it.
 """
 
-from __future__ import annotations
-
 import os
 import traceback
 from contextlib import contextmanager, nullcontext

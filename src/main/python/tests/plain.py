@@ -1,7 +1,5 @@
 """The reference for a run: local SGD in plain PyTorch, on the batches that the workers have recorded."""
 
-from __future__ import annotations
-
 import copy
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Builds the basic training script that the tests of single features vary."""
 
-from __future__ import annotations
-
 from textwrap import dedent, indent
 
 

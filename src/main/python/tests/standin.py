@@ -4,8 +4,6 @@ Calls are served one at a time, when no worker computes. So a run is determinist
 each answer into their own models, as `LoopVector` in the Java sources describes.
 """
 
-from __future__ import annotations
-
 import json
 import math
 import os
@@ -145,7 +143,7 @@ class Worker:
 class Run:
     """A run of one script. It is over after `finish` or `disconnect`."""
 
-    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, forks_followers=False, delay=0, fragments=0, **begin):
+    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, forks_followers=False, delay=0, fragments=0, dealer=None, **begin):
         """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no residual."""
         self.processes, self.forks_followers, self.delay, self.fragments = processes, forks_followers, delay, fragments
         self.merges, self.range = bool(delay or fragments), RANGE
@@ -158,7 +156,7 @@ class Run:
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
-        self.x, self.dealer, self.tallies, self.sites = None, Dealer(), {}, {}
+        self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
         self.site_seed = "tests"
         self.posts = []  # of second moments: the site, the round, and the factors
         self.speeds = [1] * workers

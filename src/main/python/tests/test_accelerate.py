@@ -1,7 +1,5 @@
 """Tests of Accelerate scripts. The expected numbers are those of the same script with one process for each worker."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

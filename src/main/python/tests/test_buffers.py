@@ -1,7 +1,5 @@
 """Tests of tensors that change outside the exchanged vector. `test_matrix` covers batch norm."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 

@@ -1,7 +1,5 @@
 """Tests the second moments that sites with `data="own"` share."""
 
-from __future__ import annotations
-
 import sys
 
 import numpy as np
@@ -27,9 +25,7 @@ SCRIPT = """
 
 
 def trained(new_run, optimizer="torch.optim.AdamW(model.parameters())", options="", setup="", **settings):
-    run = new_run(SCRIPT.format(optimizer=optimizer, options=options, setup=setup), workers=3, local_steps=1, **settings)
-    run.dealer = SiteDealer()
-    return run.start().train().finish()
+    return new_run(SCRIPT.format(optimizer=optimizer, options=options, setup=setup), workers=3, local_steps=1, dealer=SiteDealer(), **settings).start().train().finish()
 
 
 def test_the_sites_follow_the_mean_gradient_and_do_not_vote(new_run):

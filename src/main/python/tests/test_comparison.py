@@ -1,7 +1,5 @@
 """Tests of the comparison of the workers' data, buffers and first updates."""
 
-from __future__ import annotations
-
 import pytest
 from scripts import script
 

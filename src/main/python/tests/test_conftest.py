@@ -1,7 +1,5 @@
 """Continuous integration cannot pass by skipping tests."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Runs composed scripts as plain PyTorch and on several workers. SEEDS=1..2000 searches longer."""
 
-from __future__ import annotations
-
 import json
 import os
 from collections import Counter

@@ -1,7 +1,5 @@
 """Tests that a loop with equal steps and `delay = auto` tells the dealer its step, and waits when the dealer says so."""
 
-from __future__ import annotations
-
 import pytest
 
 SCRIPT = """

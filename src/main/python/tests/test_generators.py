@@ -1,7 +1,5 @@
 """Tests of orders that are drawn on a GPU. A generator of the CPU stands in for the GPU's."""
 
-from __future__ import annotations
-
 from itertools import chain
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of what differs on a GPU, on the stand-in device of `gpu`. `test_matrix` compares whole runs on it with plain PyTorch."""
 
-from __future__ import annotations
-
 import io
 import json
 

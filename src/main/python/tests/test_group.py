@@ -1,7 +1,5 @@
 """Tests of workers with two processes each, connected by gloo."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -1,7 +1,5 @@
 """Tests of how a script starts: as a worker, or alone."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

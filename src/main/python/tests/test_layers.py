@@ -1,7 +1,5 @@
 """Checks the package's structure from its source, imports for types and inside functions included."""
 
-from __future__ import annotations
-
 import ast
 import re
 from graphlib import TopologicalSorter

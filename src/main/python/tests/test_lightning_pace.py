@@ -1,7 +1,5 @@
 """Compares Lightning at `pace="own"` with the same script alone, and tests it with `data="own"`."""
 
-from __future__ import annotations
-
 import csv
 import json
 from itertools import chain
@@ -134,8 +132,7 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
         arguments="max_epochs=6, accumulate_grad_batches=2",
         optimizers="[optimizer], [dict(scheduler=LinearLR(optimizer, 1, 0, trainer.estimated_stepping_batches), interval='step')]",
     )
-    run = new_run(script, delay=delay)
-    run.dealer = SiteDealer()
+    run = new_run(script, delay=delay, dealer=SiteDealer())
     run.dealer.accumulation = 2
     run.start().train().finish()
     assert run.values("end") == [[[4, 64]]] * 2 and run.values("monitored") == [[9]] * 2 and not run.warnings

@@ -1,7 +1,5 @@
 """Tests of a training loop's rounds, and of what its script sees of them."""
 
-from __future__ import annotations
-
 from textwrap import indent
 
 import pytest

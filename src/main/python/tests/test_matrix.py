@@ -3,8 +3,6 @@
 MATRIX_CASES and MATRIX_SEED in the environment draw other cases.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """Tests that workers meet by their place in the script, and that steps which Laconic cannot count are refused."""
 
-from __future__ import annotations
-
 import pytest
 
 SCRIPT = """

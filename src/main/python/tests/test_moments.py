@@ -1,7 +1,5 @@
 """Tests the moments that a returning worker copies: their bytes, their errors, and the loss afterwards. `-s` prints the losses."""
 
-from __future__ import annotations
-
 import copy
 import itertools
 from functools import partial

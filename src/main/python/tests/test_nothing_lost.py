@@ -1,7 +1,5 @@
 """Tests that an accident, a full disk, an end or a machine with other data costs no training."""
 
-from __future__ import annotations
-
 import resource
 from itertools import chain
 

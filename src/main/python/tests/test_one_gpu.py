@@ -1,7 +1,5 @@
 """Tests what else follows the position under `pace="own"`, and what Laconic says where it cannot know. test_differential.py has the schedules."""
 
-from __future__ import annotations
-
 from itertools import chain
 from textwrap import dedent, indent
 

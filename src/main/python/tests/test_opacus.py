@@ -1,7 +1,5 @@
 """Tests the recipe for Opacus, with the real package."""
 
-from __future__ import annotations
-
 import pytest
 
 SCRIPT = """

@@ -1,7 +1,5 @@
 """Tests the pooled pass of sites with `data="own"`."""
 
-from __future__ import annotations
-
 import random
 from fractions import Fraction
 from itertools import chain
@@ -32,9 +30,7 @@ SCRIPT = """
 
 
 def sites(new_run, options="", size="2", loop="run.shard(loader)", **settings):
-    run = new_run(SCRIPT.format(options=options, size=size, loop=loop), workers=3, **settings)
-    run.dealer = SiteDealer()
-    return run.start()
+    return new_run(SCRIPT.format(options=options, size=size, loop=loop), workers=3, dealer=SiteDealer(), **settings).start()
 
 
 @pytest.mark.parametrize("seed", range(20))

@@ -1,7 +1,5 @@
 """Tests of `pace="own"`. With fixed settings the numbers are dealt in turn, and with `delay = auto` by a fake dealer."""
 
-from __future__ import annotations
-
 import json
 from itertools import chain
 

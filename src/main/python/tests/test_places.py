@@ -1,7 +1,5 @@
 """Tests of a restart with a loader that has a state of its own."""
 
-from __future__ import annotations
-
 import pytest
 
 pytest.importorskip("torch", reason="there is no torch here")

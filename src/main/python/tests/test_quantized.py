@@ -1,7 +1,5 @@
 """Tests with the weights and optimizers of bitsandbytes and torchao, on the CPU."""
 
-from __future__ import annotations
-
 import sys
 
 import pytest

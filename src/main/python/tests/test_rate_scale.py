@@ -1,7 +1,5 @@
 """Tests of `scale_lr=True`. With a gradient of 1, a step of SGD moves a weight by its learning rate."""
 
-from __future__ import annotations
-
 import pytest
 from nets import torch
 

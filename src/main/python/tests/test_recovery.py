@@ -1,7 +1,5 @@
 """Tests of restarted and lagging workers, in cases that `test_matrix` does not reach."""
 
-from __future__ import annotations
-
 import random
 
 import numpy as np

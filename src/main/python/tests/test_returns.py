@@ -1,7 +1,5 @@
 """Tests of workers that come late, return in the background, or depart."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

@@ -1,7 +1,5 @@
 """Tests that compare a served optimiser's schedules with a plain loop over batches."""
 
-from __future__ import annotations
-
 import numpy as np
 import pytest
 from client import Client

@@ -1,7 +1,5 @@
 """Tests that a user's changes of the optimizer's settings hold after a stop, and that a stop alone changes none."""
 
-from __future__ import annotations
-
 import math
 from textwrap import dedent
 

@@ -1,7 +1,5 @@
 """Tests of how loaders are split among workers, in cases that `test_matrix` does not reach."""
 
-from __future__ import annotations
-
 from itertools import chain, islice, repeat
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests of groups with FSDP2, on a CPU mesh with gloo. The reference is the same run with one unsharded process for each worker."""
 
-from __future__ import annotations
-
 import json
 
 import numpy as np

@@ -1,7 +1,5 @@
 """Tests the figures of sites with `data="own"`: their scores, and `run.mean`."""
 
-from __future__ import annotations
-
 import pytest
 from dealer import SiteDealer
 
@@ -24,8 +22,7 @@ SCRIPT = """
 
 @pytest.mark.parametrize("settings", [{}, {"delay": -1, "fragments": 2}])
 def test_sites_get_one_mean_by_rows_and_each_scores_the_final_model(new_run, settings):
-    run = new_run(SCRIPT, workers=2, **settings)
-    run.dealer = SiteDealer()
+    run = new_run(SCRIPT, workers=2, dealer=SiteDealer(), **settings)
     run.start().train().finish()
     assert run.values("mean") == [[0.25, 1.25]] * 2
     for site, (score,) in enumerate(run.values("score")):

@@ -1,7 +1,5 @@
 """Tests batch norm's statistics with `data="own"`."""
 
-from __future__ import annotations
-
 import pytest
 import torch
 import toy
@@ -30,9 +28,7 @@ OWN, POOLED = [[0, 2], [8, 8]], [2, 0.75 * (2 + 2**2) + 0.25 * (8 + 6**2)]
 
 
 def sites(new_run, options="", line="", **settings):
-    run = new_run(SCRIPT.format(options=options, line=line), **settings)
-    run.dealer = SiteDealer()
-    return run.start()
+    return new_run(SCRIPT.format(options=options, line=line), dealer=SiteDealer(), **settings).start()
 
 
 def test_the_statistics_are_those_of_the_pooled_rows(new_run):

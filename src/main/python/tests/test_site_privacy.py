@@ -1,7 +1,5 @@
 """Tests what stays at a site with `data="own"`: local tensors, `state=`, moments and seeds."""
 
-from __future__ import annotations
-
 import json
 import random
 
@@ -39,9 +37,7 @@ SCRIPT = """
 
 
 def sites(new_run, local=("1.*", "scale")):
-    run = new_run(SCRIPT.format(local=local), delay=-1, fragments=2)
-    run.dealer = SiteDealer()
-    return run
+    return new_run(SCRIPT.format(local=local), delay=-1, fragments=2, dealer=SiteDealer())
 
 
 def steps(run, site):

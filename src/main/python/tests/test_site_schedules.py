@@ -1,7 +1,5 @@
 """Tests that sites with `data="own"` have one learning rate at one time, and an optimizer whose steps count."""
 
-from __future__ import annotations
-
 import math
 
 import pytest
@@ -30,9 +28,7 @@ COSINE, LINEAR = "CosineAnnealingLR(optimizer, own)", "LambdaLR(optimizer, lambd
 
 
 def started(new_run, schedule, delay=0, **changes):
-    run = new_run(SCRIPT.format(**{**DEFAULTS, **changes}, schedule=schedule), local_steps=4, delay=delay)
-    run.dealer = SiteDealer()
-    return run.start()
+    return new_run(SCRIPT.format(**{**DEFAULTS, **changes}, schedule=schedule), local_steps=4, delay=delay, dealer=SiteDealer()).start()
 
 
 def error_of(run, schedule, steps=120):

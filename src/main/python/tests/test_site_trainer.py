@@ -1,7 +1,5 @@
 """Tests Hugging Face's trainer with `data="own"`."""
 
-from __future__ import annotations
-
 from itertools import chain
 
 import pytest
@@ -39,8 +37,7 @@ SCRIPT = """
 
 @pytest.mark.parametrize("delay", [-1, pytest.param(0, marks=pytest.mark.slow)])
 def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
-    run = new_run(SCRIPT, delay=delay)
-    run.dealer = SiteDealer()
+    run = new_run(SCRIPT, delay=delay, dealer=SiteDealer())
     run.dealer.accumulation = 2
     run.start().train().finish()
     assert run.values("losses") == [[[3, 2.5, 3.25, 9]]] * 2 and not run.warnings

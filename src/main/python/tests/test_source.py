@@ -1,7 +1,5 @@
 """Tests of the analysis of a script's source code."""
 
-from __future__ import annotations
-
 import runpy
 import sys
 

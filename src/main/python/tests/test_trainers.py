@@ -1,7 +1,5 @@
 """Tests of what the trainers of Hugging Face and Lightning count, keep and average over all workers."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import numpy as np

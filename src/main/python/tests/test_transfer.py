@@ -1,7 +1,5 @@
 """Tests of the serialization of state for another worker."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 import numpy as np

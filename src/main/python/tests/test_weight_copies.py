@@ -1,7 +1,5 @@
 """Tests of optimizers and scripts that keep copies of the weights. Each worker knows one of two weights, and both should reach 1."""
 
-from __future__ import annotations
-
 from textwrap import dedent
 
 import pytest

@@ -1,7 +1,5 @@
 """Tests the state machine of a worker's process."""
 
-from __future__ import annotations
-
 import pytest
 
 from laconic._rounds.worker_state import TRANSITIONS, Phase, WorkerState

@@ -1,7 +1,5 @@
 """What the tests' scripts import: data, a model, loaders of several kinds, and a way to report to the test."""
 
-from __future__ import annotations
-
 import copy
 import json
 import os
