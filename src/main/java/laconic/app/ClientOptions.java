@@ -21,6 +21,6 @@ final class ClientOptions {
     private String hostDomain;
 
     ClusterSubmission.Client client() {
-        return new ClusterSubmission.Client(tls, hostDomain);
+        return new ClusterSubmission.Client(tls, hostDomain, null);
     }
 }

@@ -49,7 +49,7 @@ final class DoctorCommand extends JsonCommand {
     }
 
     /** Returns how many of the checks have failed. */
-    private long print(List<Check> checks) throws IOException {
+    private long print(List<Check> checks) {
         for (Check check : checks) {
             String verdict = check.verdict().text();
             out().println(

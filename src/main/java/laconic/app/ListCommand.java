@@ -1,6 +1,5 @@
 package laconic.app;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -34,7 +33,7 @@ final class ListCommand extends JsonCommand {
     private List<String> names = new ArrayList<>();
 
     @Override
-    public Integer call() throws JsonProcessingException {
+    public Integer call() {
         PrintWriter out = out();
         List<Catalogue.Section> sections = names.isEmpty()
                 ? List.of(Catalogue.Section.values())
@@ -57,7 +56,7 @@ final class ListCommand extends JsonCommand {
         return ExitCodes.DONE;
     }
 
-    private void claims(PrintWriter out) throws JsonProcessingException {
+    private void claims(PrintWriter out) {
         out.print(json ? "" : "CLAIMS\n");
         for (Claim claim : Claims.ALL) {
             if (json) {

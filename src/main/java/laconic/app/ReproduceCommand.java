@@ -1,13 +1,10 @@
 package laconic.app;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.RunFolder;
@@ -27,6 +24,10 @@ import picocli.CommandLine.Parameters;
 /** {@code laconic reproduce}: runs experiments that check the main claims of the implemented papers. */
 @Command(name = "reproduce", description = "Checks published claims by experiments; exit code 1 if one fails.")
 final class ReproduceCommand extends JsonCommand {
+
+    private record Exported(String claim, String files) {}
+
+    private record Checked(String claim, String expected, String measured, String verdict) {}
 
     @Parameters(
             arity = "0..*",
@@ -97,14 +98,11 @@ final class ReproduceCommand extends JsonCommand {
         return failed ? ExitCodes.FAILED : ExitCodes.DONE;
     }
 
-    private void export(Claim claim, Laboratory laboratory, PrintWriter out)
-            throws InterruptedException, JsonProcessingException {
+    private void export(Claim claim, Laboratory laboratory, PrintWriter out) throws InterruptedException {
         String missing = Claims.export(claim, laboratory);
         if (json) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("claim", claim.name());
-            object.put("files", missing == null ? laboratory.files().toString() : null);
-            out.println(JsonLine.of(object));
+            String files = missing == null ? laboratory.files().toString() : null;
+            out.println(JsonLine.of(new Exported(claim.name(), files)));
         } else {
             out.println(
                     claim.name() + ": " + (missing == null ? "files " + laboratory.files() : "skipped, " + missing));
@@ -129,15 +127,9 @@ final class ReproduceCommand extends JsonCommand {
         return claim.name().equals(name) || claim.group().equals(name);
     }
 
-    private void print(PrintWriter out, Claim claim, Finding finding, String verdict, double seconds)
-            throws JsonProcessingException {
+    private void print(PrintWriter out, Claim claim, Finding finding, String verdict, double seconds) {
         if (json) {
-            Map<String, Object> object = new LinkedHashMap<>();
-            object.put("claim", claim.name());
-            object.put("expected", finding.expected());
-            object.put("measured", finding.measured());
-            object.put("verdict", verdict);
-            out.println(JsonLine.of(object));
+            out.println(JsonLine.of(new Checked(claim.name(), finding.expected(), finding.measured(), verdict)));
         } else {
             out.println(claim.name() + ": " + verdict + " (" + Units.seconds(seconds) + ")");
             out.println("  " + claim.statement());

@@ -1,6 +1,5 @@
 package laconic.app;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
@@ -101,7 +100,7 @@ final class RunsCommand extends Subcommand {
         return meant.get(0);
     }
 
-    private void print(List<Run> runs) throws JsonProcessingException {
+    private void print(List<Run> runs) {
         PrintWriter out = out();
         if (output.json()) {
             for (Run each : runs) {

@@ -50,15 +50,10 @@ public record Grid(Map<String, List<String>> axes) {
     public List<Map<String, String>> points() {
         List<Map<String, String>> points = List.of(Map.of());
         for (Map.Entry<String, List<String>> axis : axes.entrySet()) {
-            List<Map<String, String>> longer = new ArrayList<>();
-            for (Map<String, String> point : points) {
-                for (String value : axis.getValue()) {
-                    Map<String, String> next = new LinkedHashMap<>(point);
-                    next.put(axis.getKey(), value);
-                    longer.add(next);
-                }
-            }
-            points = longer;
+            points = points.stream()
+                    .flatMap(point ->
+                            axis.getValue().stream().map(value -> Study.with(point, Map.of(axis.getKey(), value))))
+                    .toList();
         }
         return points;
     }

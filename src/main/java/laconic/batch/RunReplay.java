@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.NavigableMap;
-import java.util.Optional;
 import java.util.function.Consumer;
 import laconic.check.PlainPeers;
 import laconic.check.PlainServer;
@@ -119,11 +118,10 @@ public final class RunReplay {
         ServerMethod method = (ServerMethod) trial.method();
         PlainServer replay = new PlainServer(method, trial.plan(), trial.sampling(), trial::data);
         for (long round = method.firstRound(); round < rounds; round++) {
-            Optional<ParticipationCsv.Round> row = Optional.ofNullable(recorded.get(round));
+            ParticipationCsv.Round row = recorded.get(round);
             int[] asked =
-                    replay.open(round, row.map(ParticipationCsv.Round::joined).orElse(List.of()));
-            replay.lose(row.map(ParticipationCsv.Round::lost).orElse(List.of()));
-            int[] counted = row.map(ParticipationCsv.Round::responders).orElse(asked);
+                    replay.open(round, row == null ? List.of() : row.joined(), row == null ? List.of() : row.lost());
+            int[] counted = row == null ? asked : row.responders();
             replay.close(round, counted, PlainServer.steps(round, counted));
             comesOn(round, rounds);
         }

@@ -59,6 +59,8 @@ public record SeedSweep(
      */
     private record Variant(String name, List<String> base, List<String> fixed) {}
 
+    private record Violated(long seed, String method, List<String> violations, String again) {}
+
     /** Runs all seeds, as many at once as there are processors. Returns whether all invariants held. */
     public boolean run() throws IOException {
         long started = System.nanoTime();
@@ -201,12 +203,8 @@ public record SeedSweep(
     private void printResult(Found found, Variant variant, boolean isFirstFailure) throws IOException {
         if (json) {
             if (!found.violations.isEmpty()) {
-                Map<String, Object> object = new LinkedHashMap<>();
-                object.put("seed", found.seed);
-                object.put("method", found.method);
-                object.put("violations", found.violations);
-                object.put("again", command(found.seed, variant));
-                out.println(JsonLine.of(object));
+                String again = command(found.seed, variant);
+                out.println(JsonLine.of(new Violated(found.seed, found.method, found.violations, again)));
             }
             return;
         }

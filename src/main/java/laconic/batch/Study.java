@@ -155,7 +155,7 @@ public final class Study {
         return List.copyOf(points);
     }
 
-    private static Map<String, String> with(Map<String, String> values, Map<String, String> more) {
+    static Map<String, String> with(Map<String, String> values, Map<String, String> more) {
         Map<String, String> all = new LinkedHashMap<>(values);
         all.putAll(more);
         return all;

@@ -63,7 +63,11 @@ public final class PlainPeers {
      * @return false if the peer has never sent that vector
      */
     public boolean restore(int peer, double[] shown) {
-        return peers.get(peer).restore(shown);
+        Peer restored = peers.get(peer);
+        boolean known = restored.digests.keySet().stream().anyMatch(step -> restored.hasShown(step, shown));
+        restored.own.take(new CatchUp.Snapshot(0, shown, null));
+        restored.half.restore(restored.own.now());
+        return known;
     }
 
     /** Tells a peer that the set of participants has changed. */
@@ -131,13 +135,6 @@ public final class PlainPeers {
             gradients = data.apply(number);
             own = new Outlet(method.stream(), number, plan.n(), plan.randomness(), plan.wire(), 1);
             half = method.peer(number, () -> own);
-        }
-
-        boolean restore(double[] vector) {
-            boolean known = digests.keySet().stream().anyMatch(step -> hasShown(step, vector));
-            own.take(new CatchUp.Snapshot(0, vector, null));
-            half.restore(own.now());
-            return known;
         }
 
         /** Takes a tick's step; versions are ticks. Drops the vectors that all peers have stepped past. */

@@ -83,9 +83,11 @@ public final class PlainServer {
      * Opens a round or update.
      *
      * @param joined those that lose their memory before it closes
+     * @param gone those that are lost from this round on, until they count again
      * @return who is asked, ascending, possibly with repeats
      */
-    public int[] open(long round, Collection<Integer> joined) {
+    public int[] open(long round, Collection<Integer> joined, Collection<Integer> gone) {
+        gone.forEach(lost::set);
         joined.forEach(i -> workers[i] = new Worker(i));
         server.clearCoins();
         if (sampling != null) {
@@ -97,11 +99,6 @@ public final class PlainServer {
             remember();
         }
         return asked;
-    }
-
-    /** Marks these workers as lost from the open round on, until they count again. */
-    public void lose(Collection<Integer> workers) {
-        workers.forEach(lost::set);
     }
 
     /** The steps of a round with a barrier in which these workers' uplinks count. */

@@ -95,8 +95,7 @@ final class ServerShadow {
     }
 
     private void follow(Closed closed) throws DecodeException {
-        replay.open(closed.round, closed.joined);
-        replay.lose(closed.lost);
+        replay.open(closed.round, closed.joined, closed.lost);
         replay.close(closed.round, closed.responders, closed.steps);
         for (int i : closed.responders) {
             stalenessMax = Math.max(stalenessMax, closed.round - askedAt[i]);

@@ -200,8 +200,7 @@ final class SliceShadows implements SlicedNode.Observer {
     /** Null if the server has computed what the plain method does. */
     private static String follow(Shadow shadow, Report.RoundClosed closed, ServerNode server) {
         try {
-            shadow.plain.open(closed.round(), shadow.joined);
-            shadow.plain.lose(shadow.lost);
+            shadow.plain.open(closed.round(), shadow.joined, shadow.lost);
             shadow.plain.close(
                     closed.round(), closed.responders(), PlainServer.steps(closed.round(), closed.responders()));
         } catch (DecodeException | RuntimeException e) {

@@ -19,14 +19,9 @@ import laconic.math.Span;
  */
 public record Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns, Senders senders) {
 
-    /** Fragments that all workers send. */
-    public Fragments(int[] bounds, LongToIntFunction count, LongToIntFunction turns) {
-        this(bounds, count, turns, Senders.ALL);
-    }
-
     /** Fragments that carry the whole model in every turn. */
     public Fragments(int[] bounds, LongToIntFunction count) {
-        this(bounds, count, round -> 1);
+        this(bounds, count, round -> 1, Senders.ALL);
     }
 
     /** The fragments of the server's answers, which carry the whole model in every turn. */

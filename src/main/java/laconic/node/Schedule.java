@@ -16,15 +16,4 @@ public record Schedule(
         Stop stop,
         Durable.Policy durability,
         ModelRetention retention,
-        RemoteEvaluation remote) {
-
-    /** A schedule that saves only the final model, and in which the hub sends the model with each evaluation request. */
-    public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop, Durable.Policy durability) {
-        this(evaluator, evaluateEvery, optimum, stop, durability, ModelRetention.NOTHING, RemoteEvaluation.SENDING);
-    }
-
-    /** A schedule without checkpoints. */
-    public Schedule(Evaluator evaluator, long evaluateEvery, double optimum, Stop stop) {
-        this(evaluator, evaluateEvery, optimum, stop, Durable.Policy.NONE);
-    }
-}
+        RemoteEvaluation remote) {}

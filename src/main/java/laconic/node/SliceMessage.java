@@ -34,12 +34,7 @@ public sealed interface SliceMessage extends Message.OfSlices {
      * @param frozen the slices that are about to move. Their servers close no round
      */
     record Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts, BitSet frozen)
-            implements SliceMessage {
-
-        public Assignment(long number, long round, BitSet reachable, List<Long> processes, List<Host> hosts) {
-            this(number, round, reachable, processes, hosts, new BitSet());
-        }
-    }
+            implements SliceMessage {}
 
     /**
      * Worker to hub: the worker has caught up and wants to take part, or it is leaving.

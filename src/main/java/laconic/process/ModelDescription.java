@@ -92,10 +92,7 @@ public record ModelDescription(
         int offset = 0;
         for (JsonNode layer : begun.get("layers")) {
             JsonNode shape = layer.get("shape");
-            int size = 1;
-            for (JsonNode length : shape) {
-                size *= length.intValue();
-            }
+            int size = shape.valueStream().mapToInt(JsonNode::intValue).reduce(1, (a, b) -> a * b);
             int rows = shape.size() > 1 ? shape.get(0).intValue() : 1;
             layers.add(new Layer(layer.get("name").textValue(), offset, rows, size / rows));
             boolean isStack = shape.size() == 3 && shape.get(2).intValue() > KERNEL_MAX;
@@ -103,12 +100,10 @@ public record ModelDescription(
             unstacked.add(new Layer(layer.get("name").textValue(), offset, allRows, size / allRows));
             offset += size;
         }
-        List<Integer> rows = new ArrayList<>();
-        begun.get("rows").forEach(each -> rows.add(each.intValue()));
         return new ModelDescription(
                 List.copyOf(layers),
                 List.copyOf(unstacked),
-                List.copyOf(rows),
+                begun.get("rows").valueStream().map(JsonNode::intValue).toList(),
                 begun.get("test").intValue(),
                 begun.get("state").intValue(),
                 begun.get("digest").textValue(),

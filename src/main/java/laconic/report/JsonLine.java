@@ -1,7 +1,6 @@
 package laconic.report;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.POJONode;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,16 +9,15 @@ import laconic.report.directory.Run;
 /** Formats one line of {@code --json} output as a JSON object. */
 public final class JsonLine {
 
-    private static final ObjectMapper JSON = new ObjectMapper();
-
     private JsonLine() {}
 
-    public static String of(Map<String, ?> fields) throws JsonProcessingException {
-        return JSON.writeValueAsString(fields);
+    /** @param fields a map or a record */
+    public static String of(Object fields) {
+        return new POJONode(fields).toString();
     }
 
     /** A run's summary with the added field {@code run_directory}. */
-    public static String of(Run run, Path directory) throws JsonProcessingException {
+    public static String of(Run run, Path directory) {
         Map<String, Object> fields = new LinkedHashMap<>(run.summary());
         fields.put("run_directory", directory.toString());
         return of(fields);

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
@@ -37,15 +38,16 @@ record OwnedDirectory(Path path, FileChannel lockFile) implements Closeable {
     }
 
     static void make(Path path) throws IOException {
-        if (Files.isDirectory(path)) {
-            return;
+        if (!Files.isDirectory(path)) {
+            Files.createDirectory(path, permissions(path, "rwx------"));
         }
-        if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-            Files.createDirectory(
-                    path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        } else {
-            Files.createDirectory(path);
-        }
+    }
+
+    /** None on a file system without POSIX permissions. */
+    static FileAttribute<?>[] permissions(Path path, String text) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(text))}
+                : new FileAttribute<?>[0];
     }
 
     Path file(String name) {

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -58,14 +57,8 @@ final class RecordFile implements Closeable {
     /** Creates a file, replacing any existing one. */
     static RecordFile create(Path path) throws IOException {
         Files.deleteIfExists(path);
-        boolean posix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
-        FileChannel channel = posix
-                ? FileChannel.open(
-                        path,
-                        options,
-                        PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")))
-                : FileChannel.open(path, options);
+        FileChannel channel = FileChannel.open(path, options, OwnedDirectory.permissions(path, "rw-------"));
         RecordFile file = new RecordFile(path, channel);
         file.write(FORMAT.getBytes(StandardCharsets.US_ASCII));
         file.flush();

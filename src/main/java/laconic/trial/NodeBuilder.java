@@ -17,6 +17,7 @@ import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.Method;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.AsyncEvaluator;
 import laconic.node.CountingHub;
 import laconic.node.Durable;
@@ -151,7 +152,7 @@ final class NodeBuilder {
             WorkerDisk disk = trial.storage().disks().apply(number);
             node = new SlicedNode(sliceSetup(), number, data, process, returning, disk);
         } else if (method instanceof ServerMethod server) {
-            node = new WorkerNode(server, plan(), number, data, process, returning);
+            node = new WorkerNode(server, plan(), number, data, process, returning, new SharedScratch());
         } else {
             Peer<?> peer = peer((GossipMethod) method, number, process, returning, data);
             WorkerDisk disk = experiment.hasLoop() ? trial.storage().disks().apply(number) : WorkerDisk.NONE;
@@ -217,7 +218,7 @@ final class NodeBuilder {
         RoundPolicy policy = buffer == 0
                 ? new Barrier(experiment.participation().of(n, trial.randomness()), n)
                 : new BufferedRounds(buffer);
-        return new ServerNode(method, plan, policy, schedule(), term);
+        return new ServerNode(method, plan, policy, schedule(), term, new SharedScratch());
     }
 
     private Schedule schedule() {

@@ -18,7 +18,7 @@ class SlowUplinkFragmentsTest {
             int count = random.nextInt(1, 12);
             int turns = random.nextInt(1, 12);
             long first = random.nextInt(1000);
-            Fragments fragments = new Fragments(bounds, round -> count, round -> turns);
+            Fragments fragments = new Fragments(bounds, round -> count, round -> turns, Senders.ALL);
             int[] carried = new int[bounds[2]];
 
             for (long round = first; round < first + fragments.period(first); round++) {

@@ -33,7 +33,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.node.SliceMessage;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
@@ -113,7 +113,8 @@ class FrameCodecTest {
                         -2,
                         BitSet.valueOf(new long[] {5}),
                         List.of(-1L, 1L << 32, -1L),
-                        List.of(new SliceMessage.Host(2, 1))),
+                        List.of(new SliceMessage.Host(2, 1)),
+                        new BitSet()),
                 new SliceMessage.Status(
                         7, List.of(new SliceMessage.Holding(40, true, -2), new SliceMessage.Holding(-2, false, 41))),
                 new SliceMessage.Assignment(
@@ -368,7 +369,7 @@ class FrameCodecTest {
     void headersOfARunAreAtMost28Bytes() {
         Problem problem = Programs.logistic(Programs.synthetic(), HUB);
         List<Message> sent = new ArrayList<>();
-        record(Programs.mcm(problem, 5, 30, 10, Participation.full(HUB)), sent);
+        record(Programs.mcm(problem, 5, 30, 10, Participations.full(HUB)), sent);
         record(Programs.choco(problem, 30, 10), sent);
         int most = 0;
         int counted = 0;

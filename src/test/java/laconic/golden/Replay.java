@@ -10,6 +10,7 @@ import laconic.compress.Wire;
 import laconic.math.Randomness;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
@@ -18,6 +19,7 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
@@ -57,8 +59,15 @@ final class Replay {
         ServerMethod made = method.apply(file);
         Participation participation = new Participation(file.sampling(), 1, Participation.Deadline.NONE);
         replay.run((number, process, returning, watch) -> number < file.n()
-                ? new WorkerNode(made, replay.plan(), number, replay.data(number), process, returning)
-                : new ServerNode(made, replay.plan(), new Barrier(participation, file.n()), replay.schedule(), 0));
+                ? new WorkerNode(
+                        made, replay.plan(), number, replay.data(number), process, returning, new SharedScratch())
+                : new ServerNode(
+                        made,
+                        replay.plan(),
+                        new Barrier(participation, file.n()),
+                        replay.schedule(),
+                        0,
+                        new SharedScratch()));
         Map<String, double[]> trajectory = new TreeMap<>();
         trajectory.put("f", replay.rows.stream().mapToDouble(Row::loss).toArray());
         trajectory.put("x_final", replay.finished.model());
@@ -138,7 +147,7 @@ final class Replay {
 
     private Schedule schedule() {
         Evaluator evaluator = x -> new Evaluator.Evaluation(problem.value(x), Double.NaN, Double.NaN);
-        return new Schedule(evaluator, 1, Double.NaN, Stop.after(file.iterations()));
+        return Schedules.of(evaluator, 1, Double.NaN, Stop.after(file.iterations()));
     }
 
     private Gradients data(int worker) {

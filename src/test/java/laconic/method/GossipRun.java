@@ -12,6 +12,7 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
@@ -50,7 +51,7 @@ record GossipRun(double[][] models, Row last) {
         Evaluator nothing = x -> new Evaluator.Evaluation(0, Double.NaN, Double.NaN);
         NodeFactory processes = (number, process, returning, watch) -> {
             if (number == n) {
-                Schedule schedule = new Schedule(nothing, ticks, 0, Stop.after(ticks));
+                Schedule schedule = Schedules.of(nothing, ticks, 0, Stop.after(ticks));
                 return new CoordinatorNode(
                         plan, schedule, method, mixing, CoordinatorNode.Divided.STOP_MINORITY, starts);
             }

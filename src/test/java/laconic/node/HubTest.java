@@ -32,7 +32,7 @@ class HubTest {
     @Test
     void stopsAtAGapThatAnotherHasMeasured() {
         Stop stop = new Stop(100, 0.5, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-        Hub hub = new Hub(plan(), new Schedule(null, 1, 1.0, stop), () -> Ranges.of(model), List::of);
+        Hub hub = new Hub(plan(), Schedules.of(null, 1, 1.0, stop), () -> Ranges.of(model), List::of);
 
         double[] losses = {2, 1.4};
         for (int round = 0; round < losses.length; round++) {
@@ -49,7 +49,7 @@ class HubTest {
     /** Whoever is asked has the whole time to answer, however often others were asked before. */
     @Test
     void asksTheNextWhenTheLastIsOverdue() {
-        Hub hub = new Hub(plan(), new Schedule(null, 1, Double.NaN, Stop.after(5)), () -> Ranges.of(model), List::of);
+        Hub hub = new Hub(plan(), Schedules.of(null, 1, Double.NaN, Stop.after(5)), () -> Ranges.of(model), List::of);
 
         assertThat(hub.continues(0, new Row(), nodes(0, 1, 2), out)).isFalse();
         assertThat(out.sent.remove().to()).isZero();
@@ -67,7 +67,7 @@ class HubTest {
     /** The final evaluation needs a node that is still present: the hub waits for none that has left. */
     @Test
     void endsWhereNobodyIsLeftToEvaluate() {
-        Hub hub = new Hub(plan(), new Schedule(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
+        Hub hub = new Hub(plan(), Schedules.of(null, 5, Double.NaN, Stop.after(10)), () -> Ranges.of(model), List::of);
         hub.end(Report.Finished.Cause.TRAINED, "all have left");
 
         assertThat(hub.continues(3, new Row(), nodes(1), out)).isFalse();
@@ -95,7 +95,7 @@ class HubTest {
                 new Measure("loss", false),
                 3);
         Evaluator evaluator = x -> new Evaluator.Evaluation(x[0], Double.NaN, Double.NaN);
-        Schedule schedule = new Schedule(evaluator, 1, Double.NaN, stop);
+        Schedule schedule = Schedules.of(evaluator, 1, Double.NaN, stop);
         Hub hub = new Hub(plan(), schedule, () -> Ranges.of(model), List::of);
         for (int round = 0; round < 4; round++) {
             model[0] = losses[round];

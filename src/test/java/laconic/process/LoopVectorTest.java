@@ -29,6 +29,7 @@ import laconic.method.Optimiser;
 import laconic.method.Oracle;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Gradients;
 import laconic.node.NodeFactory;
 import laconic.node.WorkerDisk;
@@ -212,7 +213,14 @@ class LoopVectorTest {
                 return trial.start(number, process, returning, watch);
             }
             if (slices == 1) {
-                return new WorkerNode(methods.get(0), trial.plan(), number, loops.get(number), process, returning);
+                return new WorkerNode(
+                        methods.get(0),
+                        trial.plan(),
+                        number,
+                        loops.get(number),
+                        process,
+                        returning,
+                        new SharedScratch());
             }
             SliceSetup usual = trial.sliceSetup();
             SliceSetup setup = new SliceSetup(

@@ -27,6 +27,7 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
@@ -183,7 +184,7 @@ class AsynchronousGossipTest {
                 new ChocoSgd(starts, t -> 0.1, 0.3, new TopK(Size.count(5)), ChocoSgd.Order.MIX_FIRST, 0, false, 0);
         MixingMatrix mixing = MixingMatrix.metropolis(Graph.ring(N));
         Stop stop = new Stop(100_000, target, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
-        Schedule schedule = new Schedule(evaluator(), 5, optimum, stop);
+        Schedule schedule = Schedules.of(evaluator(), 5, optimum, stop);
         Simulator simulator = network.simulator(
                 N,
                 crashes,

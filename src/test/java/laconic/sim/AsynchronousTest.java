@@ -16,6 +16,7 @@ import laconic.method.Diana;
 import laconic.method.Ef21;
 import laconic.method.Optimiser;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.Node;
@@ -26,10 +27,11 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.server.Barrier;
 import laconic.node.server.BufferedRounds;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.node.server.RoundPolicy;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
@@ -118,8 +120,9 @@ class AsynchronousTest {
                         method,
                         plan,
                         buffer,
-                        new Schedule(evaluator(), buffer == 0 || buffer == N ? 1 : 5, optimum, stop))
-                : new WorkerNode(method, plan, number, watch.apply(data(number)), process, returning);
+                        Schedules.of(evaluator(), buffer == 0 || buffer == N ? 1 : 5, optimum, stop))
+                : new WorkerNode(
+                        method, plan, number, watch.apply(data(number)), process, returning, new SharedScratch());
         Simulator simulator = network.simulator(N, crashes, 7, processes, this::take);
         simulator.run();
         assertThat(finished).isNotNull();
@@ -127,8 +130,8 @@ class AsynchronousTest {
     }
 
     private static Node server(ServerMethod method, Plan plan, int buffer, Schedule schedule) {
-        RoundPolicy closing = buffer == 0 ? new Barrier(Participation.full(N), N) : new BufferedRounds(buffer);
-        return new ServerNode(method, plan, closing, schedule, 1);
+        RoundPolicy closing = buffer == 0 ? new Barrier(Participations.full(N), N) : new BufferedRounds(buffer);
+        return new ServerNode(method, plan, closing, schedule, 1, new SharedScratch());
     }
 
     private void take(Report report) {

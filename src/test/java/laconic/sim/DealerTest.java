@@ -101,7 +101,7 @@ class DealerTest {
     void batchesThatAStopHasCutOffTheirPassAreCounted() {
         long second = 1L << Integer.SIZE;
         Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
-        Hand hand = new Hand(1, Numbers.Lane.BATCHES, new Ledger(7, 7, 0));
+        Hand hand = new Hand(1, Numbers.Lane.BATCHES, new Ledger(7, 7, 0, List.of()));
         hand.onEnded(10, 10);
 
         assertThat(next(dealer, hand, second, second + 10)).isEqualTo(second);
@@ -114,7 +114,7 @@ class DealerTest {
     @Test
     void aNumberCountsAsTrainedOnlyIfAWorkerHasReportedIt() {
         Dealer dealer = new Dealer(Numbers.Lane.STEPS);
-        Hand hand = new Hand(1, Numbers.Lane.STEPS, new Ledger(10, 7, 0));
+        Hand hand = new Hand(1, Numbers.Lane.STEPS, new Ledger(10, 7, 0, List.of()));
         hand.receive(next(dealer, hand, 0, 11), 0);
         hand.onEnded(11, 11);
         dealer.answer(0, hand.note(0), 0);
@@ -123,7 +123,7 @@ class DealerTest {
         hand.onMerged(1);
         dealer.answer(0, hand.note(0), 0);
 
-        assertThat(dealer.answer(0, hand.note(0), 0).ledger()).isEqualTo(new Ledger(11, 8, 0));
+        assertThat(dealer.answer(0, hand.note(0), 0).ledger()).isEqualTo(new Ledger(11, 8, 0, List.of()));
         assertThat(dealer.lost()).isEqualTo(3);
     }
 
@@ -147,7 +147,7 @@ class DealerTest {
 
         assertThat(next(dealer, first, 0, 9)).isEqualTo(1);
         assertThat(first.board().lastLeftOut()).containsExactly(0L);
-        assertThat(first.board().ledger()).isEqualTo(new Ledger(1, 0, 1));
+        assertThat(first.board().ledger()).isEqualTo(new Ledger(1, 0, 1, List.of()));
     }
 
     private static long next(Dealer dealer, Hand hand, long from, long limit) {

@@ -9,13 +9,14 @@ import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.method.Gd;
 import laconic.method.Optimiser;
+import laconic.method.SharedScratch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.Node;
 import laconic.node.Odds;
 import laconic.node.Plan;
 import laconic.node.RoundGradients;
-import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.server.Barrier;
 import laconic.node.server.Participation;
@@ -67,7 +68,8 @@ class EstimatorTest {
                         List.of(),
                         3,
                         (number, process, returning, watch) -> number < N
-                                ? new WorkerNode(gd, plan, number, gradient(number), process, returning)
+                                ? new WorkerNode(
+                                        gd, plan, number, gradient(number), process, returning, new SharedScratch())
                                 : server(gd, plan, participation, evaluator),
                         report -> {})
                 .run();
@@ -93,8 +95,9 @@ class EstimatorTest {
                 gd,
                 plan,
                 new Barrier(participation, plan.n()),
-                new Schedule(evaluator, BATCH, Double.NaN, Stop.after(ROUNDS)),
-                0);
+                Schedules.of(evaluator, BATCH, Double.NaN, Stop.after(ROUNDS)),
+                0,
+                new SharedScratch());
     }
 
     private static double value(int worker) {

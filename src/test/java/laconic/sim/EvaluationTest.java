@@ -10,6 +10,7 @@ import laconic.experiment.Experiment;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.EndingGradients;
 import laconic.node.EvaluatingNode;
 import laconic.node.Node;
@@ -17,6 +18,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.server.Barrier;
@@ -64,7 +66,7 @@ class EvaluationTest {
     /** The trial's nodes, but its hub does not know the problem. */
     private static NodeFactory blind(Trial trial) {
         Trial withTimeout = Simulation.of(trial).withRetryTimeout(trial);
-        Schedule schedule = new Schedule(
+        Schedule schedule = Schedules.of(
                 null,
                 trial.experiment().evaluateEvery(),
                 trial.optimum(),
@@ -89,7 +91,8 @@ class EvaluationTest {
                             : new Barrier(
                                     new Participation(trial.sampling(), 0.5, Participation.Deadline.NONE), trial.n()),
                     schedule,
-                    0);
+                    0,
+                    new SharedScratch());
         }
         double[][] starts = new double[trial.n()][trial.dimension()];
         if (trial.experiment().asynchronous()) {

@@ -35,6 +35,7 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
@@ -207,7 +208,7 @@ final class ExchangeSwarm {
         ExchangeLog log = new ExchangeLog(method, n, i -> peers[i]);
         MixingMatrix mixing = MixingMatrix.metropolis(graph);
         Evaluator evaluator = at -> new Evaluator.Evaluation(problem.loss(at), Double.NaN, Double.NaN);
-        Schedule schedule = new Schedule(
+        Schedule schedule = Schedules.of(
                 peersEvaluate ? null : evaluator,
                 1 + random.nextInt(random.nextBoolean() ? 3 : 20),
                 Double.NaN,

@@ -23,6 +23,7 @@ import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.Timer;
 import laconic.node.gossip.CoordinatorNode;
@@ -103,7 +104,7 @@ final class GossipScenario {
         double[][] starts = new double[problem.n][];
         java.util.Arrays.fill(starts, problem.start());
         Evaluator evaluator = x -> new Evaluator.Evaluation(problem.loss(x), Double.NaN, Double.NaN);
-        Schedule evaluations = new Schedule(evaluator, evaluateEvery, Double.NaN, Stop.after(ticks));
+        Schedule evaluations = Schedules.of(evaluator, evaluateEvery, Double.NaN, Stop.after(ticks));
         coordinator = new CoordinatorNode(plan, evaluations, schedule, mixing, divided, starts);
         simulator = network.simulator(
                         problem.n,

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import laconic.coding.Chunks;
 import laconic.experiment.Experiment;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.CountingHub;
 import laconic.node.EndingGradients;
 import laconic.node.EvaluatingNode;
@@ -116,7 +117,12 @@ class HeldModelTest {
                 trial.n());
         NodeFactory processes = (number, process, returning, watch) -> number == trial.n()
                 ? new CountingHub(new ServerNode(
-                        (ServerMethod) trial.method(), withTimeout.plan(), barrier, schedule, Math.toIntExact(process)))
+                        (ServerMethod) trial.method(),
+                        withTimeout.plan(),
+                        barrier,
+                        schedule,
+                        Math.toIntExact(process),
+                        new SharedScratch()))
                 : watched(
                         new EvaluatingNode(
                                 withTimeout.start(

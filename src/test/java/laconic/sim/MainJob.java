@@ -305,7 +305,7 @@ final class MainJob {
                 new Durable.Policy(Durable.Mode.STRICT, 20),
                 ModelRetention.NOTHING,
                 new RemoteEvaluation(false, RemoteEvaluation.Files.KEPT, false, spools, () -> false, false));
-        RoundSettings settings = new SettingsSchedule(layout, StandInLoop.DIMENSION, UplinkFactors.NONE);
+        RoundSettings settings = new SettingsSchedule(layout, StandInLoop.DIMENSION, UplinkFactors.NONE, true);
         Node rounds = graph == null
                 ? new SlicedHubNode(setup(settings), schedule, new double[0])
                 : new LoopCoordinatorNode(plan, schedule, choco(settings), graph);

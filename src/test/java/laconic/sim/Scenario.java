@@ -16,6 +16,7 @@ import laconic.experiment.FaultsConfig.Crash;
 import laconic.experiment.FaultsConfig.Partition;
 import laconic.math.SeededRandomness;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Durable;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
@@ -29,6 +30,7 @@ import laconic.node.RetryBounds;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.Timer;
 import laconic.node.server.Barrier;
@@ -150,8 +152,9 @@ final class Scenario {
         if (number == problem.n) {
             Evaluator evaluator = x -> new Evaluator.Evaluation(problem.loss(x), Double.NaN, Double.NaN);
             term = returning ? (int) process : 0;
-            Schedule schedule = new Schedule(evaluator, 10, Double.NaN, stop, durability);
-            server = new ServerNode(method, plan, new Barrier(participation, problem.n), schedule, term);
+            Schedule schedule = Schedules.of(evaluator, 10, Double.NaN, stop, durability);
+            server = new ServerNode(
+                    method, plan, new Barrier(participation, problem.n), schedule, term, new SharedScratch());
             digests.forEach(Map::clear);
             uplinkIncarnations.clear();
             return new WatchedServer(server);
@@ -163,7 +166,8 @@ final class Scenario {
             }
         });
         Gradients source = lateNanos > 0 ? new LateGradients(data, number + 31 * process) : data;
-        workers[number] = new WorkerNode(method, plan, number, watch.apply(source), process, returning);
+        workers[number] =
+                new WorkerNode(method, plan, number, watch.apply(source), process, returning, new SharedScratch());
         return new Watched(number, workers[number]);
     }
 

@@ -10,7 +10,7 @@ import laconic.node.Durable;
 import laconic.node.Odds;
 import laconic.node.Report;
 import laconic.node.Report.Incident.Kind;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -34,7 +34,7 @@ class ServerCrashTest {
 
     private static Scenario run(MethodCase method, Durable.Mode mode, long diskNanos, long seed) {
         Quadratics problem = new Quadratics(4, 8, 0.1, seed);
-        return new Scenario(method.method(problem), problem, Participation.full(4), 200 * MILLI, seed)
+        return new Scenario(method.method(problem), problem, Participations.full(4), 200 * MILLI, seed)
                 .durable(mode, 10, diskNanos)
                 .run(CALM, crashes(seed), seed, 80);
     }

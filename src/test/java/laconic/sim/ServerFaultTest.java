@@ -13,6 +13,7 @@ import laconic.node.Odds;
 import laconic.node.Report;
 import laconic.node.Report.Incident.Kind;
 import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.node.server.Sampling;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -256,7 +257,7 @@ class ServerFaultTest {
         laconic.method.Gd method = new laconic.method.Gd(
                 3, start, laconic.method.Optimiser.plain(1e9), new laconic.compress.Identity(), 1);
         Scenario scenario =
-                new Scenario(method, problem, Participation.full(3), 1000 * MILLI, 6).run(CALM, List.of(), 6, 1000);
+                new Scenario(method, problem, Participations.full(3), 1000 * MILLI, 6).run(CALM, List.of(), 6, 1000);
         assertThat(scenario.finished.outcome()).isEqualTo(Report.Outcome.DIVERGED);
         assertThat(scenario.finished.reason()).contains("round");
     }

@@ -28,13 +28,14 @@ import laconic.node.RetryBounds;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.Timer;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
@@ -143,7 +144,7 @@ class SlowAnswersTest {
     }
 
     private Scenario server(MethodCase method, RetryBounds retry) {
-        return new Scenario(method.method(problem), problem, Participation.full(N), retry, 3);
+        return new Scenario(method.method(problem), problem, Participations.full(N), retry, 3);
     }
 
     /** What peers keep, and whether they have a global round. */
@@ -166,7 +167,7 @@ class SlowAnswersTest {
         GossipMethod method = peers == Peers.SUM ? new SummedGossip(choco) : choco;
         MixingMatrix mixing = MixingMatrix.metropolis(Graph.ring(N));
         Evaluator evaluator = x -> new Evaluator.Evaluation(problem.loss(x), Double.NaN, Double.NaN);
-        Schedule schedule = new Schedule(evaluator, 4, Double.NaN, Stop.after(12));
+        Schedule schedule = Schedules.of(evaluator, 4, Double.NaN, Stop.after(12));
         network.simulator(
                         N,
                         List.of(),

@@ -81,7 +81,7 @@ final class SnapshotSwarm {
                 trial.sampling(),
                 i -> new DriftingGradients(trial.data(i)));
         for (Report.RoundClosed closed : rounds) {
-            replay.open(closed.round(), List.of());
+            replay.open(closed.round(), List.of(), List.of());
             replay.close(closed.round(), closed.responders(), PlainServer.steps(closed.round(), closed.responders()));
         }
         return replay.model();

@@ -96,7 +96,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         this.job = job;
         this.worker = worker;
         this.process = process;
-        settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE);
+        settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE, true);
         settings.expectLinks(() -> job.links);
         peers = new Peers(job.n, this, other -> other == worker ? this : null);
     }

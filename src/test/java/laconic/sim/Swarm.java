@@ -209,8 +209,7 @@ final class Swarm {
                 i -> new RoundGradients((round, x, into) -> problem.gradient(i, round, x, into)));
         try {
             for (Scenario.Round round : scenario.schedule) {
-                replay.open(round.round(), round.joined());
-                replay.lose(round.lost());
+                replay.open(round.round(), round.joined(), round.lost());
                 replay.close(round.round(), round.responders(), PlainServer.steps(round.round(), round.responders()));
             }
         } catch (DecodeException e) {

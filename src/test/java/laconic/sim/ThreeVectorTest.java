@@ -22,6 +22,7 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
@@ -73,7 +74,7 @@ class ThreeVectorTest {
         Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT32, 200 * MILLI);
         MixingMatrix mixing = MixingMatrix.metropolis(Graph.star(N));
         Evaluator evaluator = x -> new Evaluator.Evaluation(problem.loss(x), Double.NaN, Double.NaN);
-        Schedule schedule = new Schedule(evaluator, 7, Double.NaN, Stop.after(60));
+        Schedule schedule = Schedules.of(evaluator, 7, Double.NaN, Stop.after(60));
         network.simulator(
                         N,
                         crashes,

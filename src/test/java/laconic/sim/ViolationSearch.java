@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import laconic.cluster.rules.PlacementSwarm;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 
 /** Searches for an invariant violation with one seed. The mutation tests run it inside a {@link MutatedSystem}. */
 final class ViolationSearch implements LongFunction<String> {
@@ -52,7 +52,7 @@ final class ViolationSearch implements LongFunction<String> {
     private static String flipped(long seed) {
         Quadratics problem = new Quadratics(3, 64, 0.1, seed);
         Scenario scenario = new Scenario(
-                        MethodCase.EF21_P.method(problem), problem, Participation.full(3), 1_000_000_000, seed)
+                        MethodCase.EF21_P.method(problem), problem, Participations.full(3), 1_000_000_000, seed)
                 .flipping(BitFlip.before(256));
         try {
             scenario.run(Network.IDEAL, List.of(), seed, 257);

@@ -47,7 +47,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
     }
 
     public String text() {
-        return "the automatic settings here: " + choice.explained(ServerRule.SPLIT, false, step, exchange)
+        return "the automatic settings here: " + choice.explained(ServerRule.SPLIT, 0, false, step, exchange)
                 + "\nworkers = " + workers + "\n" + choice.keys(ServerRule.SPLIT);
     }
 

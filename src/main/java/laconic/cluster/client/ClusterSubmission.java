@@ -76,10 +76,6 @@ public final class ClusterSubmission implements AutoCloseable {
             this(tls, hostDomain, site, new LocalClient());
         }
 
-        public Client(Path tls, String hostDomain) {
-            this(tls, hostDomain, null);
-        }
-
         Config settingsInSite() {
             Config port = ConfigFactory.parseMap(Map.of("akka.remote.artery.canonical.port", site.newPort()));
             return AkkaSettings.client(

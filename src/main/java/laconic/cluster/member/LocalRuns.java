@@ -72,7 +72,7 @@ record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, P
         String resolved = assembler.resolve(experiment);
         ClusterException.checkLength(resolved);
         Commands.Submit answer =
-                ask(client -> new Control.Submit(resolved, members, false, FrameVersions.OURS, client));
+                ask(client -> new Control.Submit(resolved, members, false, FrameVersions.OURS, client, ""));
         if (answer instanceof Control.Rejected rejected) {
             throw new ClusterException(rejected);
         }

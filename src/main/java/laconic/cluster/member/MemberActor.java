@@ -11,6 +11,7 @@ import akka.actor.typed.javadsl.Behaviors;
 import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.actor.typed.receptionist.ServiceKey;
+import akka.japi.function.Function;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
@@ -24,6 +25,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 import laconic.cluster.host.NodeActor;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Router;
@@ -152,40 +154,40 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     @Override
     public Receive<Commands.Member> createReceive() {
         return newReceiveBuilder()
-                .onMessage(Control.Host.class, this::prepare)
-                .onMessage(Prepared.class, this::host)
-                .onMessage(Control.Begin.class, this::begin)
-                .onMessage(Control.RunStatus.class, this::status)
-                .onMessage(Control.End.class, this::end)
-                .onMessage(Control.Dismiss.class, it -> {
-                    getContext().getSystem().eventStream().tell(new EventStream.Publish<>(it));
-                    return this;
-                })
-                .onMessage(Control.Echo.class, this::echo)
-                .onMessage(Control.Resolve.class, this::resolve)
-                .onMessage(Answered.class, this::answer)
-                .onMessage(Control.Recall.class, this::recall)
-                .onMessage(RunLost.class, it -> {
-                    hosting.lost(it.session, it.deployment);
-                    return this;
-                })
-                .onMessage(Forget.class, it -> {
-                    hosting.forget(it.session, it.deployment);
-                    return this;
-                })
-                .onMessage(Failed.class, this::failed)
+                .onMessage(Control.Host.class, staying(this::prepare))
+                .onMessage(Prepared.class, staying(this::host))
+                .onMessage(Control.Begin.class, staying(this::begin))
+                .onMessage(Control.RunStatus.class, staying(this::status))
+                .onMessage(Control.End.class, staying(this::end))
+                .onMessage(
+                        Control.Dismiss.class,
+                        staying(it -> getContext().getSystem().eventStream().tell(new EventStream.Publish<>(it))))
+                .onMessage(Control.Echo.class, staying(this::echo))
+                .onMessage(Control.Resolve.class, staying(this::resolve))
+                .onMessage(Answered.class, staying(this::answer))
+                .onMessage(Control.Recall.class, staying(this::recall))
+                .onMessage(RunLost.class, staying(it -> hosting.lost(it.session, it.deployment)))
+                .onMessage(Forget.class, staying(it -> hosting.forget(it.session, it.deployment)))
+                .onMessage(Failed.class, staying(this::failed))
                 .onSignal(PostStop.class, stop -> endScripts())
                 .build();
     }
 
-    private Behavior<Commands.Member> end(Control.End end) {
+    /** No message changes this actor's behaviour. */
+    private <M> Function<M, Behavior<Commands.Member>> staying(Consumer<M> handler) {
+        return message -> {
+            handler.accept(message);
+            return this;
+        };
+    }
+
+    private void end(Control.End end) {
         Hosted hosted = hosting.nodes().get(end.session());
         boolean keeps = hosted == null || hosted.program.factory().keepsLastCheckpoint();
         hosting.end(end.session());
         if (end.over()) {
             closed = closed.whenCompleteAsync((done, e) -> tidy(end.session(), keeps), blocking());
         }
-        return this;
     }
 
     private void tidy(long session, boolean keeps) {
@@ -209,14 +211,13 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 closed, CompletableFuture.runAsync(hosted.program.factory()::close, blocking()));
     }
 
-    private Behavior<Commands.Member> status(Control.RunStatus status) {
+    private void status(Control.RunStatus status) {
         if (hosting.acceptsStatus(status.session(), status.process(), status.stage())) {
             page.status(status.run());
         }
-        return this;
     }
 
-    private Behavior<Commands.Member> recall(Control.Recall recall) {
+    private void recall(Control.Recall recall) {
         Hosted held = hosting.recall(recall.session(), recall.stage());
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));
@@ -225,20 +226,18 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
             LOG.info("the server is back, and continues with {}", Roster.workers(held.slots()));
         }
-        return this;
     }
 
-    private Behavior<Commands.Member> prepare(Control.Host host) {
+    private void prepare(Control.Host host) {
         if (wires.and(host.wires()).none()) {
             String reason = "wire versions differ: " + wires + " here, " + host.wires() + " at the server";
             declined(host.stage(), host.process(), reason);
-            return this;
+            return;
         }
         hosting.host(host.session(), host.process(), host.kept(), host.stage(), () -> getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(() -> prepared(host), blocking()),
                         (prepared, e) -> prepared != null ? prepared : Prepared.declined(host, e.toString())));
-        return this;
     }
 
     private Executor blocking() {
@@ -246,7 +245,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     /** Ignores a duplicate request, and any beyond the limit: the client retries. */
-    private Behavior<Commands.Member> resolve(Control.Resolve resolveRequest) {
+    private void resolve(Control.Resolve resolveRequest) {
         if (resolving.size() < RESOLVING_MAX && resolving.add(resolveRequest.client())) {
             getContext()
                     .pipeToSelf(
@@ -255,7 +254,6 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                                     resolveRequest.client(),
                                     answer == null ? new Control.Resolved(false, e.toString()) : answer));
         }
-        return this;
     }
 
     private Control.Resolved resolved(String experiment) {
@@ -266,10 +264,9 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         }
     }
 
-    private Behavior<Commands.Member> answer(Answered answered) {
+    private void answer(Answered answered) {
         resolving.remove(answered.client);
         answered.client.tell(answered.answer);
-        return this;
     }
 
     private Prepared prepared(Control.Host host) {
@@ -306,12 +303,12 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         return new Prepared(host, program, nodes, null);
     }
 
-    private Behavior<Commands.Member> host(Prepared prepared) {
+    private void host(Prepared prepared) {
         Control.Host host = prepared.host;
         if (prepared.reason != null) {
             LOG.warn("this machine cannot run {}: {}", Roster.workers(host.slots()), prepared.reason);
             hosting.onCreationFailed(host.session(), host.process(), prepared.reason);
-            return this;
+            return;
         }
         int hub = prepared.program.n();
         FrameCodec codec = new FrameCodec(host.session(), hub, slot -> {
@@ -339,14 +336,13 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 "this machine runs {}{}",
                 Roster.workers(host.slots()),
                 host.returning() ? "; the run has begun, so a new or returning worker first catches up" : "");
-        return this;
     }
 
-    private Behavior<Commands.Member> begin(Control.Begin begin) {
+    private void begin(Control.Begin begin) {
         Hosted hosted = hosting.nodes().get(begin.session());
         if (hosted != null && hosted.process == begin.process() && !hosted.accepts(begin, wires)) {
             LOG.warn("ignored a table of nodes: it lacks their keys, or has wire version {}", begin.wire());
-            return this;
+            return;
         }
         hosting.begin(begin.session(), begin.process(), begin.table(), begin.stage(), running -> {
             Map<Integer, ActorRef<Commands.Node>> all = new HashMap<>(begin.nodes());
@@ -358,17 +354,15 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                 node.tell(new NodeActor.Begin());
             }
         });
-        return this;
     }
 
-    private Behavior<Commands.Member> failed(Failed failed) {
+    private void failed(Failed failed) {
         ActorRef<Commands.Deployment> deployment = hosting.deployment(failed.session);
         if (deployment != null) {
             LOG.error("node {} failed", failed.node, failed.cause);
             deployment.tell(new Control.Broken(failed.node, failed.cause.toString()));
             hosting.end(failed.session);
         }
-        return this;
     }
 
     @Override
@@ -434,9 +428,8 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
                         .orElse(0));
     }
 
-    private Behavior<Commands.Member> echo(Control.Echo echo) {
+    private void echo(Control.Echo echo) {
         int bytes = Math.max(0, Math.min(Control.ECHO_MAX, echo.answerBytes()));
         echo.client().tell(new Control.Echoed(new byte[bytes]));
-        return this;
     }
 }

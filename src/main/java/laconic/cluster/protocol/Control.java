@@ -79,13 +79,7 @@ public sealed interface Control {
             FrameVersions wires,
             ActorRef<Commands.Submit> client,
             @JsonSetter(nulls = Nulls.AS_EMPTY) String first)
-            implements Control, Commands.Server {
-
-        public Submit(
-                String experiment, int members, boolean tied, FrameVersions wires, ActorRef<Commands.Submit> client) {
-            this(experiment, members, tied, wires, client, "");
-        }
-    }
+            implements Control, Commands.Server {}
 
     /**
      * Client to server: send this run's reports, and resume the run if it was interrupted.

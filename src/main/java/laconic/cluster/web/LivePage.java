@@ -3,8 +3,7 @@ package laconic.cluster.web;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;
 import akka.cluster.Member;
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.POJONode;
 import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 import java.io.InputStream;
@@ -37,7 +36,6 @@ public final class LivePage {
 
     private record Absence(String role, Away why, long since) {}
 
-    private static final ObjectMapper JSON = new ObjectMapper();
     private static final int ABSENCES_MAX = 20;
 
     private final String role;
@@ -126,7 +124,7 @@ public final class LivePage {
         all.put("node", node);
         all.put("members", members(node));
         all.put("run", runStatus == null ? own.view() : new RawValue(runStatus));
-        return text(all);
+        return new POJONode(all).toString();
     }
 
     private List<Map<String, Object>> members(Map<String, Object> node) {
@@ -179,14 +177,6 @@ public final class LivePage {
 
     /** A run's status as JSON. */
     public static String json(LiveRun run) {
-        return text(run.view());
-    }
-
-    private static String text(Map<String, Object> value) {
-        try {
-            return JSON.writeValueAsString(value);
-        } catch (JsonProcessingException e) {
-            throw new IllegalStateException("maps, lists and numbers are JSON", e);
-        }
+        return new POJONode(run.view()).toString();
     }
 }

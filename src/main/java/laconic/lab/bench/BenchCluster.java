@@ -57,7 +57,7 @@ final class BenchCluster implements AutoCloseable {
     }
 
     void run(Trial trial, Consumer<Report> reports) throws ClusterException, InterruptedException {
-        ClusterSubmission.Client client = new ClusterSubmission.Client(null, null);
+        ClusterSubmission.Client client = new ClusterSubmission.Client(null, null, null);
         try (ClusterSubmission run = ClusterSubmission.submit(
                 address, client, workers, trial.experiment().text(), false, notice -> {})) {
             run.follow(reports);

@@ -154,8 +154,8 @@ public final class KernelBench {
                         new Tiling(Tiling.RANK_OF_ONE_PASS, List.of(new Tiling.Matrix(0, d / columns, columns)));
                 whole(group, new LowRankSigns(tiling, new BlockSigns(1, true)));
             }
-            case "levels" -> entropy(group, new int[] {-1, 0, 1}, 1.2);
-            case "exponents" -> entropy(group, new int[] {-3, -2, -1, 0, 1, 2, 3}, 2.5);
+            case "levels" -> entropy(group, 1, 1.2);
+            case "exponents" -> entropy(group, 3, 2.5);
             default -> throw new IllegalArgumentException("no kernels " + group);
         }
     }
@@ -205,9 +205,8 @@ public final class KernelBench {
     }
 
     /** The entropy coder alone, on symbols of a rounded Gaussian of the given width. */
-    private void entropy(String name, int[] alphabet, double width) throws DecodeException {
+    private void entropy(String name, int most, double width) throws DecodeException {
         int[] level = new int[d];
-        int most = alphabet[alphabet.length - 1];
         Arrays.setAll(level, j -> (int) Math.max(-most, Math.min(most, Math.rint(width * x[j]))));
         LevelCode code = new LevelCode();
         Sink bytes = new Sink();

@@ -93,29 +93,26 @@ public final class RoundsBench {
         Trial floorTrial = trial(each, rounds(floorRate));
         double hostRate = actors(trial(each, rounds(floorRate / 4)));
         Trial hostTrial = trial(each, rounds(hostRate));
-        double[] floor = new double[REPEATS];
-        double[] host = new double[REPEATS];
+        double[] floors = new double[REPEATS];
+        double[] hosts = new double[REPEATS];
         for (int k = 0; k < REPEATS; k++) {
-            floor[k] = loop(floorTrial);
-            host[k] = actors(hostTrial);
+            floors[k] = loop(floorTrial);
+            hosts[k] = actors(hostTrial);
         }
-        double nanos = NANOS / median(host) / each.peers;
-        print(each.name, median(host), median(floor), nanos, beside, json, out);
-        return nanos;
-    }
-
-    private static void print(
-            String name, double host, double floor, double nanos, double beside, boolean json, PrintWriter out) {
+        double host = median(hosts);
+        double floor = median(floors);
+        double nanos = NANOS / host / each.peers;
         if (json) {
             String compared = beside > 0 ? ",\"to_small\":" + nanos / beside : "";
-            out.println("{\"case\":\"" + name + "\",\"rounds_per_s\":" + host + ",\"floor_rounds_per_s\":" + floor
+            out.println("{\"case\":\"" + each.name + "\",\"rounds_per_s\":" + host + ",\"floor_rounds_per_s\":" + floor
                     + ",\"ns_per_node_round\":" + nanos + compared + "}");
         } else {
             String compared = beside > 0 ? String.format(Locale.ROOT, ", %.2f × the small one", nanos / beside) : "";
             String format = "%-34s %14.0f %20.0f %7.0f%% %14.0f%s%n";
-            out.printf(Locale.ROOT, format, name, host, floor, 100 * host / floor, nanos, compared);
+            out.printf(Locale.ROOT, format, each.name, host, floor, 100 * host / floor, nanos, compared);
         }
         out.flush();
+        return nanos;
     }
 
     private long rounds(double rate) {
@@ -149,8 +146,6 @@ public final class RoundsBench {
     }
 
     static double median(double[] values) {
-        double[] sorted = values.clone();
-        Arrays.sort(sorted);
-        return sorted[sorted.length / 2];
+        return Arrays.stream(values).sorted().toArray()[values.length / 2];
     }
 }

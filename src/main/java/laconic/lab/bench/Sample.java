@@ -16,26 +16,12 @@ import laconic.objective.Samples;
 /** The test vectors of compression benchmarks: Gaussian noise, or a network's gradient. A codec may be fast on one kind only. */
 enum Sample {
     /** Entries from N(0, 1). */
-    GAUSSIAN {
-        @Override
-        double[] of(int d) {
-            return Normal.vector(RANDOMNESS.draw(Purpose.DATA, 0, 0), d);
-        }
-    },
+    GAUSSIAN,
     /**
      * The gradient of a network with one hidden layer on images whose corners are black, as those of handwritten digits: exact zeros
      * where a pixel or a unit is off, and layers of very different size.
      */
-    GRADIENT {
-        @Override
-        double[] of(int d) {
-            int hidden = Math.max(1, (d - CLASSES) / (SIDE * SIDE + 1 + CLASSES) + 1);
-            NetworkShape shape = new NetworkShape(List.of(SIDE * SIDE, hidden, CLASSES));
-            double[] gradient = new double[shape.dimension()];
-            new Network(images(), shape, 0).gradient(shape.start(RANDOMNESS), gradient);
-            return Arrays.copyOf(gradient, d);
-        }
-    };
+    GRADIENT;
 
     private static final Randomness RANDOMNESS = new SeededRandomness(1, 1);
     private static final int SIDE = 28;
@@ -43,7 +29,16 @@ enum Sample {
     private static final int IMAGES = 32;
 
     /** One of length d, the same each time. */
-    abstract double[] of(int d);
+    double[] of(int d) {
+        if (this == GAUSSIAN) {
+            return Normal.vector(RANDOMNESS.draw(Purpose.DATA, 0, 0), d);
+        }
+        int hidden = Math.max(1, (d - CLASSES) / (SIDE * SIDE + 1 + CLASSES) + 1);
+        NetworkShape shape = new NetworkShape(List.of(SIDE * SIDE, hidden, CLASSES));
+        double[] gradient = new double[shape.dimension()];
+        new Network(images(), shape, 0).gradient(shape.start(RANDOMNESS), gradient);
+        return Arrays.copyOf(gradient, d);
+    }
 
     private static Samples images() {
         double[][] pixels = new double[IMAGES][SIDE * SIDE];

@@ -105,11 +105,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     }
 
     /** The settings in words, with the seconds of the slowest step and of an exchange. */
-    public String explained(RoundRule rule, boolean ownPace, double step, double exchange) {
-        return explained(rule, 0, ownPace, step, exchange);
-    }
-
-    String explained(RoundRule rule, int rank, boolean ownPace, double step, double exchange) {
+    public String explained(RoundRule rule, int rank, boolean ownPace, double step, double exchange) {
         return String.format(
                 Locale.ROOT,
                 "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",

@@ -27,12 +27,8 @@ public final class SettingsSchedule implements RoundSettings {
     private Supplier<MeasuredLinks> links = () -> MeasuredLinks.UNKNOWN;
     private Calibration.Decision decision;
 
-    public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors) {
-        this(slices, dimension, factors, true);
-    }
-
     /** @param spreadsUplinks false in gossip, where neighbours must send the same coordinates */
-    SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors, boolean spreadsUplinks) {
+    public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors, boolean spreadsUplinks) {
         this.spreadsUplinks = spreadsUplinks;
         uplinkRank = factors.rank();
         uplink = new UplinkSchedule(dimension, factors);

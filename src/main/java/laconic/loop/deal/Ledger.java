@@ -12,11 +12,7 @@ import java.util.List;
  */
 public record Ledger(long settled, long trained, long leftOut, List<Site> sites) {
 
-    public static final Ledger EMPTY = new Ledger(0, 0, 0);
-
-    public Ledger(long settled, long trained, long leftOut) {
-        this(settled, trained, leftOut, List.of());
-    }
+    public static final Ledger EMPTY = new Ledger(0, 0, 0, List.of());
 
     /**
      * The numbers of one site.

@@ -56,7 +56,7 @@ public final class AsynchronousCoordinatorNode extends Coordinator {
     /** @param starts x_i at the start, shape (n, d) */
     public AsynchronousCoordinatorNode(
             Plan plan, Schedule schedule, GossipMethod method, MixingMatrix mixing, double[][] starts) {
-        super(plan, schedule, method, mixing, starts);
+        super(plan, schedule, method, mixing, starts, null);
         began = new long[plan.n()];
         reported = new Message.Progress[plan.n()];
         timeout = new AdaptiveTimeout[plan.n()];

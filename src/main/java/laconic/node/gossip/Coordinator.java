@@ -71,12 +71,8 @@ public abstract class Coordinator implements Node {
     /**
      * @param mixing the mixing weights of the whole graph
      * @param starts x_i at the start, shape (n, d)
+     * @param model null for the mean of the models in the peers' statuses
      */
-    Coordinator(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, double[][] starts) {
-        this(plan, schedule, method, mixing, starts, null);
-    }
-
-    /** @param model null for the mean of the models in the peers' statuses */
     Coordinator(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, double[][] starts, HubModel model) {
         this.plan = plan;
         this.method = method;

@@ -64,7 +64,7 @@ public final class CoordinatorNode extends Coordinator {
      */
     public CoordinatorNode(
             Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, Divided divided, double[][] starts) {
-        super(plan, schedule, method, mixing, starts);
+        super(plan, schedule, method, mixing, starts, null);
         this.divided = divided;
     }
 

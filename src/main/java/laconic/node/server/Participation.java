@@ -8,11 +8,6 @@ package laconic.node.server;
  */
 public record Participation(Sampling sampling, double quorum, Deadline deadline) {
 
-    /** All workers in every round, without a deadline. */
-    public static Participation full(int n) {
-        return new Participation(Sampling.everyone(n), 0.5, Deadline.NONE);
-    }
-
     /** The fewest uplinks with which a round of {@code asked} workers may close. */
     public int quorumOf(int asked) {
         return Math.max(1, (int) Math.ceil(quorum * asked));

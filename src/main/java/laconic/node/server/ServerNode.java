@@ -14,7 +14,6 @@ import laconic.math.StateVector;
 import laconic.method.RangedMethod;
 import laconic.method.Responders;
 import laconic.method.ServerMethod;
-import laconic.method.SharedScratch;
 import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -65,12 +64,10 @@ public final class ServerNode implements Node {
     /** The newest reason why a worker had no gradient in this round; null if there is none. */
     private Message.NodeFailure lastFailure;
 
-    /** @param term the server's term, higher than that of any earlier server of this run */
-    public ServerNode(ServerMethod method, Plan plan, RoundPolicy policy, Schedule schedule, int term) {
-        this(method, plan, policy, schedule, term, new SharedScratch());
-    }
-
-    /** @param scratch as {@link ServerMethod.Scratch#scratchOfRanges} */
+    /**
+     * @param term the server's term, higher than that of any earlier server of this run
+     * @param scratch as {@link ServerMethod.Scratch#scratchOfRanges}
+     */
     public ServerNode(
             ServerMethod method,
             Plan plan,

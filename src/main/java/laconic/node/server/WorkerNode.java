@@ -12,7 +12,6 @@ import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.method.RangedMethod;
 import laconic.method.ServerMethod;
-import laconic.method.SharedScratch;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -78,12 +77,8 @@ public final class WorkerNode implements Node {
      * @param worker the worker's number, 0 … n-1
      * @param process a number that no other process of this worker has
      * @param returning whether the run began before this process, which must then request the state
+     * @param scratch as {@link ServerMethod.WorkerEnds#scratchOfRanges}
      */
-    public WorkerNode(ServerMethod method, Plan plan, int worker, Gradients data, long process, boolean returning) {
-        this(method, plan, worker, data, process, returning, new SharedScratch());
-    }
-
-    /** @param scratch as {@link ServerMethod.WorkerEnds#scratchOfRanges} */
     public WorkerNode(
             ServerMethod method,
             Plan plan,

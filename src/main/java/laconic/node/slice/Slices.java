@@ -41,7 +41,8 @@ public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bound
         List<SliceMessage.Host> hosts = IntStream.range(0, count())
                 .mapToObj(s -> new SliceMessage.Host(host(s), 0))
                 .toList();
-        return new SliceMessage.Assignment(0, Message.Downlink.NONE, all, Collections.nCopies(n, -1L), hosts);
+        return new SliceMessage.Assignment(
+                0, Message.Downlink.NONE, all, Collections.nCopies(n, -1L), hosts, new BitSet());
     }
 
     static void save(SliceMessage.Assignment assignment, StateWriter out) {
@@ -64,7 +65,7 @@ public record Slices(List<ServerMethod> methods, SliceLayout layout, int[] bound
         while (hosts.size() < count()) {
             hosts.add(new SliceMessage.Host(in.worker(n), in.size()));
         }
-        return new SliceMessage.Assignment(number, round, reachable, Collections.nCopies(n, -1L), hosts);
+        return new SliceMessage.Assignment(number, round, reachable, Collections.nCopies(n, -1L), hosts, new BitSet());
     }
 
     /** Wraps a message to or from a slice's server with slice and term. In term 0 a host's lowest slice needs no wrapper. */

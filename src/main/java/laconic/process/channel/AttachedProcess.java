@@ -1,7 +1,6 @@
 package laconic.process.channel;
 
 import java.io.IOException;
-import java.net.StandardProtocolFamily;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,12 +19,9 @@ public record AttachedProcess(Path socket) implements ProcessSource {
     public SocketChannel connect(Path privateFolder, Watchdog timeout) throws IOException, ProcessGoneException {
         try (SocketPath socketPath = SocketPath.of(socket)) {
             for (long left = timeout.limitMillis(); left > 0; left -= PAUSE_MILLIS) {
-                SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 try {
-                    channel.connect(socketPath.address());
-                    return channel;
+                    return SocketChannel.open(socketPath.address());
                 } catch (IOException e) {
-                    channel.close();
                     timeout.ready(PAUSE_MILLIS);
                 }
             }

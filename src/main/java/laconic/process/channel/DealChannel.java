@@ -15,7 +15,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.StreamSupport;
 import laconic.loop.deal.Hand;
 import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
@@ -175,16 +174,14 @@ public final class DealChannel implements Loop.Hands, Closeable {
     }
 
     private static List<Ledger.Site> sites(JsonNode list) {
-        return StreamSupport.stream(list.spliterator(), false)
+        return list.valueStream()
                 .map(DealChannel::numbers)
                 .map(it -> new Ledger.Site(it.get(0), it.get(1), it.get(2), 0))
                 .toList();
     }
 
     private static List<Long> numbers(JsonNode list) {
-        return StreamSupport.stream(list.spliterator(), false)
-                .map(JsonNode::longValue)
-                .toList();
+        return list.valueStream().map(JsonNode::longValue).toList();
     }
 
     public synchronized boolean isDue() {

@@ -11,18 +11,12 @@ import laconic.math.Kernels;
  * {@link ScratchBlock} work on its first {@code count} <b>values</b>: those of {@code narrow} for float32, and of {@code wide} for float64.
  */
 public enum Precision {
-    FLOAT32(Float.BYTES),
-    FLOAT64(Double.BYTES);
-
-    private final int bytes;
-
-    Precision(int bytes) {
-        this.bytes = bytes;
-    }
+    FLOAT32,
+    FLOAT64;
 
     /** The size of a number. */
     public int bytes() {
-        return bytes;
+        return this == FLOAT32 ? Float.BYTES : Double.BYTES;
     }
 
     /** values := the coordinates of x from {@code from} on. */

@@ -1,5 +1,6 @@
 package laconic.report.directory;
 
+import com.fasterxml.jackson.databind.util.ClassUtil;
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
 import de.siegmar.fastcsv.reader.CsvRecord;
@@ -205,7 +206,8 @@ public final class RoundsCsv implements Closeable {
                 }
             }
         } catch (CsvParseException broken) {
-            throw new InvalidRunException(file + ": " + rootMessage(broken));
+            throw new InvalidRunException(
+                    file + ": " + ClassUtil.getRootCause(broken).getMessage());
         } catch (UncheckedIOException failed) {
             throw failed.getCause();
         }
@@ -254,13 +256,5 @@ public final class RoundsCsv implements Closeable {
             throw new InvalidRunException(where + ", column round: " + NumberText.number(round, 17)
                     + " is not a whole number above " + NumberText.number(before, 17) + ", the round before");
         }
-    }
-
-    private static String rootMessage(Throwable error) {
-        Throwable root = error;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root.getMessage();
     }
 }

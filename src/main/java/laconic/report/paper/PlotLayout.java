@@ -93,13 +93,13 @@ record PlotLayout(Plot plot, double width, double height, double em, List<Shape>
                 .mapToDouble(curve -> 4.1 * em + Typeface.width(curve.label(), 0.9 * em))
                 .toArray();
         int columns = count;
-        while (columns > 1 && sum(columns(widths, columns)) > width - 0.4 * em) {
+        while (columns > 1 && Arrays.stream(columns(widths, columns)).sum() > width - 0.4 * em) {
             columns--;
         }
         double[] places = columns(widths, columns);
         double y = 1.1 * em;
         for (int c = 0; c < count; c++) {
-            double x = em + sum(Arrays.copyOf(places, c % columns));
+            double x = em + Arrays.stream(places, 0, c % columns).sum();
             y = (1.1 + 1.25 * (c / columns)) * em;
             shapes.add(line(new double[] {x, x + 2.4 * em}, new double[] {y - 0.3 * em, y - 0.3 * em}, plot.style(c)));
             marker(x + 1.2 * em, y - 0.3 * em, plot.style(c));
@@ -116,10 +116,6 @@ record PlotLayout(Plot plot, double width, double height, double em, List<Shape>
             widest[c % columns] = Math.max(widest[c % columns], widths[c]);
         }
         return widest;
-    }
-
-    private static double sum(double[] values) {
-        return Arrays.stream(values).sum();
     }
 
     private Path line(double[] x, double[] y, CurveStyle style) {

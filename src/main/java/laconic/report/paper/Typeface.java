@@ -15,7 +15,17 @@ final class Typeface {
     /** The font families in order of preference. */
     static final String FAMILIES = "Liberation Sans, Arial, Helvetica, sans-serif";
 
-    private static final TrueTypeFont FONT = parsed();
+    private static final TrueTypeFont FONT;
+    private static final CmapLookup GLYPHS;
+
+    static {
+        try (InputStream in = file()) {
+            FONT = new TTFParser().parse(new RandomAccessReadBuffer(in));
+            GLYPHS = FONT.getUnicodeCmapLookup();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     private Typeface() {}
 
@@ -24,34 +34,20 @@ final class Typeface {
         return PDFont.class.getResourceAsStream("/org/apache/pdfbox/resources/ttf/LiberationSans-Regular.ttf");
     }
 
-    private static TrueTypeFont parsed() {
-        try (InputStream in = file()) {
-            return new TTFParser().parse(new RandomAccessReadBuffer(in));
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
     /** Replaces characters that the font lacks, such as Chinese ones, with question marks. */
     static String known(String text) {
-        try {
-            CmapLookup glyphs = FONT.getUnicodeCmapLookup();
-            return text.codePoints()
-                    .map(letter -> glyphs.getGlyphId(letter) == 0 ? '?' : letter)
-                    .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
-                    .toString();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return text.codePoints()
+                .map(letter -> GLYPHS.getGlyphId(letter) == 0 ? '?' : letter)
+                .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
+                .toString();
     }
 
     /** How wide a line of text is at a size, in the same unit. */
     static double width(String text, double size) {
         try {
-            CmapLookup glyphs = FONT.getUnicodeCmapLookup();
             long sum = 0;
             for (int letter : text.codePoints().toArray()) {
-                sum += FONT.getAdvanceWidth(glyphs.getGlyphId(letter));
+                sum += FONT.getAdvanceWidth(GLYPHS.getGlyphId(letter));
             }
             return size * sum / FONT.getUnitsPerEm();
         } catch (IOException e) {

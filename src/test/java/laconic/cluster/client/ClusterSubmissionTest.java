@@ -47,7 +47,7 @@ class ClusterSubmissionTest {
                 return ClusterSubmission.begun(
                         blockingClient,
                         false,
-                        client -> new Control.Submit("x", 1, false, FrameVersions.OURS, client),
+                        client -> new Control.Submit("x", 1, false, FrameVersions.OURS, client, ""),
                         notices::add);
             } catch (ClusterException | InterruptedException e) {
                 throw new CompletionException(e);

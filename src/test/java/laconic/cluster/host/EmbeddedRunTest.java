@@ -15,7 +15,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
 import laconic.node.WatchedGradients;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import org.junit.jupiter.api.Test;
 
@@ -28,7 +28,7 @@ public class EmbeddedRunTest {
 
     @Test
     void serverRunEndsAtTheModelOfThePlainLoop() throws Exception {
-        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participations.full(7));
         assertThat(inActors(7, mcm))
                 .containsExactlyElementsOf(Programs.inLoop(7, mcm).stream()
                         .map(EmbeddedRunTest::timeless)
@@ -48,7 +48,7 @@ public class EmbeddedRunTest {
     @Test
     void keepsMoreAcceleratorsBusyThanItHasThreads() throws Exception {
         int n = 1 + Runtime.getRuntime().availableProcessors();
-        NodeFactory mcm = Programs.mcm(Programs.logistic(Programs.synthetic(), n), 5, 20, 5, Participation.full(n));
+        NodeFactory mcm = Programs.mcm(Programs.logistic(Programs.synthetic(), n), 5, 20, 5, Participations.full(n));
         List<Runnable> atWork = new ArrayList<>();
         NodeFactory elsewhere = (number, process, returning, watch) ->
                 mcm.start(number, process, returning, source -> watch.apply(new Accelerator(source, n, atWork)));
@@ -139,7 +139,7 @@ public class EmbeddedRunTest {
 
     @Test
     void exceptionOfTheConsumerEndsTheRun() {
-        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participations.full(7));
         assertThatThrownBy(() -> EmbeddedRun.run(7, mcm, report -> {
                     throw new IllegalArgumentException("disk full");
                 }))
@@ -208,7 +208,7 @@ public class EmbeddedRunTest {
     }
 
     private NodeFactory withNode(int replaced, Node by) {
-        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participation.full(7));
+        NodeFactory mcm = Programs.mcm(problem, 5, 300, 50, Participations.full(7));
         return (number, process, returning, watch) ->
                 number == replaced ? by : mcm.start(number, process, returning, watch);
     }

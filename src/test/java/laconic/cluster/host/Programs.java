@@ -23,6 +23,7 @@ import laconic.method.Gd;
 import laconic.method.Mcm;
 import laconic.method.Optimiser;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.method.StepSize;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
@@ -34,6 +35,7 @@ import laconic.node.NodeFactory;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.gossip.AsynchronousCoordinatorNode;
 import laconic.node.gossip.AsynchronousPeerNode;
@@ -119,14 +121,16 @@ public final class Programs {
                         plan,
                         new Barrier(participation, n),
                         ending.schedule(evaluator(problem)),
-                        1 + (returning ? (int) process : 0))
+                        1 + (returning ? (int) process : 0),
+                        new SharedScratch())
                 : new WorkerNode(
                         method,
                         plan,
                         number,
                         watch.apply(data(problem, number, batch, randomness)),
                         process,
-                        returning);
+                        returning,
+                        new SharedScratch());
     }
 
     /** CHOCO-SGD with single samples and Top-1 % on a ring. */
@@ -198,18 +202,18 @@ public final class Programs {
 
     /** The same, with a hub that persists its state. */
     public static Ending persistent(long rounds, int every, Durable.Policy policy) {
-        return evaluator -> new Schedule(evaluator, every, 0, Stop.after(rounds), policy);
+        return evaluator -> Schedules.of(evaluator, every, 0, Stop.after(rounds), policy);
     }
 
     public static Ending after(long rounds, int every) {
-        return evaluator -> new Schedule(evaluator, every, 0, Stop.after(rounds));
+        return evaluator -> Schedules.of(evaluator, every, 0, Stop.after(rounds));
     }
 
     /** Ends at the first evaluation after {@code stop} is set. */
     public static Ending untilGap(int every, AtomicBoolean stop) {
         Stop gap = new Stop(Long.MAX_VALUE, 0, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE, Long.MAX_VALUE);
         return evaluator ->
-                new Schedule(x -> stop.get() ? new Evaluator.Evaluation(0, 0, 0) : evaluator.at(x), every, 0, gap);
+                Schedules.of(x -> stop.get() ? new Evaluator.Evaluation(0, 0, 0) : evaluator.at(x), every, 0, gap);
     }
 
     private static Evaluator evaluator(Problem problem) {

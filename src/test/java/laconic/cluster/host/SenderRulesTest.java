@@ -50,7 +50,7 @@ class SenderRulesTest {
     @Test
     void theHubsMessagesDoNotPassBetweenWorkersWrappedOrBare() {
         for (Message message : List.of(
-                new SliceMessage.Assignment(1, 0, new BitSet(), List.of(), List.of()),
+                new SliceMessage.Assignment(1, 0, new BitSet(), List.of(), List.of(), new BitSet()),
                 new Message.EvaluationResult(0, new Evaluator.Evaluation(0, 0, 0), new byte[0]),
                 new Message.Call(1, 2, new byte[0], 0),
                 new Message.Reply(1, 2, 0, 0, new byte[0]),

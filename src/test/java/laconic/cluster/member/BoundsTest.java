@@ -99,7 +99,8 @@ class BoundsTest {
         List<TestProbe<Commands.Submit>> clients = Stream.generate(() -> KIT.<Commands.Submit>createTestProbe())
                 .limit(1_000)
                 .toList();
-        clients.forEach(client -> server.tell(new Control.Submit("x", 1, false, FrameVersions.OURS, client.getRef())));
+        clients.forEach(
+                client -> server.tell(new Control.Submit("x", 1, false, FrameVersions.OURS, client.getRef(), "")));
         // A thousand take a hundred seconds at this rate.
         TestProbe<Commands.Submit> last = clients.get(clients.size() - 1);
         assertThat(last.expectMessageClass(Control.Rejected.class, Duration.ofMinutes(1))

@@ -16,7 +16,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.node.Column;
 import laconic.node.LateGradients;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -73,7 +73,7 @@ class ClusterTest {
         }
         return text.equals("choco")
                 ? Programs.program(N, true, contract, Programs.choco(PROBLEM, 200, 50))
-                : Programs.program(N, false, contract, Programs.mcm(PROBLEM, 5, 200, 50, Participation.full(N)));
+                : Programs.program(N, false, contract, Programs.mcm(PROBLEM, 5, 200, 50, Participations.full(N)));
     }
 
     private static List<Report> submit(String text) throws Exception {

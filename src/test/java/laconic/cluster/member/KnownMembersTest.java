@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import laconic.Ports;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +36,7 @@ class KnownMembersTest {
                 1,
                 false,
                 new TreeMap<>(),
-                Programs.mcm(Programs.logistic(Programs.synthetic(), 1), 5, 20, 10, Participation.full(1)));
+                Programs.mcm(Programs.logistic(Programs.synthetic(), 1), 5, 20, 10, Participations.full(1)));
     }
 
     private ClusterMember start(Members of, MemberConfig.Role role, int port) throws Exception {

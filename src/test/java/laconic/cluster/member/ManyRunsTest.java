@@ -20,7 +20,7 @@ import laconic.data.Synthetic;
 import laconic.math.SeededRandomness;
 import laconic.metrics.RunOutline;
 import laconic.node.Durable;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
@@ -57,7 +57,7 @@ class ManyRunsTest {
                     N,
                     false,
                     new TreeMap<>(),
-                    Programs.mcm(PROBLEM, 5, 3, 1, Participation.full(N)),
+                    Programs.mcm(PROBLEM, 5, 3, 1, Participations.full(N)),
                     RunOutline.unknown(N, false),
                     InjectedFaults.NONE,
                     Durable.Mode.NONE,

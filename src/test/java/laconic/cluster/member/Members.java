@@ -29,7 +29,7 @@ public final class Members {
             new MemberConfig.Recovery(null, -1, Duration.ZERO, WorkerFolders.NONE);
 
     /** A client without TLS. */
-    public static final ClusterSubmission.Client PLAIN = new ClusterSubmission.Client(null, null);
+    public static final ClusterSubmission.Client PLAIN = new ClusterSubmission.Client(null, null, null);
 
     private final Program.Assembler assembler;
     private final List<String> seeds = new ArrayList<>();

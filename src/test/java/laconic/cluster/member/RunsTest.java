@@ -22,7 +22,7 @@ import laconic.metrics.RunOutline;
 import laconic.node.Durable;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
@@ -79,7 +79,7 @@ class RunsTest {
         Programs.Ending ending = text.contains("long")
                 ? Programs.untilGap(1, stop)
                 : Programs.persistent(200, 10, new Durable.Policy(Durable.Mode.STRICT, 1));
-        return Programs.mcm(PROBLEM, 5, ending, Participation.full(N));
+        return Programs.mcm(PROBLEM, 5, ending, Participations.full(N));
     }
 
     /** The client leaves as soon as the server has the run. */

@@ -34,9 +34,9 @@ import laconic.node.Measure;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import laconic.store.WorkerFolders;
 import org.awaitility.Awaitility;
@@ -135,14 +135,14 @@ class ServerReturnTest {
 
     private static NodeFactory processes(String text, Durable.Policy policy) {
         Programs.Ending ending = text.startsWith("impatient")
-                ? evaluator -> new Schedule(evaluator, EVERY, 0, EARLY_STOP, policy)
+                ? evaluator -> Schedules.of(evaluator, EVERY, 0, EARLY_STOP, policy)
                 : Programs.persistent(ROUNDS, EVERY, policy);
         if (text.startsWith("asynchronous")) {
             return Programs.asynchronousChoco(PROBLEM, ending);
         }
         return text.startsWith("choco")
                 ? Programs.choco(PROBLEM, ending)
-                : Programs.mcm(PROBLEM, 5, ending, Participation.full(N));
+                : Programs.mcm(PROBLEM, 5, ending, Participations.full(N));
     }
 
     /** The reports up to the moment at which the server was gone: it dies at an evaluation of {@code round}, and comes back. */

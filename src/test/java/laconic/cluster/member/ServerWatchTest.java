@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -43,7 +43,7 @@ class ServerWatchTest {
     }
 
     private static Program assemble(String text) {
-        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participation.full(N)));
+        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participations.full(N)));
     }
 
     @Tag("long")

@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import laconic.cluster.host.Program;
 import laconic.cluster.host.Programs;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -53,7 +53,7 @@ class StrayConnectionTest {
     }
 
     private static Program assemble(String text) {
-        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participation.full(N)));
+        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participations.full(N)));
     }
 
     private static Socket send(byte[] bytes) throws IOException {

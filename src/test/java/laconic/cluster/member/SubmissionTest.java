@@ -32,7 +32,7 @@ class SubmissionTest {
     }
 
     private static Control.Submit submit(ActorRef<Commands.Submit> client) {
-        return new Control.Submit("x", 1, false, FrameVersions.OURS, client);
+        return new Control.Submit("x", 1, false, FrameVersions.OURS, client, "");
     }
 
     @Test

@@ -109,7 +109,7 @@ class TlsTest {
         ClusterMember worker = members.worker(AkkaSettings.tls(other));
         try {
             List<Report> reports = new ArrayList<>();
-            ClusterSubmission.Client client = new ClusterSubmission.Client(other, null);
+            ClusterSubmission.Client client = new ClusterSubmission.Client(other, null, null);
             try (ClusterSubmission run =
                     ClusterSubmission.submit(members.seed(), client, 1, "mcm", false, notice -> {})) {
                 run.follow(reports::add);

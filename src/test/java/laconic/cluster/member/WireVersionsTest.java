@@ -14,7 +14,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.frame.FrameVersions;
 import laconic.node.Report;
-import laconic.node.server.Participation;
+import laconic.node.server.Participations;
 import laconic.objective.Problem;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -35,7 +35,7 @@ class WireVersionsTest {
     }
 
     private static Program assemble(String text) {
-        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participation.full(N)));
+        return Programs.program(N, false, new TreeMap<>(), Programs.mcm(PROBLEM, 5, 20, 10, Participations.full(N)));
     }
 
     private void start(String server, String... workers) throws Exception {

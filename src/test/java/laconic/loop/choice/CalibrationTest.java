@@ -56,7 +56,7 @@ class CalibrationTest {
     private Calibration hub = hub(0);
 
     private static SettingsSchedule machine() {
-        return new SettingsSchedule(SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE);
+        return new SettingsSchedule(SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE, true);
     }
 
     private static Calibration hub(long process) {

@@ -15,6 +15,7 @@ import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.Report;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.StoredText;
 import laconic.topology.Graph;
@@ -34,7 +35,7 @@ class CoordinatorReturnTest {
         DPsgd method = new DPsgd(new double[N][2], t -> 0.1, DPsgd.Order.ADAPT_THEN_COMBINE, false);
         Evaluator evaluator = x -> new Evaluator.Evaluation(1, 1, Double.NaN);
         Durable.Policy strict = new Durable.Policy(Durable.Mode.STRICT, 1);
-        Schedule schedule = new Schedule(evaluator, 10, Double.NaN, Stop.after(100), strict);
+        Schedule schedule = Schedules.of(evaluator, 10, Double.NaN, Stop.after(100), strict);
         return new CoordinatorNode(
                 plan,
                 schedule,

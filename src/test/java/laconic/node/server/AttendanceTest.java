@@ -32,7 +32,7 @@ class AttendanceTest {
 
     @Test
     void namesWhoIsLostForGood() {
-        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participation.full(N), N, 6);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participations.full(N), N, 6);
         fixture.round();
         fixture.round();
         fixture.server.onPeers(reachable(0, 1, N), fixture.out);
@@ -48,7 +48,7 @@ class AttendanceTest {
 
     @Test
     void doesNotNameWhoIsBack() {
-        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participation.full(N), N, 4);
+        ServerFixture fixture = new ServerFixture(ServerFixture.gradientDescent(N), Participations.full(N), N, 4);
         fixture.server.onPeers(reachable(0, 1, N), fixture.out);
         fixture.out.sent.removeIf(sent -> sent.to() == 2);
         fixture.round();

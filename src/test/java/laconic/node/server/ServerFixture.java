@@ -10,6 +10,7 @@ import laconic.method.Diana;
 import laconic.method.Gd;
 import laconic.method.Optimiser;
 import laconic.method.ServerMethod;
+import laconic.method.SharedScratch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -17,6 +18,7 @@ import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.RoundGradients;
 import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 
 /** A test fixture of one server and its workers, whose messages the test delivers by hand. Worker i's gradient is x − (i + 1). */
@@ -39,8 +41,8 @@ final class ServerFixture {
         Randomness randomness = new SeededRandomness(1, n);
         plan = new Plan(n, randomness, Wire.FLOAT32, RETRY);
         Evaluator evaluator = x -> new Evaluator.Evaluation(x[0], Double.NaN, Double.NaN);
-        Schedule schedule = new Schedule(evaluator, 1, Double.NaN, Stop.after(rounds));
-        server = new ServerNode(method, plan, new Barrier(participation, n), schedule, 1);
+        Schedule schedule = Schedules.of(evaluator, 1, Double.NaN, Stop.after(rounds));
+        server = new ServerNode(method, plan, new Barrier(participation, n), schedule, 1, new SharedScratch());
         for (int i = 0; i < n; i++) {
             workers.add(worker(i, 0, false));
             outs.add(new Recorder());
@@ -49,13 +51,13 @@ final class ServerFixture {
     }
 
     static ServerFixture gd(int n) {
-        return new ServerFixture(gradientDescent(n), Participation.full(n), n, 100);
+        return new ServerFixture(gradientDescent(n), Participations.full(n), n, 100);
     }
 
     static ServerFixture diana(int n) {
         return new ServerFixture(
                 new Diana(n, new double[2], Optimiser.plain(GAMMA), 0.5, new Identity(), false, 1),
-                Participation.full(n),
+                Participations.full(n),
                 n,
                 100);
     }
@@ -65,7 +67,7 @@ final class ServerFixture {
     }
 
     WorkerNode worker(int i, long process, boolean returning) {
-        return new WorkerNode(method, plan, i, data(i), process, returning);
+        return new WorkerNode(method, plan, i, data(i), process, returning, new SharedScratch());
     }
 
     /** Worker i's process dies and another one starts, which has sent its join. */

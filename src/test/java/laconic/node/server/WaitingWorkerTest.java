@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
+import laconic.method.SharedScratch;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -53,7 +54,8 @@ class WaitingWorkerTest {
     private final ServerFixture fixture = ServerFixture.diana(1);
     private final Message.Downlink first = fixture.out.next(Message.Downlink.class);
     private final ManualGradients gradients = new ManualGradients();
-    private final WorkerNode worker = new WorkerNode(fixture.method, fixture.plan, 0, gradients, 0, false);
+    private final WorkerNode worker =
+            new WorkerNode(fixture.method, fixture.plan, 0, gradients, 0, false, new SharedScratch());
     private final Recorder out = new Recorder();
 
     WaitingWorkerTest() {
@@ -169,7 +171,7 @@ class WaitingWorkerTest {
         SavedState state = worker.save();
         ManualGradients others = new ManualGradients();
         others.there = true;
-        WorkerNode next = new WorkerNode(fixture.method, fixture.plan, 0, others, 0, false);
+        WorkerNode next = new WorkerNode(fixture.method, fixture.plan, 0, others, 0, false, new SharedScratch());
         next.restore(state, List.of());
         next.onMessage(fixture.plan.hub(), first, out);
         assertThat(out.next(Message.Uplink.class)).has(contentsOf(fixture.answer(0, first)));

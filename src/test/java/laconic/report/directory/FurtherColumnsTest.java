@@ -20,7 +20,7 @@ import laconic.node.LoopProgress;
 import laconic.node.Recorder;
 import laconic.node.Report.Evaluated;
 import laconic.node.Row;
-import laconic.node.Schedule;
+import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.report.page.RunReport;
 import laconic.report.page.RunReportTest;
@@ -36,7 +36,7 @@ class FurtherColumnsTest {
     private static Row evaluated(long round, Map<String, Double> further) {
         Evaluator evaluator = x -> new Evaluator.Evaluation(0.5, 0.25, Double.NaN, new TreeMap<>(further));
         Recorder out = new Recorder();
-        new Hub(null, new Schedule(evaluator, 1, 0, Stop.after(100)), () -> Ranges.of(new double[1]), List::of)
+        new Hub(null, Schedules.of(evaluator, 1, 0, Stop.after(100)), () -> Ranges.of(new double[1]), List::of)
                 .continues(round, new Row(), new java.util.BitSet(), out);
         return out.of(Evaluated.class).get(0).row();
     }
