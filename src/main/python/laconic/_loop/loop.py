@@ -294,7 +294,7 @@ class Loop:
             "own_data": self.sites is not None,
             "batches": self.interface == "laconic.steps",
             "range": self._ranges.length,
-            "loop_protocol": 3,
+            "loop_protocol": 4,
             "float64": self.trained.has_float64,
             **_device.describe([*self.trained.devices(), torch.device("cpu")][0]),
         }
