@@ -41,6 +41,12 @@ final class StripedStream {
     /** A single connection's writer takes so many chunks at once. Waking it costs more than encrypting a chunk. */
     private static final int BATCH = 8;
 
+    /** A reader that has waited so long for a chunk is much faster than its link. */
+    private static final int WAIT_NANOS = 400_000;
+
+    /** Within a long frame, such a reader lets packets gather for up to this time. Else each packet would wake the reader. */
+    private static final int GATHER_MILLIS = 6;
+
     /** One chunk, or at the sending end a batch of them. */
     private record Chunk(long number, byte[] bytes) {
 
@@ -116,12 +122,21 @@ final class StripedStream {
         BlockingQueue<Chunk> inbox = inboxes.open();
         threads.onEnd(connection::close);
         threads.start(() -> write(connection, inbox));
-        threads.start(() -> {
-            connection.expectHeartbeats(SILENCE_MILLIS);
-            while (true) {
-                put(new Chunk(connection.in().readLong(), connection.readBytes(CHUNK)));
+        threads.start(() -> read(connection));
+    }
+
+    private void read(Connection connection) throws IOException, InterruptedException {
+        connection.expectHeartbeats(SILENCE_MILLIS);
+        for (long fullInRow = 0; ; ) {
+            long began = System.nanoTime();
+            Chunk chunk = new Chunk(connection.in().readLong(), connection.readBytes(CHUNK));
+            boolean hasWaited = System.nanoTime() - began > WAIT_NANOS;
+            put(chunk);
+            fullInRow = chunk.bytes.length == CHUNK ? fullInRow + 1 : 0;
+            if (hasWaited && fullInRow > 2) {
+                Thread.sleep(Math.min(fullInRow, GATHER_MILLIS));
             }
-        });
+        }
     }
 
     /** Limits the connections that the sending end uses. */
