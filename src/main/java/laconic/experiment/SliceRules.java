@@ -72,9 +72,12 @@ public final class SliceRules {
             return experiment;
         }
         int slices = experiment.slices();
+        // The automatic settings have many short rounds, and each part costs the server some milliseconds in each of
+        // them.
+        int ofSingle = LocalConfig.isAutomatic(experiment.settings()) ? 8 : 16;
         long parts = given == 1 || experiment.workers() == 1
                 ? 1
-                : Math.min(slices == 1 ? 16 : 4, dimension / slices / PART_MIN);
+                : Math.min(slices == 1 ? ofSingle : 4, dimension / slices / PART_MIN);
         return experiment.with(experiment.settings().with(ExperimentKeys.SLICE_PARTS, parts > 1 ? parts : null, null));
     }
 

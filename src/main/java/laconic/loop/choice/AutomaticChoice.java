@@ -28,7 +28,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     private static final int SMALLEST_ENTRIES = 1024;
 
     /** A fragment takes memory. A round of several steps has more entries of a slice only if that divides the lateness by {@link #LARGE_GAIN}. */
-    private static final int LARGE_ENTRIES = 25_000_000;
+    private static final int LARGE_ENTRIES = 40_000_000;
 
     private static final double LARGE_GAIN = 1.3;
 

@@ -498,8 +498,8 @@ class CalibrationTest {
         RoundCosts longSteps = new RoundCosts(10, 0, 0.25, 5, 0, 0);
 
         assertThat(AutomaticChoice.of(shortSteps, 20_000_000, 32).fragments()).isLessThan(12);
-        assertThat(AutomaticChoice.of(shortSteps, 300_000_000, 32).fragments()).isGreaterThanOrEqualTo(12);
-        assertThat(AutomaticChoice.of(longSteps, 300_000_000, 32).fragments()).isEqualTo(1);
+        assertThat(AutomaticChoice.of(shortSteps, 480_000_000, 32).fragments()).isGreaterThanOrEqualTo(12);
+        assertThat(AutomaticChoice.of(longSteps, 480_000_000, 32).fragments()).isEqualTo(1);
     }
 
     /** The first row is from busy.py. Workers that align their steps, or a much faster worker, do not delay the slowest one. */
