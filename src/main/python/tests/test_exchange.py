@@ -63,6 +63,7 @@ def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, see
         expected[start:stop] += vector[at : at + stop - start]
 
     exchange.merge(merged, reported)
+    assert seed % 2 or vector[0] == expected[first], "the merge has written the report"
     exchange.report(reported)
 
     np.testing.assert_array_equal(numbers(model), expected)

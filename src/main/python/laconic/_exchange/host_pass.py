@@ -26,8 +26,9 @@ def merge_and_report(window: np.ndarray, merged: Placed, reported: Placed) -> bo
     with np.errstate(all="ignore"):
         for at, block in _blocks(reported):
             merge_below(at + len(block))
-            np.multiply(block, 1, out=window[at : at + len(block)])  # It is faster than a plain copy.
-            is_finite &= math.isfinite(block.dot(block)) or bool(np.isfinite(block).all())
+            half = (len(block) + 1) // 2  # The product of both halves brings the block into the cache faster than a copy.
+            is_finite &= math.isfinite(block[:half].dot(block[-half:])) or bool(np.isfinite(block).all())
+            window[at : at + len(block)] = block
         merge_below(len(window))
     return is_finite
 
