@@ -2,7 +2,6 @@
 
 import json
 import re
-import sys
 from pathlib import Path
 
 import pytest
@@ -15,9 +14,7 @@ HERE = Path(__file__).parent
 
 
 @pytest.mark.slow
-def test_groups_keep_their_heads_through_a_kill_and_with_another_first_machine(tmp_path, monkeypatch):
-    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
-
+def test_groups_keep_their_heads_through_a_kill_and_with_another_first_machine(tmp_path):
     def check_end():
         result = job.finish()
         assert result.exit_codes == [0, 0] and len(set(result.models)) == 1, job.first.printed()

@@ -6,7 +6,6 @@ import os
 import random
 import re
 import shutil
-import sys
 from pathlib import Path
 
 import pytest
@@ -35,8 +34,7 @@ def files(folder):
 
 @pytest.mark.slow
 @pytest.mark.parametrize("script", ["own_loop.py", "trainer.py"] if "STOPS" in os.environ else ["own_loop.py"])
-def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, monkeypatch, script):
-    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")  # It saves most imports of PyTorch.
+def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tmp_path, script):
     chance = random.Random(1)
     kinds = [*KINDS, *3 * ["SIGTERM"]]  # Six stops of all machines: one for each order.
     kinds += chance.choices(list(KINDS), k=STOPS - len(kinds))
@@ -113,9 +111,7 @@ def test_a_run_waits_for_its_checkpoints_and_its_model_and_takes_another_initial
 
 
 @pytest.mark.slow
-def test_a_signal_to_all_machines_at_once_waits_for_no_handover(tmp_path, monkeypatch):
-    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
-
+def test_a_signal_to_all_machines_at_once_waits_for_no_handover(tmp_path):
     with Job(tmp_path, 2, OWN_LOOP, ["3", "own"]) as job:
         job.inject([again(0, 1), steps(60)])
         for machine in job.machines:
@@ -175,7 +171,6 @@ EARLY_ENDS = {
 @pytest.mark.slow
 @pytest.mark.parametrize("end", EARLY_ENDS)
 def test_a_run_that_ends_while_its_rounds_stand_still_keeps_its_steps_and_skips_none(tmp_path, monkeypatch, end):
-    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
     monkeypatch.setenv("LACONIC_MEMBERS_TIMEOUT", "40s")
 
     with Job(tmp_path, 3, OWN_LOOP, ["10", "own"], options=["--set", "durability.every=100000"]) as job:
