@@ -43,6 +43,7 @@ final class JoinedMachine {
     private boolean isRescued;
     private boolean isCheckpointed;
     private boolean isStopRecorded;
+    private volatile Long crashedNanos;
 
     /** Whether this machine's part has ended without a signal. */
     private volatile boolean hasEnded;
@@ -102,6 +103,7 @@ final class JoinedMachine {
 
     /** An injected crash kills the scripts, and drops the workers' state. Nothing is saved or handed over. */
     void crash(Fault fault) {
+        crashedNanos = System.nanoTime();
         ProcessHandle.current().descendants().toList().forEach(ProcessHandle::destroyForcibly);
         if (!fault.heals()) {
             Runtime.getRuntime().halt(ExitCodes.UNFINISHED);
@@ -137,7 +139,8 @@ final class JoinedMachine {
             if (silence.compareTo(timeout.plusSeconds(1)) > 0) {
                 return "there has been no server for " + timeout.toSeconds() + " s";
             }
-            if (!advised && silence.compareTo(ADVICE_AFTER) > 0) {
+            boolean isInjected = crashedNanos != null && served - crashedNanos < ADVICE_AFTER.toNanos();
+            if (!advised && !isInjected && silence.compareTo(ADVICE_AFTER) > 0) {
                 notices.accept("the first machine does not answer; this one waits " + timeout.toSeconds()
                         + " s in all (LACONIC_SERVER_TIMEOUT)."
                         + " If the first machine is gone for good, Ctrl-C ends the wait");
