@@ -16,11 +16,14 @@ public final class LoopCheckpoints {
 
     private Kept newest = new Kept(0, 0);
 
-    private Pin pin = Pin.NONE;
+    /** Null until the hub has told it. A process that begins during a pin has no model of the time before. */
+    private Pin pin;
 
     /** @param ofHub null changes nothing */
     public synchronized void pin(Pin ofHub) {
-        if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
+        if (ofHub == Pin.NEXT && pin == null) {
+            pin = Pin.LAST;
+        } else if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
             pin = ofHub;
         }
     }

@@ -1,0 +1,29 @@
+package laconic.loop.worker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import laconic.loop.message.Board.Pin;
+import org.junit.jupiter.api.Test;
+
+class LoopCheckpointsTest {
+
+    private final LoopCheckpoints checkpoints = new LoopCheckpoints();
+
+    @Test
+    void aPinAsksForOneMoreCheckpoint() {
+        checkpoints.pin(Pin.NONE);
+        checkpoints.pin(Pin.NEXT);
+        assertThat(checkpoints.isWanted(7)).isTrue();
+        checkpoints.pin(Pin.NEXT);
+        assertThat(checkpoints.isPinned()).isTrue();
+    }
+
+    @Test
+    void aWorkerThatRestartsUnnoticedDuringAPinKeepsItsCheckpoint() {
+        checkpoints.pin(Pin.NEXT);
+        assertThat(checkpoints.isPinned()).isTrue();
+        assertThat(checkpoints.isWanted(7)).isFalse();
+        checkpoints.pin(Pin.NONE);
+        assertThat(checkpoints.isPinned()).isFalse();
+    }
+}
