@@ -125,7 +125,8 @@ public final class Dealer {
                 seat.held.stream().filter(suspects::containsKey).toList(),
                 outcomes.lastLeftOut(),
                 sites == null ? List.of() : sites.absent(),
-                sites == null ? null : sites.finished());
+                sites == null ? null : sites.finished(),
+                sites != null && sites.holds(seat));
     }
 
     /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */

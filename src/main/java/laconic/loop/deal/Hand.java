@@ -42,6 +42,7 @@ public final class Hand {
      * @param asked how many numbers such passes had
      * @param speed numbers per second; 0 if not known yet
      * @param waits whether the script waits for a number; with equal steps, whether it has waited since the last note
+     * @param pauses whether a site has asked for no number since its last meeting
      * @param hasLeft whether the script takes no more numbers
      * @param returned the numbers that the worker gives back
      * @param suspects those of them that may have spoiled the worker's weights
@@ -59,6 +60,7 @@ public final class Hand {
             long asked,
             double speed,
             boolean waits,
+            boolean pauses,
             boolean hasLeft,
             List<Long> drawn,
             List<Long> received,
@@ -96,6 +98,7 @@ public final class Hand {
      * @param lastLeftOut by any worker
      * @param absent the sites whose numbers are skipped now
      * @param finished a site that has left its block; null for none
+     * @param holds as {@link Sites#holds}
      */
     public record Board(
             long count,
@@ -107,9 +110,10 @@ public final class Hand {
             List<Long> suspects,
             List<Long> lastLeftOut,
             List<Integer> absent,
-            Site finished) {
+            Site finished,
+            boolean holds) {
         static Board empty(long count, Ledger ledger, List<Long> limits) {
-            return new Board(count, List.of(), 0, 0, ledger, limits, List.of(), List.of(), List.of(), null);
+            return new Board(count, List.of(), 0, 0, ledger, limits, List.of(), List.of(), List.of(), null, false);
         }
     }
 
@@ -134,6 +138,8 @@ public final class Hand {
     private long boardRound;
     private long merged;
     private boolean waits;
+    private boolean pauses;
+    private boolean awaitsSites;
     private boolean hasLeft;
     private Long receivedNanos;
 
@@ -159,13 +165,17 @@ public final class Hand {
         giveBack(held.headSet(floor));
         giveBack(drawn.tailSet(end)); // A stream has turned out to be shorter.
         waits = false;
-        if (!held.headSet(end).isEmpty()) {
+        isUrgent |= pauses;
+        pauses = false;
+        if (!awaitsSites && !held.headSet(end).isEmpty()) {
             long number = held.pollFirst();
             drawn.add(number);
             isUrgent |= 2 * held.size() <= dealt || held.headSet(end).isEmpty();
             return number;
         }
-        if (board.undrawn >= end && returned.subSet(Math.min(floor, end), end).isEmpty()) {
+        if (board.undrawn >= end
+                && !awaitsSites
+                && returned.subSet(Math.min(floor, end), end).isEmpty()) {
             floor = Math.max(floor, lane == Numbers.Lane.STEPS ? end : Numbers.nextPass(from));
             return OVER;
         }
@@ -229,6 +239,8 @@ public final class Hand {
 
     public void onSite(Site now) {
         isUrgent |= !now.equals(site);
+        pauses |= site != null && site.meets && !now.meets;
+        awaitsSites |= pauses;
         site = now;
     }
 
@@ -298,6 +310,7 @@ public final class Hand {
                 asked,
                 speed(),
                 waits,
+                pauses,
                 hasLeft,
                 Numbers.packed(drawn),
                 Numbers.packed(received),
@@ -334,6 +347,7 @@ public final class Hand {
             sinceNote.forEach(held::remove);
         }
         dealt = held.size();
+        awaitsSites &= board.holds;
         this.board = board;
         boardRound = sent.stride == null ? 0 : sent.stride.round;
         giveBack(hasLeft ? held : held.headSet(waits ? floor : Math.max(floor, board.recalled)));

@@ -20,6 +20,8 @@ final class Sites {
     /** The same, while all machines can be reached. One of them may be fetching a large model. */
     private static final long FETCH_NANOS = 30 * ARRIVAL_NANOS;
 
+    private static final long HOLD_NANOS = 1_000_000_000;
+
     private final Shares shares;
     private final SiteCounts counts;
     private final LongPredicate isRevoked;
@@ -68,6 +70,12 @@ final class Sites {
         }
         seat.held.add(number);
         return true;
+    }
+
+    /** Whether a site that comes from a meeting waits for the others. One of them may stop early, and the model would soon forget it. */
+    boolean holds(Seat asker) {
+        return nanos - asker.sinceNanos < HOLD_NANOS
+                && seats.values().stream().anyMatch(each -> each.takesPart() && (each.meets() || each.note.pauses()));
     }
 
     private boolean isAbsent(int site) {
