@@ -58,7 +58,8 @@ public sealed interface ScriptRequest {
 
         @Override
         public String toString() {
-            return count + " local steps of worker " + worker + " in round " + round;
+            return (count == 1 ? "the local step" : count + " local steps") + " of worker " + worker + " in round "
+                    + round;
         }
     }
 

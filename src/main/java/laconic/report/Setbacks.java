@@ -36,7 +36,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
                 .filter(each -> each.after() != RunEvent.WentBack.After.ORDERLY_STOP)
                 .map(each -> each.round() < 0 ? "to its start" : "to the checkpoint of round " + each.round())
                 .distinct();
-        add(suffered, "The run went back, and lost its later rounds", returns.toList());
+        add(suffered, "The run went back, and lost any later rounds", returns.toList());
         List<String> workers = new ArrayList<>();
         missed.forEach((worker, n) -> workers.add("worker " + worker + " for " + n + (n == 1 ? " round" : " rounds")));
         add(suffered, "Rows were not trained, because workers were lost", workers);

@@ -229,7 +229,7 @@ record MemoryPlan(
             return "about " + size(planned(false, 1, true)) + " for a worker that serves the widest slice, and "
                     + size(without) + " for one that serves none, besides the script";
         }
-        return "about " + (slices > 0 ? "" : size(planned(true, 0, false)) + " on the server, and ")
+        return "about " + (slices > 0 ? "" : size(planned(true, 0, false)) + " on the server or coordinator, and ")
                 + size(planned(false, 1, false)) + " for each worker besides its script";
     }
 

@@ -102,7 +102,7 @@ class AbsentNodesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             worker-1                          | Slices were lost with their residuals: slice 1 in round
-            server worker-0 worker-1 worker-2 | The run went back, and lost its later rounds: to the checkpoint of round
+            server worker-0 worker-1 worker-2 | The run went back, and lost any later rounds: to the checkpoint of round
             """)
     void soIsWorkThatAFailureHasCost(String nodes, String sentence) throws IOException {
         String crashes = nodes.replaceAll("\\S+", "{ node = $0, at = 300ms, back = 3s },");

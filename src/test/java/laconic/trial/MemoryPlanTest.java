@@ -34,7 +34,8 @@ class MemoryPlanTest {
     @Test
     void averagingNeedsWhatItsVectorsAndMessagesTake() {
         assertThat(trial("1000x100000", "range = 1000000, method.type = sgd").notes())
-                .contains("memory = about 5.1 GB on the server, and 4.2 GB for each worker besides its script");
+                .contains(
+                        "memory = about 5.1 GB on the server or coordinator, and 4.2 GB for each worker besides its script");
     }
 
     /** A worker has 8 bytes a parameter and shares 4 with its loop. The server has 16, and messages take 0.3. Then 8 % and 0.3 GB more. */

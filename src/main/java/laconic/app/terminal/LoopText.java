@@ -28,7 +28,7 @@ public final class LoopText {
         add(parts, Math.round(turn) == 1 ? "turn %.0f step" : "turn %.0f steps", turn);
         add(parts, "peers %.1f%% apart", 100 * loops.max(Field.PEER_DISTANCE_SHARE));
         double sent = loops.max(Field.SENT_MBIT_PER_S);
-        add(parts, (sent < 0.01 ? "%.1g" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);
+        add(parts, (sent < 0.01 ? "%.3f" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);
         if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
             parts.add(shares.entrySet().stream()
                     .map(each -> each.getKey() + ": " + Math.round(100 * each.getValue()) + "%")
