@@ -19,6 +19,7 @@ class Dealer:
 
     def __init__(self):
         self.repeated = {}  # after dealing a key's number, the dealer gives out these numbers again
+        self.closed = set()  # the ranks of the sites that have left a pass
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
         self.step_limit, self.steps = PASS, {}  # with equal steps: the first that must wait; by rank, the last request
@@ -100,12 +101,14 @@ class SiteDealer(Dealer):
 
     accumulation = 1  # a trainer's
 
-    def _serve(self, connection, _):
+    def _serve(self, connection, rank):
         shares, following = None, 0
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
             for request in map(json.loads, lines):
                 if request["do"] == "site":
                     shares = Shares(request["site"], request["counts"])
+                elif request["do"] == "close":
+                    self.closed.add(rank)
                 elif request["do"] == "draw":
                     floor = max(following, request["floor"], request["current"] * PASS + request["reached"] // self.accumulation)
                     number = floor - floor % PASS + shares.following(floor % PASS)

@@ -48,3 +48,11 @@ def test_a_script_trains_as_on_one_gpu_or_hears_why_not(new_run, verdicts, seed)
     result = verdict(case, found, run.warnings + errors)
     verdicts[result.partition(":")[0]] += 1
     assert result in ("equal", "refused", "warned"), f"seed {seed}: {result} in {case}"
+
+
+@pytest.mark.parametrize("may_differ", [False, True])
+def test_only_allow_different_admits_another_rate(new_run, may_differ):
+    case = next(each for each in map(Case.of, range(2000)) if each.mistake == "other rate" and not each.stop)
+    run = new_run(IN_STEP + "import os; os.environ['LACONIC_MAY_DIFFER'] = '1'\n" * may_differ + case.text(), workers=len(case.speeds), delay=-1)
+    run.dealer = Rota(case.speeds)
+    assert bool(run.start().train().finish().errors) != may_differ

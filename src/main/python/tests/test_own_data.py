@@ -49,6 +49,12 @@ def test_an_epoch_has_every_row_of_every_site_once(new_run, settings):
     assert run.values("event") == [[True] * 4] * 3 and run.values("validated") == [[5, 5]] * 3
 
 
+def test_an_error_gives_up_no_rows_of_its_site(new_run):
+    script = SCRIPT.format(options="", size=2, loop="run.shard(loader)").replace("rows=rows", "fails=run.step > 8 and 1 / (toy.rank() - 1)")
+    run = new_run(script, workers=3, dealer=SiteDealer(), delay=-1).start().train().finish()
+    assert "ZeroDivisionError" in str(run.errors[1]) and 1 not in run.dealer.closed
+
+
 def test_the_first_rounds_have_two_steps_of_a_site(new_run):
     run = sites(new_run, delay=-1, local_steps=6).train().finish()
     assert max(each.get("steps", 0) for each in run.statuses[0]) == 2

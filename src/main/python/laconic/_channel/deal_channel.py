@@ -23,15 +23,19 @@ class DealChannel:
         bind(self._listener, path)
         self._listener.listen(1)
         self._lock = threading.RLock()  # A loader may be read by a prefetching thread.
+        self._deferred = b""
 
     def accept(self) -> None:
         with self._listener:
             self._connection = self._listener.accept()[0]
         self._replies = self._connection.makefile("rb")
 
-    def tell(self, do: str, lane: int, **fields: Any) -> None:
+    def tell(self, do: str, lane: int, with_next: bool = False, **fields: Any) -> None:
         with self._lock, suppress(OSError):  # The main channel notices that the JVM is gone.
-            self._connection.sendall(json.dumps({"do": do, "lane": lane, **fields}).encode() + b"\n")
+            self._deferred += json.dumps({"do": do, "lane": lane, **fields}).encode() + b"\n"
+            if not with_next:
+                lines, self._deferred = self._deferred, b""
+                self._connection.sendall(lines)
 
     def ask(self, do: str, lane: int, **fields: Any) -> dict[str, Any]:
         """The reply; empty if the JVM is gone."""

@@ -200,7 +200,8 @@ class Lanes:
         if lane != STEPS:
             self.enter(lane, self[lane].current + 1)
         self._turns.pop(lane, None)
-        self._tell("close", lane, floor=self[lane].current * PASS, **vars(self[lane]))
+        # An error leaves a pass as `break` does. A site gives up its rows of that pass only if its script goes on.
+        self._tell("close", lane, with_next=bool(self.sites) and count is None, floor=self[lane].current * PASS, **vars(self[lane]))
 
     def give_back(self, lane: int, most: int, **fields: list[int]) -> None:
         """Has the last numbers that the script has received dealt again, unless they are in the common model."""

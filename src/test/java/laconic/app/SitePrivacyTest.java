@@ -138,6 +138,7 @@ class SitePrivacyTest {
 
         assertThat(machines).as(terminal("rented")).allMatch(each -> each.exitValue() == 0);
         assertThat(directory.resolve("rented/run/model.safetensors")).isNotEmptyFile();
+        assertThat(terminal("rented")).doesNotContain("were lost when");
         assertThat(marksIn("rented")).isEmpty();
     }
 
