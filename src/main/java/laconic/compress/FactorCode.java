@@ -12,9 +12,7 @@ import laconic.coding.Source;
 final class FactorCode {
 
     private static final int BLOCK = 64;
-
     private static final int LEVEL_MAX = 7;
-
     private static final double SCALE_MAX = 0x1p125;
 
     private FactorCode() {}
@@ -59,21 +57,22 @@ final class FactorCode {
         return scale > 0;
     }
 
-    /** Validates {@code count} numbers, which are not all zero, and reads them into zeros of x. With x null it only validates. */
-    static void read(Source source, float[] x, int from, int count) throws DecodeException {
-        boolean any = false;
+    /** Validates {@code count} numbers, not all zero, and returns the largest magnitude. Reads them into zeros of x, unless x is null. */
+    static double read(Source source, float[] x, int from, int count) throws DecodeException {
+        double scale = 0;
         for (int done = 0; done < count; done += BLOCK) {
-            any |= readBlock(source, x, from + done, Math.min(BLOCK, count - done));
+            scale = Math.max(scale, readBlock(source, x, from + done, Math.min(BLOCK, count - done)));
         }
-        if (!any) {
+        if (scale == 0) {
             throw new DecodeException("a factor of zeros written out");
         }
+        return LEVEL_MAX * scale;
     }
 
-    private static boolean readBlock(Source source, float[] x, int from, int count) throws DecodeException {
+    private static double readBlock(Source source, float[] x, int from, int count) throws DecodeException {
         int head = source.u8() | source.u8() << Byte.SIZE;
         if (head == 0) {
-            return false;
+            return 0;
         }
         double scale = Float.intBitsToFloat(head << Short.SIZE);
         if (!(scale >= Float.MIN_NORMAL && scale <= SCALE_MAX)) {
@@ -93,6 +92,6 @@ final class FactorCode {
         if (largest != LEVEL_MAX || count % 2 == 1 && source.u8At(at + count / 2) > 15) {
             throw new DecodeException("levels of a factor that are not as written");
         }
-        return true;
+        return scale;
     }
 }

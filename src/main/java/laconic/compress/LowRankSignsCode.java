@@ -53,8 +53,10 @@ final class LowRankSignsCode implements Code {
             float[] left = decodes ? new float[rank * rows] : null;
             float[] right = decodes ? new float[rank * columns] : null;
             for (int k = 0; k < rank; k++) {
-                FactorCode.read(in.source, right, k * columns, columns);
-                FactorCode.read(in.source, left, k * rows, rows);
+                double largest = FactorCode.read(in.source, right, k * columns, columns);
+                if (rank * largest * FactorCode.read(in.source, left, k * rows, rows) > Float.MAX_VALUE / 2) {
+                    throw new DecodeException("factors whose product is too large for " + Wire.FLOAT32);
+                }
             }
             if (decodes) {
                 products.add(new LowRankPart.Product(new Tiling.Matrix(offset, rows, columns), rank, left, right));
