@@ -23,7 +23,6 @@ public final class OnePeerExponential implements Mixing {
     }
 
     private OnePeerExponential(MixingMatrix[] matchings) {
-
         this.matchings = matchings;
     }
 

@@ -362,12 +362,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     }
 
     private boolean isTickComplete() {
-        for (TickingEdge edge : edges) {
-            if (edge.isAwaited(tick)) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.stream(edges).noneMatch(edge -> edge.isAwaited(tick));
     }
 
     private void finishTick(Outbox out) {
