@@ -44,13 +44,15 @@ def test_no_stop_goes_back_beyond_the_last_checkpoint_in_any_order_of_arrival(tm
     with Job(tmp_path, 3, [HERE / script, HERE / "task.py"], [str(max(10, STOPS))]) as job:
         job.inject([again(0, 1, 2), checkpoints])
         for kind in kinds:
-            job.inject([steps(30), KINDS[kind]])
+            job.inject([steps(30)])
+            reached = job.first.steps()[-1].number
+            job.inject([KINDS[kind]])
             if kind == "kill of the first":
                 job.inject([again(0)])
                 continue
             if kind == "SIGTERM":
                 kept = int(re.findall(r"the checkpoint of step (\d+) is written", job.first.printed())[0])
-                assert job.first.steps()[-1].number - kept < 30
+                assert reached - kept < 10
             else:
                 kept = min(max(checkpoint_steps(machine)) for machine in job.machines)
             order, before = next(orders), [len(machine.steps()) for machine in job.machines]
