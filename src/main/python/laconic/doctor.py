@@ -151,13 +151,14 @@ def check_fsdp() -> Check:
     """Starts a group on all GPUs, or two processes on the CPU."""
     from laconic import _device
     from laconic._channel import group
-    from laconic._exchange import sharded_check
 
     gpus = sum(each.startswith("cuda") for each in _device.accelerators())
     device, count = ("cuda", gpus) if gpus else ("cpu", 2)
-    command = [sys.executable, "-c", group.FOLLOWER, sharded_check.__file__, device]
     variables = {"LACONIC_PROCESSES": str(count), "LACONIC_USUAL_PROCESSES": "2", "LACONIC_SEED": "0"}  # One GPU is a group, too.
-    ended = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
+    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/check.py", "w") as script:  # A module in the jar is no file.
+        print(f"from laconic._exchange.sharded_check import main; main({device!r})", file=script, flush=True)
+        command = [sys.executable, "-c", group.FOLLOWER, script.name]
+        ended = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
     if ended.returncode:
         cause = next((line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}")
         return Check("FSDP2", FAILED, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")

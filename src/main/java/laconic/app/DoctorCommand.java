@@ -19,10 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic doctor}: prints one line for each check of this machine, and fails if the machine is not ready for a script. */
-@Command(name = "doctor", description = "Checks within a minute whether this machine is ready to train a script.")
+@Command(name = "doctor", description = "Checks whether this machine is ready to train a script.")
 final class DoctorCommand extends JsonCommand {
 
-    private static final Duration PYTHON_LIMIT = Duration.ofSeconds(55);
+    private static final Duration PYTHON_LIMIT = Duration.ofMinutes(5);
 
     @Parameters(
             arity = "0..1",

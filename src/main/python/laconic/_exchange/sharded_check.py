@@ -1,9 +1,8 @@
-"""The script that `laconic doctor` starts as a group. It shards a model with FSDP2, and checks a step, a report, a merge and a save."""
+"""What `laconic doctor` runs in a group. It shards a model with FSDP2, and checks a step, a report, a merge and a save."""
 
 from __future__ import annotations
 
 import copy
-import sys
 
 import torch
 from torch.nn.utils import parameters_to_vector, vector_to_parameters
@@ -41,7 +40,3 @@ def main(device: str) -> None:
         torch.testing.assert_close(_device.to_host(model(inputs)), plain(inputs), msg="the forward pass lacks the merge")
     torch.testing.assert_close(sharded.gathered(model.state_dict()), plain.state_dict(), msg="the saved state has wrong values")
     torch.distributed.destroy_process_group()
-
-
-if __name__ == "__main__":
-    main(sys.argv[1])
