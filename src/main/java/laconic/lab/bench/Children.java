@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import laconic.experiment.BadInputException;
+import laconic.process.Scripts;
 
 /** Starts the child processes of benchmarks, and limits the wait for them. */
 final class Children {
@@ -38,8 +39,7 @@ final class Children {
 
     /** Runs a Python with PyTorch for a benchmark, and returns the numbers of its last line. */
     static double[] numbersOfPython(String benchmark, Object... arguments) throws IOException, InterruptedException {
-        String python = System.getenv().getOrDefault("LACONIC_PYTHON", "python3");
-        List<String> command = new ArrayList<>(List.of(python));
+        List<String> command = new ArrayList<>(Scripts.beside(Path.of("")).python());
         Arrays.stream(arguments).map(String::valueOf).forEach(command::add);
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
         String output = await(process, "PyTorch", PATIENCE, () -> {
@@ -49,7 +49,7 @@ final class Children {
         });
         String last = output.substring(output.lastIndexOf('\n') + 1);
         if (process.exitValue() != 0) {
-            throw new BadInputException("bench " + benchmark + " needs a " + python
+            throw new BadInputException("bench " + benchmark + " needs a " + command.get(0)
                     + " with PyTorch, or LACONIC_PYTHON names one: " + last);
         }
         return Arrays.stream(last.split(" ")).mapToDouble(Double::parseDouble).toArray();
