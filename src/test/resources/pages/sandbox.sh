@@ -50,6 +50,9 @@ if [[ $commands =~ 127.0.0.1:(2551|2580|9551) && ! $commands =~ \ (node|join)\  
     done
     laconic runs --cluster 127.0.0.1:2551
 fi
+if [[ $commands == *laconic_example.py* && $commands != *--example* ]]; then # An earlier command of the page has written it.
+    cp "$PROJECT/src/main/resources/example/laconic_example.py" laconic_example.py
+fi
 if [[ $commands == *laconic.jar* ]]; then
     jar --create --file laconic.jar -C "$PROGRAM" .
 fi

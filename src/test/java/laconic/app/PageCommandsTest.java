@@ -17,6 +17,7 @@ import laconic.ChildProcess;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -95,6 +96,7 @@ class PageCommandsTest {
     }
 
     @Tag("slow")
+    @Timeout(1200) // bench kernels starts dozens of JVMs, beside the other stages of CI.
     @ParameterizedTest
     @MethodSource("otherBlocks")
     void run(Block block, @TempDir Path directory) throws IOException, InterruptedException {
