@@ -136,9 +136,10 @@ class SitePrivacyTest {
     void aFirstMachineWithoutPythonGetsTheModelAndNoMark() throws Exception {
         train("rented", "--no-training --members 2 --out run", "north", "south");
 
-        assertThat(machines).as(terminal("rented")).allMatch(each -> each.exitValue() == 0);
+        // A run passes on the code of a script's first error, also after a restart.
+        assertThat(machines).as(terminal("rented")).allMatch(each -> each.exitValue() == 1);
         assertThat(directory.resolve("rented/run/model.safetensors")).isNotEmptyFile();
-        assertThat(terminal("rented")).doesNotContain("were lost when");
+        assertThat(terminal("rented")).contains("finished after").doesNotContain("were lost when");
         assertThat(marksIn("rented")).isEmpty();
     }
 

@@ -74,6 +74,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private final Deque<Long> travelling = new ArrayDeque<>();
     private CompletableFuture<double[]> report;
     private CompletableFuture<byte[]> gathered;
+    private CompletableFuture<Void> reported = completedFuture(null);
     private Hand hand;
     private Ranges model;
     private long asked;
@@ -310,6 +311,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     public void onBoards(Map<Integer, Hand.Board> boards) {
         job.boards++;
         boards.values().forEach(hand::onBoard);
+        if (hand.isReported()) {
+            reported.complete(null);
+        }
     }
 
     @Override
@@ -418,9 +422,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         return completedFuture(replica != null);
     }
 
+    /** As a real script, it exits when the dealer has counted its last steps. */
     @Override
     public CompletableFuture<ScriptExit> end(long rounds) {
-        return abort("");
+        reported = hand == null || hand.isReported() ? completedFuture(null) : new CompletableFuture<>();
+        return reported.thenCompose(done -> abort(""));
     }
 
     @Override
