@@ -31,7 +31,7 @@ enum Mutant {
             "loop/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
     HAND_HOLDS_WHAT_IT_HAS_DRAWN("loop/deal/Hand.java", "sinceNote.forEach(held::remove);", ""),
     HAND_TAKES_AN_OLD_BOARD("loop/deal/Hand.java", " || board.count != sent.count", ""),
-    HAND_LEAVES_A_PASS_AT_ONCE("loop/deal/Hand.java", "if (board.undrawn >= end &&", "if (sent != null &&"),
+    HAND_LEAVES_A_PASS_AT_ONCE("loop/deal/Hand.java", "if (board.undrawn >= end", "if (sent != null"),
     NO_ACK(
             "node/server/WorkerLink.java",
             "incarnation, round, coins, applied, offers",
