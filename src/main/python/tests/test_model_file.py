@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import weakref
+from unittest import mock
 
 import numpy as np
 import pytest
@@ -24,7 +25,8 @@ def exported(model: nn.Module, tmp_path) -> str:
 
 
 def compiled(model: nn.Module) -> nn.Module:
-    return torch.compile(model, backend="eager")
+    with mock.patch("torch._dynamo.eval_frame.TorchPatcher.patch"):  # PyTorch 2.0 would disable the optimizers' hooks for all later tests.
+        return torch.compile(model, backend="eager")
 
 
 @pytest.mark.parametrize("wrap", [compiled, nn.DataParallel, lambda model: compiled(nn.DataParallel(model))])
