@@ -228,7 +228,7 @@ class JoinRecoveryTest {
 
         assertEndsWith(3, server);
         assertThat(log("server"))
-                .containsPattern("it waits until \\d\\d:\\d\\d:\\d\\d .* for workers \\[1] of 127.0.0.1:")
+                .containsPattern("it waits until \\d\\d:\\d\\d:\\d\\d .* for worker 1 of 127.0.0.1:")
                 .contains("the same laconic join on each machine continues it")
                 .contains(", which ran worker 1, has left")
                 .doesNotContain("participation.deadline");

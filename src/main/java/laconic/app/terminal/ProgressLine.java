@@ -59,7 +59,7 @@ public final class ProgressLine implements Consumer<Report> {
     private LoopProgress loops = LoopProgress.NONE;
     private LoopProgress reported = LoopProgress.NONE;
 
-    /** By worker, the first line that had its present step. */
+    /** By worker, the last line with a step. A repeated batch is a step, but leaves the step's number as it is. */
     private final Map<Integer, LoopProgress.Line> stepped = new HashMap<>();
 
     private final Set<LoopProgress.Finding> printed = new HashSet<>();
@@ -116,7 +116,9 @@ public final class ProgressLine implements Consumer<Report> {
             reported = LoopProgress.in(report);
             for (LoopProgress.Line each : reported.lines()) {
                 stepped.merge(
-                        each.worker(), each, (old, now) -> old.get(Field.STEP) == now.get(Field.STEP) ? old : now);
+                        each.worker(),
+                        each,
+                        (old, now) -> old.get(Field.STEP) == now.get(Field.STEP) && now.steps() == 0 ? old : now);
             }
         }
         long now = System.nanoTime();

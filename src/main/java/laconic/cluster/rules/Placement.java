@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.frame.FrameVersions;
+import laconic.node.Fault;
 
 /**
  * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the
@@ -501,7 +502,7 @@ public final class Placement<M, N> {
         return byMember.isEmpty()
                 ? null
                 : byMember.entrySet().stream()
-                        .map(each -> "workers " + each.getValue()
+                        .map(each -> Fault.names(each.getValue())
                                 + (each.getKey().isEmpty() ? "" : " of " + Roster.readable(each.getKey())))
                         .collect(Collectors.joining(", or "));
     }

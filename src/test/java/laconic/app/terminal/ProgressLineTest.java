@@ -51,6 +51,12 @@ class ProgressLineTest {
     }
 
     @Test
+    void repeatedBatchesAreNoStandstill() {
+        after(10, 200, 5, 0.05);
+        assertThat(after(35, 200, 5, 0.05)).startsWith("step 200  640 samples/s");
+    }
+
+    @Test
     void aLongStepIsNoStandstill() {
         after(20, 1, 20, 20);
         assertThat(after(35, 1, 0, 20)).contains("640 samples/s");

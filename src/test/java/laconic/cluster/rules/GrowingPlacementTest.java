@@ -101,7 +101,7 @@ class GrowingPlacementTest extends RecordedEffects {
         start(2, 4, 0);
         members("a", "b");
         members("a");
-        assertThat(placement.missing()).isEqualTo("workers [1] of b, or workers [2, 3]");
+        assertThat(placement.missing()).isEqualTo("worker 1 of b, or workers 2, 3");
     }
 
     @Test
