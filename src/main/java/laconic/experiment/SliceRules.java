@@ -72,8 +72,7 @@ public final class SliceRules {
             return experiment;
         }
         int slices = experiment.slices();
-        // The automatic settings have many short rounds, and each part costs the server some milliseconds in each of
-        // them.
+        // The automatic settings have many short rounds, and each part adds milliseconds to a round.
         int ofSingle = LocalConfig.isAutomatic(experiment.settings()) ? 8 : 16;
         long parts = given == 1 || experiment.workers() == 1
                 ? 1

@@ -45,8 +45,7 @@ final class ScriptOutput {
             if (!hasNamedPlace) {
                 hasNamedPlace = true;
                 process.published.notices.add(
-                        new RunEvent.Output(
-                                "Each site's output stays on its machine's terminal, and in its log: script.txt does not get it.\n"));
+                        new RunEvent.Output("Each site's output stays on its machine's terminal, and in its log.\n"));
             }
             lines.lines().forEach(SITE::info);
             return;

@@ -72,7 +72,8 @@ public final class FaultSummary {
     /** A sentence for the faults of messages, and one for each timed fault. */
     List<String> costs(FaultsConfig faults, Row last) {
         Optional<String> messages = ofMessages(faults, worker -> true).map(each -> each + ": " + exchange(last) + ".");
-        return Stream.concat(messages.stream(), faults.timed().stream().map(this::cost))
+        double first = faults.timed().stream().mapToLong(Fault::atNanos).min().orElse(0) / NANOS;
+        return Stream.concat(messages.stream(), faults.timed().stream().map(each -> cost(each, first)))
                 .toList();
     }
 
@@ -88,7 +89,7 @@ public final class FaultSummary {
                 Units.bits(last.resyncBits()));
     }
 
-    private String cost(Fault fault) {
+    private String cost(Fault fault, double firstFault) {
         double at = fault.atNanos() / NANOS;
         double back = fault.backNanos() / NANOS;
         List<Integer> hit = marks.stream()
@@ -109,9 +110,8 @@ public final class FaultSummary {
                 whole = Math.max(whole, returned == null ? Double.POSITIVE_INFINITY : returned.timeS());
             }
         }
-        return fault.description() + ": "
-                + (parts.isEmpty() ? "no worker counted as lost" : String.join(", and ", parts)) + speed(at, whole)
-                + ".";
+        String absences = parts.isEmpty() ? "no worker counted as lost" : String.join(", and ", parts);
+        return fault.description() + ": " + absences + speed(at, whole, firstFault) + ".";
     }
 
     /** Null for none. */
@@ -122,11 +122,11 @@ public final class FaultSummary {
                 .orElse(null);
     }
 
-    /** Compares the speed in a span with the median before it, which the start and earlier faults hardly lower; empty without enough measurements. */
-    private String speed(double from, double to) {
+    /** Compares the speed in a span with the median before the first timed fault, which the start hardly lowers; empty without enough measurements. */
+    private String speed(double from, double to, double firstFault) {
         Map.Entry<Double, Double> start = steps.floorEntry(from);
         Map.Entry<Double, Double> end = steps.ceilingEntry(to) == null ? steps.lastEntry() : steps.ceilingEntry(to);
-        double[] before = steps.headMap(from, true).entrySet().stream()
+        double[] before = steps.headMap(firstFault, true).entrySet().stream()
                 .skip(1)
                 .mapToDouble(each -> rate(steps.lowerEntry(each.getKey()), each))
                 .sorted()
@@ -134,7 +134,7 @@ public final class FaultSummary {
         return before.length == 0 || start.equals(end)
                 ? ""
                 : "; the run took " + NumberText.number(rate(start, end), 3) + " steps a second, and "
-                        + NumberText.number(before[before.length / 2], 3) + " before the fault";
+                        + NumberText.number(before[before.length / 2], 3) + " before the first timed fault";
     }
 
     private static double rate(Map.Entry<Double, Double> from, Map.Entry<Double, Double> to) {

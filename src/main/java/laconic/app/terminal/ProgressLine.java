@@ -115,10 +115,9 @@ public final class ProgressLine implements Consumer<Report> {
         if (report instanceof Report.Script) {
             reported = LoopProgress.in(report);
             for (LoopProgress.Line each : reported.lines()) {
-                stepped.merge(
-                        each.worker(),
-                        each,
-                        (old, now) -> old.get(Field.STEP) == now.get(Field.STEP) && now.steps() == 0 ? old : now);
+                LoopProgress.Line old = stepped.getOrDefault(each.worker(), each);
+                boolean hasStepped = each.steps() > 0 || each.get(Field.STEP) != old.get(Field.STEP);
+                stepped.put(each.worker(), hasStepped ? each : old);
             }
         }
         long now = System.nanoTime();

@@ -56,8 +56,9 @@ final class RunText {
             out.println("  " + absence(resolved));
         }
         if (resolved.hasScript()) {
-            out.println("  the script's output is in " + folder.scriptOutput()
-                    + ", and the run's log in log.txt beside it");
+            String both = "  the script's output is in %s, and the run's log in log.txt beside it";
+            String log = "  the run's log is " + folder.file("log.txt");
+            out.println(resolved.hasOwnData() && !trial.runsScripts() ? log : both.formatted(folder.scriptOutput()));
             Warning.ofScript(folder.path()).forEach(each -> out.println("  " + each.text()));
         }
         if (!resolved.faults().none()) {
@@ -89,11 +90,18 @@ final class RunText {
             lines.print(event.text());
         } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
             lines.println("  " + event.text());
-        } else if (event instanceof RunEvent.Trouble && shown.add(event.text())) {
+        } else if (event instanceof RunEvent.Trouble && shown.add(event.text()) && !isSmallRise(event)) {
             err.println("warning: " + event.text());
         }
         out.flush();
         err.flush();
+    }
+
+    /** Repeated batches trickle in after one crash. Their count is printed when it passes a power of two. */
+    private static boolean isSmallRise(RunEvent event) {
+        return event instanceof RunEvent.Batches it
+                && !it.areMissed()
+                && it.soFar() - it.more() >= Long.highestOneBit(it.soFar());
     }
 
     /** A worker or server that returns repeats its news. */
@@ -165,9 +173,8 @@ final class RunText {
             }
             if (recorder.best() != null) {
                 Map<String, Object> best = recorder.best();
-                out.println(
-                        "  best " + best.get("metric") + " " + best.get("value") + " after round " + best.get("round")
-                                + ": " + folder.file(best.get("file").toString()));
+                String which = best.get("metric") + " " + best.get("value") + " after round " + best.get("round");
+                out.println("  best " + which + ": " + folder.file(String.valueOf(best.get("file"))));
             }
         }
         out.flush();
@@ -190,7 +197,9 @@ final class RunText {
         if (!Double.isNaN(row.get(Column.ACCURACY))) {
             parts.add(String.format(Locale.ROOT, "accuracy %.2f %%", 100 * row.get(Column.ACCURACY)));
         }
-        if (!recorder.sites().entries().isEmpty()) {
+        if (row.round() == 0 && recorder.modelRound() > 0) {
+            parts.clear(); // These figures are of the untrained model.
+        } else if (!recorder.sites().entries().isEmpty()) {
             parts.replaceAll(each -> "one site's " + each);
         }
         String bits = Units.bits(row.totalBits()) + (experiment.hasLoop() ? " of updates" : "");

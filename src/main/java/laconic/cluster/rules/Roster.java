@@ -43,9 +43,7 @@ public final class Roster<M> {
     /** Names a block of slots for the user: "worker 1", or "workers 2 to 3". */
     public static String workers(Collection<Integer> slots) {
         IntSummaryStatistics all = slots.stream().mapToInt(slot -> slot).summaryStatistics();
-        return (slots.size() == 1 ? "worker " : "workers ")
-                + all.getMin()
-                + (slots.size() > 1 ? " to " + all.getMax() : "");
+        return slots.size() == 1 ? "worker " + all.getMin() : "workers " + all.getMin() + " to " + all.getMax();
     }
 
     /** Names a member for the user. With a token its host:port has its certificate's hash, and a port that is never opened. */

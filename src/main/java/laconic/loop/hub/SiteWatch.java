@@ -73,9 +73,9 @@ final class SiteWatch {
         for (int site = 0; site < now.counts().size(); site++) {
             Ledger.Site count = now.counts().get(site);
             if (now.absent().contains(site) && !before.contains(site)) {
-                events.accept(new RunEvent.Warning(name(site) + " is absent after " + count.trained()
-                        + " of its batches. The other sites go on without its rows"
-                        + (needsAll() ? ", but the run cannot finish without it." : ".")));
+                events.accept(new RunEvent.Warning(name(site) + " dropped out after " + count.trained()
+                        + " of its batches. The others train without an absent site's rows"
+                        + (needsAll() ? ", but a run can only finish with all sites." : ".")));
             } else if (!now.absent().contains(site) && before.contains(site)) {
                 events.accept(new RunEvent.Remark(
                         name(site) + " is back. It has been absent for " + Math.round(seconds(count)) + " s in all."));
