@@ -12,9 +12,14 @@ HERE = Path(__file__).parent
 OWN_LOOP = [HERE / "own_loop.py", HERE / "task.py"]
 
 
+def long_absence(job):
+    """Outlasts the time-out of heartbeats, which the first machine relays."""
+    job.wait("the notice of machine 1", lambda: "this one waits" in job.machines[1].printed())
+
+
 def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(tmp_path):
     faults = [kill(2), steps(60), again(2), steps(20), sigterm(1), steps(20), again(1), steps(20)]
-    faults += [cut(2), steps(60), heal(2), steps(60), reset(1), steps(20), kill(0), again(0), steps(60)]
+    faults += [cut(2), steps(60), heal(2), steps(60), reset(1), steps(20), kill(0), long_absence, again(0), steps(60)]
 
     with Job(tmp_path, 3, OWN_LOOP, ["20"], options=IN_PARTS) as job:
         result = job.run([steps(60), *faults])
@@ -24,6 +29,7 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
     assert result.steps_lost == [0, 0, 0]
+    assert "joining again" not in job.machines[1].printed()
     assert all(result.rows[19, row] == 1 for row in range(task.ROWS))
     assert "this machine has the model, and worker" in job.machines[2].printed()
 

@@ -5,7 +5,6 @@ import akka.actor.ActorSystem;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.cluster.Cluster;
-import akka.cluster.ClusterEvent;
 import akka.cluster.DowningProvider;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
@@ -20,6 +19,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import laconic.cluster.protocol.Addresses;
+import laconic.cluster.site.Site;
 import laconic.cluster.wire.SiteTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,7 +32,7 @@ import scala.concurrent.duration.FiniteDuration;
  * it may only be paused.
  *
  * <p>With a token the server need not wait for missing heartbeats after a crash, because a dead process closes its connections. A live one
- * dials again within a second.
+ * dials again within a second. The first machine relays the others' heartbeats, so they do not remove each other while it is away.
  *
  * <p>Members that were cut off form a cluster without a server, and rejoin by themselves ({@link ServerWatch}). Akka's own strategies count
  * members, or remove all of them after losses in quick succession. They protect cluster singletons, which Laconic does not have: a run
@@ -99,15 +99,18 @@ public class KeepServer extends DowningProvider {
     private static final class DowningActor extends AbstractActorWithTimers {
 
         private static final Duration EVERY = Duration.ofMillis(500);
+        private static final long HEARTBEATS_RESUME_NANOS = 10_000_000_000L;
 
-        private final Cluster cluster = Cluster.get(getContext().getSystem());
+        private final ActorSystem system = getContext().getSystem();
+        private final Cluster cluster = Cluster.get(system);
         private final Unreachability<UniqueAddress> unreachability;
         private final Unreachability<UniqueAddress> disconnection;
         private final Set<UniqueAddress> everConnected = new HashSet<>();
         private List<UniqueAddress> logged = List.of();
+        private long relayMissedAt = System.nanoTime() - HEARTBEATS_RESUME_NANOS;
 
         DowningActor() {
-            var config = getContext().getSystem().settings().config();
+            var config = system.settings().config();
             unreachability = new Unreachability<>(config.getDuration(TIMEOUT), config.getDuration(TIMEOUT_WITH_SERVER));
             disconnection = new Unreachability<>(config.getDuration(TIMEOUT), Duration.ZERO);
             getTimers().startTimerWithFixedDelay(EVERY, EVERY, EVERY);
@@ -117,26 +120,27 @@ public class KeepServer extends DowningProvider {
         public Receive createReceive() {
             return receiveBuilder()
                     .matchEquals(EVERY, tick -> {
-                        removeDisconnected();
-                        downOverdue();
+                        SiteTransport transport = SiteTransport.of(Adapter.toTyped(system));
+                        Site site = transport == null ? null : transport.site();
+                        if (site != null && isServer(cluster.selfMember())) {
+                            removeDisconnected(site);
+                        } else if (site != null && !site.isConnected(site.server())) {
+                            relayMissedAt = System.nanoTime();
+                        }
+                        downOverdue(site);
                     })
                     .build();
         }
 
         /** Akka removes a member that is down only once its heartbeats are overdue, but a quarantined one at once. */
-        private void removeDisconnected() {
-            SiteTransport transport =
-                    SiteTransport.of(Adapter.toTyped(getContext().getSystem()));
-            if (transport == null || !isServer(cluster.selfMember())) {
-                return;
-            }
+        private void removeDisconnected(Site site) {
             List<UniqueAddress> up = StreamSupport.stream(
                             cluster.state().getMembers().spliterator(), false)
                     .filter(member -> member.status() == MemberStatus.up())
                     .map(Member::uniqueAddress)
                     .toList();
             List<UniqueAddress> connected = up.stream()
-                    .filter(member -> transport.site().isConnected(Addresses.hostPort(member.address())))
+                    .filter(member -> site.isConnected(Addresses.hostPort(member.address())))
                     .toList();
             everConnected.retainAll(up);
             everConnected.addAll(connected);
@@ -146,30 +150,27 @@ public class KeepServer extends DowningProvider {
             for (UniqueAddress member : disconnection.overdue(System.nanoTime(), gone, Set.of(), true)) {
                 LOG.info("{} has closed its connection and is removed", Addresses.hostPort(member.address()));
                 everConnected.remove(member);
-                getContext()
-                        .getSystem()
-                        .getEventStream()
-                        .publish(new QuarantinedEvent(
-                                new akka.remote.UniqueAddress(member.address(), member.longUid())));
+                var remote = new akka.remote.UniqueAddress(member.address(), member.longUid());
+                system.getEventStream().publish(new QuarantinedEvent(remote));
                 cluster.down(member.address());
             }
         }
 
-        private void downOverdue() {
-            ClusterEvent.CurrentClusterState state = cluster.state();
-            List<Member> silent =
-                    state.getUnreachable().stream().sorted(Member.ordering()).toList();
+        private void downOverdue(Site site) {
+            boolean hearsAll = System.nanoTime() - relayMissedAt >= HEARTBEATS_RESUME_NANOS;
+            List<Member> silent = cluster.state().getUnreachable().stream()
+                    .filter(member -> hearsAll || member.address().host().contains(site.firstName()))
+                    .sorted(Member.ordering())
+                    .toList();
             Set<UniqueAddress> servers = silent.stream()
                     .filter(KeepServer::isServer)
                     .map(Member::uniqueAddress)
                     .collect(Collectors.toSet());
-            boolean serverReachable = StreamSupport.stream(state.getMembers().spliterator(), false)
-                    .anyMatch(member -> isServer(member) && !servers.contains(member.uniqueAddress()));
             List<UniqueAddress> overdue = unreachability.overdue(
                     System.nanoTime(),
                     silent.stream().map(Member::uniqueAddress).toList(),
                     servers,
-                    serverReachable);
+                    ServerWatch.hasServer(cluster));
             // Downing is repeated until all other members agree, which may take a while.
             overdue.forEach(member -> cluster.down(member.address()));
             overdue.stream()

@@ -91,7 +91,7 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
         return links;
     }
 
-    final String firstName() {
+    public final String firstName() {
         return Identity.name("server", token.fingerprint());
     }
 
