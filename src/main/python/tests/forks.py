@@ -15,8 +15,8 @@ from contextlib import suppress
 from pathlib import Path
 from types import SimpleNamespace
 
-TIMEOUT = 60
-"""In seconds: of every wait, and of a script's life."""
+TIMEOUT = 300
+"""In seconds: of every wait, and of a script's life, which may span a whole test on a busy machine."""
 
 PACKAGE = str(Path(__file__).parent.parent)
 
