@@ -229,8 +229,7 @@ public final class TrainingLoop implements Loop {
 
     /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
     public CompletableFuture<String> checkpoint() {
-        // Only the automatic settings take a departed worker out of the rounds. Otherwise all workers would wait for
-        // this write.
+        // With fixed settings a departed worker stays in the rounds, so all workers would wait for this write.
         boolean isAwaited = hasDeparted && machine.automatic() == null;
         return writesCheckpoints() && !isAwaited
                 ? stop.write(node, stopNanos())

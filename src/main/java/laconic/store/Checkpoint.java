@@ -46,7 +46,7 @@ public final class Checkpoint implements Closeable {
     private Runnable beforeCommit = () -> {};
     private Consumer<IOException> failed = e -> {};
     private RecordFile pending;
-    private int missing;
+    private volatile int missing;
     private final CompletableFuture<Void> afterWanted = new CompletableFuture<>();
     private volatile boolean wanted;
     /** Whether the snapshot in progress was requested by {@link #awaitNext}. */
@@ -193,7 +193,7 @@ public final class Checkpoint implements Closeable {
     public void put(int node, SavedState state) {
         write(() -> {
             append(node, state);
-            if (left() == 1) {
+            if (missing == 1) {
                 commit();
             }
             done();
@@ -218,8 +218,8 @@ public final class Checkpoint implements Closeable {
 
     /** Waits for the snapshot in progress, as long as states keep arriving. */
     private void awaitCommit() {
-        for (int before = nodes + 1; left() < before && !committed.isDone(); ) {
-            before = left();
+        for (int before = nodes + 1; missing < before && !committed.isDone(); ) {
+            before = missing;
             committed
                     .copy()
                     .completeOnTimeout(null, STATE_SECONDS, TimeUnit.SECONDS)
@@ -228,10 +228,6 @@ public final class Checkpoint implements Closeable {
                 CompletableFuture.runAsync(() -> {}, disk).join();
             }
         }
-    }
-
-    private synchronized int left() {
-        return missing;
     }
 
     private synchronized void done() {
