@@ -150,6 +150,31 @@ def test_an_error_that_the_script_catches_outside_the_block_is_a_warning(finishe
     ]
 
 
+RAISES_AT_THE_THIRD_BATCH = """
+def train(model, optimizer, batches, epoch, train=toy.train):
+    try:
+        for at, batch in enumerate(batches):
+            train(model, optimizer, [batch], epoch)
+            if at == 2: raise KeyError(1)
+    except ValueError:
+        pass
+toy.train = train
+"""
+
+
+@BOTH
+def test_an_error_in_a_pass_reports_none_of_the_rounds_steps(finished, interface):
+    run = finished(script(RAISES_AT_THE_THIRD_BATCH, interface=interface), workers=1, rounds=2)
+    assert "KeyError" in run.errors[0]["error"] and len([round for round in run.rounds if round]) == 1
+
+
+def test_a_caught_exception_trains_what_a_break_does(finished):
+    changes = ("ValueError", "KeyError"), ("raise KeyError(1)", "break")
+    caught, broken = (finished(script(RAISES_AT_THE_THIRD_BATCH.replace(*each), interface="steps")) for each in changes)
+    assert caught.model["1.weight"].tolist() == broken.model["1.weight"].tolist() and caught.codes == {0: 0, 1: 0}
+    assert "went on with its own model" in caught.warnings[0] and not broken.warnings
+
+
 def test_an_evaluation_must_return_a_dict(new_run):
     run = new_run(script(given="evaluate=lambda: 0.5"), workers=1).start().train(1)
     assert run.request("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}

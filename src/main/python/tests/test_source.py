@@ -2,6 +2,7 @@
 
 import runpy
 import sys
+from contextlib import suppress
 
 import pytest
 
@@ -53,3 +54,59 @@ def test_names_are_found_in_the_files_that_a_script_imports(tmp_path):
         (tmp_path / name).write_text(text)
     used = source.names_used(str(tmp_path / "train.py"))
     assert {name for name in used if name.startswith("laconic.")} == {"laconic.steps", "laconic.sync"} and ".shard" in used
+
+
+WRAPPERS = """
+import contextlib, itertools
+
+def wrapped(items, divisor=1):
+    for item in items:
+        with contextlib.nullcontext():
+            yield item / divisor
+
+def delegated(items):
+    yield from items
+
+def with_variable():
+    items = enumerate(steps())
+    for _ in items: return
+
+try: 1 / 0
+except ZeroDivisionError as error: earlier = error
+"""
+
+
+@pytest.mark.parametrize(
+    "text, expected",
+    [
+        ("for _ in steps(): break", False),
+        ("for _ in wrapped(delegated(steps())): break", False),
+        ("for _ in (each for each in steps()): break", False),
+        ("for _ in itertools.islice(steps(), 1): pass", False),
+        ("for _ in zip([1], steps()): pass", False),
+        ("next(steps())", False),
+        ("with_variable()", False),
+        ("for _ in steps():\n    try: 1 / 0\n    except ZeroDivisionError: break", False),
+        ("for _ in steps(): raise ZeroDivisionError", True),
+        ("for _ in enumerate(steps()): (lambda: 1 / 0)()", True),
+        ("for _ in wrapped(delegated(steps())): 1 / 0", True),
+        ("for _ in (each / 0 for _ in [1] for each in steps()): pass", True),
+        ("for _ in zip(steps(), wrapped([1], 0)): pass", True),
+        ("for _ in steps():\n    with contextlib.nullcontext(): 1 / 0", True),
+        ("for _ in steps():\n    try: 1 / 0\n    finally: pass", True),
+        ("for _ in steps():\n    try: 1 / 0\n    except KeyError: pass", True),
+        ("for _ in steps():\n    try: 1 / 0\n    except ZeroDivisionError: raise", True),
+    ],
+)
+def test_a_closing_generator_tells_an_exception_from_a_break(text, expected):
+    seen = []
+
+    def steps():
+        try:
+            yield from [1, 2, 3]
+        except GeneratorExit:
+            seen.append(source.is_raising(sys._getframe()))
+
+    with suppress(ZeroDivisionError):
+        exec(WRAPPERS + text, {"steps": steps})  # noqa: S102
+    assert seen == [expected]

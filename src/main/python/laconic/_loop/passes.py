@@ -6,6 +6,7 @@ a script may shuffle its data there.
 
 from __future__ import annotations
 
+import os
 import sys
 import threading
 from collections.abc import Generator, Iterator
@@ -28,6 +29,8 @@ from laconic._script import source
 from laconic._script.position import Position
 from laconic.errors import UsageError
 
+EMPTY_PASSES_MAX = 100_000
+
 
 class Passes:
     """Iterates over a script's loaders, seeds each pass, and resumes a pass after a restart."""
@@ -38,7 +41,7 @@ class Passes:
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
         self._facts: Facts = {}  # of that shard
-        self._described = False
+        self._described, self._empty = False, 0
         self._is_finalizing = sys.is_finalizing  # Python may close an unfinished pass when this module's names are gone.
         self.open = 0  # passes that the training thread has begun, and not ended
         self.is_read_by_next = False
@@ -153,6 +156,12 @@ class Passes:
             if trains and not self.open and not self._is_finalizing():
                 self.seed_common(*address, "after")
 
+    def count_empty(self) -> None:
+        """Limits the empty passes after the run's end, because a script with `while True` would never finish them."""
+        self._empty += 1
+        if self._empty > EMPTY_PASSES_MAX:
+            raise SystemExit(0)
+
     def _note_next(self) -> None:
         """The script may be in the middle of an iteration whenever it takes a batch."""
         self.is_read_by_next, self._loop.resumption.may_freeze = True, False
@@ -244,6 +253,14 @@ class Passes:
             end,
         ]
         loop.connection.tell({"understood": "; ".join(filter(None, parts))})
+
+
+def in_closing_generator(work: Callable[[], object]) -> None:
+    try:
+        work()
+    except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
+        sys.stdout.flush()
+        os._exit(1)
 
 
 def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:

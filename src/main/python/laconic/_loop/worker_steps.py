@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import os
 import sys
 from collections.abc import Iterable, Iterator, Mapping
 from contextlib import closing
@@ -12,15 +11,12 @@ from typing import Any, Callable
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
-from laconic._loop.passes import Passes
+from laconic._loop.passes import Passes, in_closing_generator
 from laconic._rounds.common_model import Evaluate
 from laconic._rounds.worker_state import Phase
 from laconic._script import object_states, source
 from laconic._script.script_model import modules_of
 from laconic.errors import UsageError
-
-EMPTY_PASSES_MAX = 100_000
-"""Limits the empty epochs after the run's end, because a script with `while True` would never finish them."""
 
 REPEATED = "the loop is in no loop over epochs, so its batches are repeated until stop ends the run"
 
@@ -70,7 +66,7 @@ class Steps:
 
     def __init__(self, loop: Loop) -> None:
         self.loop, self.passes = loop, Passes(loop)
-        self._empty_passes = 0
+        self._has_raised = False  # whether an exception has left the last pass
 
     def check_model(self, model: Any) -> None:
         """Refuses another model than the first call's, such as a new one for each fold."""
@@ -92,9 +88,11 @@ class Steps:
                     f" as for a schedule, write `for step in range(run.step, {loader.stop})` inside laconic.sync."
                 )
         del caller  # A frame keeps its variables alive, and so this generator after a break.
-        self._empty_passes += loop.ended
-        if self._empty_passes > EMPTY_PASSES_MAX:
-            raise SystemExit(0)
+        if loop.ended:
+            self.passes.count_empty()
+        elif self._has_raised:  # The script has caught that exception.
+            self._has_raised = False
+            loop.average(waits=False)
         while not loop.ended:
             loop.recovery.catch_up(lambda other: other.passes > position.passes)
             skipped, before, index = loop.state.target is not None, position.step, position.passes
@@ -106,19 +104,17 @@ class Steps:
                         yield batch
             except GeneratorExit:
                 if position.passes == index + 1:  # Else Python has collected a loop that the script left long ago.
-                    self._after_break()
+                    self._on_left()
                 raise
             if in_epochs or position.step == before and not skipped:  # Or no steps: a stream can be read only once.
                 if not loop.ended and not loop.state.target:
                     loop.average()
                 return
 
-    def _after_break(self) -> None:
-        loop = self.loop
-        if loop.ended or loop.state.is_in(Phase.LEFT, Phase.FAILED):
+    def _on_left(self) -> None:
+        if self.loop.ended or self.loop.state.is_in(Phase.LEFT, Phase.FAILED):
             return
-        try:
-            loop.average(waits=False)
-        except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
-            sys.stdout.flush()
-            os._exit(1)
+        if source.is_raising(sys._getframe(1)):  # After an exchange, a checkpoint would count the whole pass as trained.
+            self._has_raised, self.loop.left_by = True, "An exception"
+        else:
+            in_closing_generator(lambda: self.loop.average(waits=False))

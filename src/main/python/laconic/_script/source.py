@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import ast
 import dis
+import gc
 import inspect
 import linecache
 import os
@@ -11,7 +12,7 @@ import textwrap
 import zlib
 from collections.abc import Iterator, Sequence
 from functools import cache
-from types import FrameType
+from types import FrameType, TracebackType
 from typing import Any
 
 FILES = 200
@@ -54,10 +55,21 @@ def is_in_for_loop(frame: FrameType | None) -> bool:
     """Whether a `for` statement asks for a generator's next item, also through wrappers. False for `next(…)`. frame: the generator's."""
     while frame and (frame.f_code.co_flags & inspect.CO_GENERATOR or frame.f_code.co_name == "__next__"):
         frame = frame.f_back
-    if not frame:
-        return False
-    names = (dis.opname[code] for code in frame.f_code.co_code[frame.f_lasti :: -2])
-    return next(name for name in names if name != "CACHE") == "FOR_ITER"
+    return frame is not None and _instruction(frame) == "FOR_ITER"
+
+
+def is_raising(frame: FrameType | None) -> bool:
+    """Whether an exception closes a generator. Python does not tell the generator, but the traceback exists. frame: the generator's."""
+    while frame and frame.f_code.co_flags & inspect.CO_GENERATOR and (frame := frame.f_back):
+        if (name := _instruction(frame)) not in ("POP_TOP", "YIELD_VALUE", "RESUME"):  # Else a `break`, or a wrapper that is closed too.
+            places = [each.tb_lasti for each in gc.get_referrers(frame) if isinstance(each, TracebackType)]
+            if frame.f_lasti in places or "RAISE" in name and not frame.f_code.co_flags & inspect.CO_GENERATOR:
+                return True
+    return False
+
+
+def _instruction(frame: FrameType) -> str:
+    return next(name for code in frame.f_code.co_code[frame.f_lasti :: -2] if (name := dis.opname[code]) != "CACHE")
 
 
 def files_of(script: str) -> list[str]:

@@ -7,7 +7,6 @@ if the run has another `split` than `shuffled`.
 from __future__ import annotations
 
 import dis
-import os
 import sys
 import threading
 from collections.abc import Iterator
@@ -22,11 +21,9 @@ from laconic._channel import group
 from laconic._data.deal import END
 from laconic._data.shard import Shard, Whole, length, shard_of
 from laconic._data.sized_iterable import SizedIterable
+from laconic._loop.passes import in_closing_generator
 from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, override, rows_of, wrap
-
-EMPTY_PASSES_MAX = 100_000
-"""Limits the empty epochs after the run's end, because a script with `while step < steps` would never finish them."""
 
 
 @dataclass(eq=False)
@@ -49,7 +46,6 @@ class Loaders:
     def __init__(self, owner: AccelerateMeetings) -> None:
         self._owner, self._all = owner, list[Loader]()
         self._thread = threading.current_thread()
-        self._empty_passes = 0
         self.open: list[Loader] = []  # in the training thread, the innermost pass last
         owner.trainer.dataloader_config.dispatch_batches = False  # No worker sends its rows to another.
         wrap(owner.trainer, "prepare_data_loader", self._prepare)
@@ -142,9 +138,7 @@ class Loaders:
             owner.meet(f"a pass over loader {loader.number + 1}")
         if owner.loop.ended:
             if loader.trains and owner.loop.model.training:
-                self._empty_passes += 1
-                if self._empty_passes > EMPTY_PASSES_MAX:
-                    raise SystemExit(0)
+                owner.passes.count_empty()
                 return
             # Splits the loader only among this worker's processes, so that the worker goes through the whole loader.
             if sampler := _split_sampler(loader):
@@ -192,21 +186,15 @@ class Loaders:
     def _after_break(self, loader: Loader) -> None:
         loop = self._owner.loop
         # The workers must meet after a `break`, but not after an error. Only the script's frame tells the two apart.
-        if loop.state.failed or loop.channel.disconnected or _is_raising(sys._getframe()):
-            self._end(loader, meets=False)
-            return
-        try:
-            self._end(loader)
-        except SystemExit:  # Python ignores what a closing generator raises, and the script would continue.
-            sys.stdout.flush()
-            os._exit(1)
+        meets = not (loop.state.failed or loop.channel.disconnected or _may_be_raising(sys._getframe()))
+        in_closing_generator(lambda: self._end(loader, meets))
 
 
-def _is_raising(frame: FrameType | None) -> bool:
+def _may_be_raising(frame: FrameType | None) -> bool:
     """Whether an error may have left the script's loop. A meeting would then hide that error.
 
     A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or assignment, or the
-    loop's own, in which `islice` or `zip` ends.
+    loop's own, in which `islice` or `zip` ends. Unlike `source.is_raising` it also holds for `next(iter(loader))`, which one worker may run.
     """
     while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "-packages" in frame.f_code.co_filename):
         frame = frame.f_back
