@@ -85,9 +85,8 @@ public final class Checkpoint implements Closeable {
     }
 
     /** Sets an action that makes other files durable before a snapshot replaces the last one. It may throw {@link UncheckedIOException}. */
-    public Checkpoint after(Runnable durable) {
+    public void after(Runnable durable) {
         beforeCommit = durable;
-        return this;
     }
 
     /**

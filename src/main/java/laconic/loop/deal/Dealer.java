@@ -215,10 +215,8 @@ public final class Dealer {
         Numbers.unpacked(note.suspects()).forEach(number -> suspects.put(number, seat));
         outcomes.learn(note);
         if (note.limit() != Hand.NO_LIMIT && lane == Numbers.Lane.BATCHES) {
-            limits.merge(
-                    Numbers.pass(note.limit()),
-                    note.limit(),
-                    Math::min); // The others may not know that a stream ends sooner.
+            // The others may not know that a stream ends sooner.
+            limits.merge(Numbers.pass(note.limit()), note.limit(), Math::min);
         }
         long needed = seats.values().stream()
                 .filter(Seat::takesPart)
