@@ -57,7 +57,7 @@ def test_names_are_found_in_the_files_that_a_script_imports(tmp_path):
 
 
 WRAPPERS = """
-import contextlib, itertools
+import contextlib, itertools, sys
 
 def wrapped(items, divisor=1):
     for item in items:
@@ -86,6 +86,8 @@ except ZeroDivisionError as error: earlier = error
         ("for _ in zip([1], steps()): pass", False),
         ("next(steps())", False),
         ("with_variable()", False),
+        ("for _ in steps(): sys.exit(3)", False),
+        ("for _ in steps():\n    with contextlib.nullcontext(): raise SystemExit", False),
         ("for _ in steps():\n    try: 1 / 0\n    except ZeroDivisionError: break", False),
         ("for _ in steps(): raise ZeroDivisionError", True),
         ("for _ in enumerate(steps()): (lambda: 1 / 0)()", True),
@@ -98,7 +100,7 @@ except ZeroDivisionError as error: earlier = error
         ("for _ in steps():\n    try: 1 / 0\n    except ZeroDivisionError: raise", True),
     ],
 )
-def test_a_closing_generator_tells_an_exception_from_a_break(text, expected):
+def test_a_closing_generator_tells_an_exception_from_a_break(tmp_path, text, expected):
     seen = []
 
     def steps():
@@ -107,6 +109,7 @@ def test_a_closing_generator_tells_an_exception_from_a_break(text, expected):
         except GeneratorExit:
             seen.append(source.is_raising(sys._getframe()))
 
-    with suppress(ZeroDivisionError):
-        exec(WRAPPERS + text, {"steps": steps})  # noqa: S102
+    (tmp_path / "train.py").write_text(WRAPPERS + text)
+    with suppress(ZeroDivisionError, SystemExit):
+        runpy.run_path(str(tmp_path / "train.py"), {"steps": steps})
     assert seen == [expected]

@@ -8,7 +8,9 @@ import gc
 import inspect
 import linecache
 import os
+import re
 import textwrap
+import traceback
 import zlib
 from collections.abc import Iterator, Sequence
 from functools import cache
@@ -59,12 +61,13 @@ def is_in_for_loop(frame: FrameType | None) -> bool:
 
 
 def is_raising(frame: FrameType | None) -> bool:
-    """Whether an exception closes a generator. Python does not tell the generator, but the traceback exists. frame: the generator's."""
+    """Whether an exception closes a generator, other than `sys.exit`. Python does not say so, but has the traceback. frame: the generator's."""
     while frame and frame.f_code.co_flags & inspect.CO_GENERATOR and (frame := frame.f_back):
         if (name := _instruction(frame)) not in ("POP_TOP", "YIELD_VALUE", "RESUME"):  # Else a `break`, or a wrapper that is closed too.
-            places = [each.tb_lasti for each in gc.get_referrers(frame) if isinstance(each, TracebackType)]
-            if frame.f_lasti in places or "RAISE" in name and not frame.f_code.co_flags & inspect.CO_GENERATOR:
-                return True
+            raises_again = "RAISE" in name and not frame.f_code.co_flags & inspect.CO_GENERATOR
+            found = [each for each in gc.get_referrers(frame) if isinstance(each, TracebackType)]
+            if lines := [line for each in found if raises_again or each.tb_lasti == frame.f_lasti for line in traceback.format_tb(each)]:
+                return not re.search(r"(?<![\w.])(sys\.)?(exit|quit)\(|raise SystemExit", "".join(lines))
     return False
 
 
