@@ -120,6 +120,16 @@ def test_a_restart_keeps_the_rates_and_the_last_step(new_run, how, rounds):
     assert how == "kill" or [each[:2] for each in batches] == [[epoch, row] for epoch in range(4) for row in range(23)]
 
 
+def test_a_worker_that_returns_between_two_epochs_has_the_rate_of_each_step(new_run):
+    optimizers = "[optimizer], [dict(scheduler=LinearLR(optimizer, 1, 0, 100), interval='step')]"
+    run = new_run(text(arguments="max_epochs=6, accumulate_grad_batches=2", optimizers=optimizers)).start().train(2)
+    run.kill(1)
+    run.train(3).start(1, returning=True).prepare_return(1)
+    run.train().finish()
+    assert run.codes == {0: 0, 1: 0} and run.values("batch")[1][-1][0] == 5
+    assert all(rate == pytest.approx(0.1 * (1 - step / 100)) for *_, step, rate in chain(*run.values("batch")))
+
+
 @pytest.mark.parametrize("delay", [-1, slow(0)])
 def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
     """Alone, each site would stop after another epoch than the fourth."""
