@@ -98,11 +98,12 @@ class Counter:
     in_hand: int = 0  # the calls at that batch
     cycle: int | None = None  # `Clock.cycles` then
     is_stretched: bool = False  # for a schedule; see `site_schedules`
+    is_placed: bool = False  # whether the script or a trainer sets the count itself, as by `schedule.step(epoch)`
 
     @staticmethod
     def restored(saved: dict[str, Any]) -> Counter:
         rhythms = {loop: Rhythm(**{RENAMED.get(key, key): each[key] for key in each}) for loop, each in saved["rhythms"].items()}
-        return Counter(saved["base"], rhythms, saved["origin"], saved["calls"], is_stretched=saved.get("is_stretched", False))
+        return Counter(saved["base"], rhythms, saved["origin"], saved["calls"], **{key: saved.get(key, False) for key in ("is_stretched", "is_placed")})
 
     def rhythm(self, clock: Clock) -> Rhythm:
         if clock.loop not in self.rhythms:

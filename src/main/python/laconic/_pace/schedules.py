@@ -22,7 +22,6 @@ Counts = dict[int, tuple[int, int]]
 class _Followed:
     counter: Counter
     seen: tuple[int, int]  # the last result of `_counts`
-    is_placed: bool = False  # whether the script sets the count itself, as by `schedule.step(epoch)`
     is_loaded: bool = False  # whether a stretched schedule may still have another site's count
 
 
@@ -76,8 +75,8 @@ class Schedules:
     def hand_over(self) -> bool:
         """Leaves the schedules to a trainer that steps them for all workers' steps. Returns false if one needs stretching instead."""
         is_handed = not any(each.is_stretched for each in self.counters)
-        for each in self._followed.values():
-            each.is_placed |= is_handed
+        for counter in self.counters:
+            counter.is_placed |= is_handed
         return is_handed
 
     def stretched(self) -> list[str]:
@@ -85,7 +84,7 @@ class Schedules:
 
     def tell(self, clock: Clock) -> None:
         for scheduler, each in self._followed.items():
-            if self._sites and each.counter.rhythm(clock).follows and not each.is_placed:
+            if self._sites and each.counter.rhythm(clock).follows and not each.counter.is_placed:
                 self._sites.tell(scheduler, each.counter.now(clock), each.counter.is_stretched)
 
     def _target(self, scheduler: Any, clock: Clock, before_step: bool) -> int:
@@ -115,7 +114,7 @@ class Schedules:
             if not clock or not is_in_pass and not each.counter.owes_call(clock):
                 each.counter.base += moved
             elif moved < 0 or 0 < calls != moved:
-                each.is_placed = True
+                each.counter.is_placed = True
             elif moved:
                 each.counter.note(moved, clock, is_in_step)
 
@@ -123,7 +122,7 @@ class Schedules:
         """The script has finished a batch with an optimizer step. A schedule without a call since the step before has stopped."""
         for scheduler, each in self._followed.items():
             counter = each.counter
-            if counter.cycle != clock.cycles and not each.is_placed:
+            if counter.cycle != clock.cycles and not counter.is_placed:
                 counter.stop(clock, self._last_count(scheduler, counter, clock))
 
     def _last_count(self, scheduler: Any, counter: Counter, clock: Clock) -> int:
@@ -148,7 +147,7 @@ class Schedules:
 
     def move(self, clock: Clock, before_step: bool, may_undo: bool = True) -> None:
         """A repeated step must not move a schedule. So a snapshot undoes the script's call, unless `may_undo` is false."""
-        moved = {scheduler: each for scheduler, each in self._followed.items() if not each.is_placed}
+        moved = {scheduler: each for scheduler, each in self._followed.items() if not each.counter.is_placed}
         targets = {scheduler: self._target(scheduler, clock, before_step) for scheduler in moved}
         for scheduler in targets if before_step else ():
             if getattr(scheduler, "total_steps", None) and moved[scheduler].counter.rhythm(clock).follows:
@@ -168,7 +167,7 @@ class Schedules:
             self._snapshots[-1].restore()
 
     def remember(self) -> None:
-        moved = [scheduler for scheduler, each in self._followed.items() if not each.is_placed]
+        moved = [scheduler for scheduler, each in self._followed.items() if not each.counter.is_placed]
         if self._snapshots and len(self._snapshots[-1].counts) != len(moved):
             self._snapshots.clear()
         if moved and (not self._snapshots or self._snapshots[-1].counts != list(map(schedulers.count, moved))):

@@ -99,8 +99,6 @@ class LightningPaceLoop(LightningLoop):
     def _run_epoch(self, _: Method, fetcher: Any) -> None:
         if len(fetcher.combined_loader.flattened) > 1 or not hasattr(fetcher, "prefetch_batches"):
             self.refuse("Laconic deals the batches of one training loader: join the data sets, and let training_step take a batch, not dataloader_iter")
-        if self.pace.timeline.clock and self.model().automatic_optimization:  # Else the next pass would move a loaded schedule.
-            self.pace.timeline.schedules.hand_over()
         self._epoch_loop.reset()
         self._set_counters(self._passed.batches)
         if self._passed.owes_events:
