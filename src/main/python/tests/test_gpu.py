@@ -252,6 +252,18 @@ def test_a_round_reads_few_frozen_parameters_until_one_has_changed(gpus):
     assert look(1) == ["1", "2"]
 
 
+def test_a_frozen_base_is_compared_without_a_copy_to_the_host(gpus):
+    def base(device, where):
+        values = torch.zeros(5_000_000, dtype=torch.bfloat16).index_fill(0, torch.tensor(where), 1)
+        return Buffers(torch.nn.ParameterList([values]).requires_grad_(False).to(device), [], {}, {})
+
+    on_gpu = base("cuda", 7)
+    gpus.take_counts()
+    digests = on_gpu.digests()
+    assert gpus.take_counts()["downloaded"] <= 8
+    assert [base("cpu", where).digests() == digests for where in (7, 8, 7 + 2**22)] == [True, False, False]
+
+
 @pytest.mark.parametrize("pace", ["", "pace='own'"])
 def test_a_model_on_two_gpus_trains_and_returns_as_on_one(new_run, pace):
     def trained(second):

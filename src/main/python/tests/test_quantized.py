@@ -19,6 +19,8 @@ SCRIPT = """
     sys.path.append(sys.prefix + "/quantization")
     os.environ.update(TORCHDYNAMO_DISABLE="1")
     sys.modules["kernels"] = None
+    import laconic._exchange.buffers
+    laconic._exchange.buffers.HASHED_MAX = 64
     torch.manual_seed({seed})
     {base}
     torch.manual_seed(1)

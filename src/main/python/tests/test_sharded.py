@@ -9,12 +9,13 @@ from forks import PACKAGE
 from laconic import doctor, tensorfile
 
 SCRIPT = """
-    import json
+    import json, laconic._checks.start_comparison
     import torch.distributed as dist
     from torch.distributed.device_mesh import init_device_mesh
     from torch.distributed.fsdp import fully_shard
     from torch.distributed.tensor import Shard
     laconic._recovery.moments.PIECE_BYTES = 40
+    laconic._exchange.buffers.HASHED_MAX, laconic._checks.start_comparison.SILENT_BYTES = 4, 0  # A warning names each copied tensor.
     torch.manual_seed(1)
     model = nn.Sequential(nn.Linear(4, 7), nn.Tanh(), nn.Linear(7, 4), nn.Tanh(), nn.Linear(4, 2))  # uneven and empty shards
     size = int(os.environ.get("WORLD_SIZE", 1))
@@ -71,7 +72,7 @@ def assert_alike(run, reference, tolerance=1e-5):
 
 
 SAMPLER = "sampler=DistributedSampler(data, size, toy.process())"
-FROZEN = "model[0].requires_grad_(False).weight.add_(toy.rank()), model[4].bias.requires_grad_(False).add_(toy.rank())"
+FROZEN = "model[0].requires_grad_(False).weight.add_(toy.rank()), model[4].bias.requires_grad_(False).add_(toy.rank()), model[2].weight.requires_grad_(False)"
 HYBRID = "shape = dict(copies=2, shards=2) if size == 4 else shape"
 MERGING = {"fragments": 3, "delay": 1}
 

@@ -48,7 +48,7 @@ class StartComparison:
 
     def _request(self, other: int) -> dict[str, str]:
         """Warns of a large copy. Returns the digests to send: with the other worker's digest a tensor is not copied."""
-        theirs: list[dict[str, str]] = self._peers.fetch(other, "types") or [{}, {}]  # Releases up to d744de27 do not answer.
+        theirs: list[dict[str, str]] = self._peers.fetch(other, "types") or [{}, {}]
         digests, types = theirs
         names = [name for name, digest in self._digests.items() if digests.get(name, digest) != digest and self._is_copied(name)]
         if self._buffers.size(names) <= SILENT_BYTES:
@@ -79,9 +79,8 @@ class StartComparison:
         workers = {k: each for k, each in enumerate(self._peers.gather("start", own)) if each}
         workers.setdefault(worker, own)
         for other, each in workers.items():
-            if each.get("dealt", False) != own["dealt"]:
-                why = "give all machines the same script" if "dealt" in each else "stop the run, upgrade all machines, and type the same commands"
-                raise UsageError(f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: {why}')
+            if each["dealt"] != own["dealt"]:
+                raise UsageError(f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: give all machines the same script')
         if self._connection.sharing.split == "own" and not self._is_site and worker == min(workers):
             self._connection.tell({"remark": 'With data="own" in the script, the sites weigh by their rows, and keep their output and seeds.'})
         _share_cores(sum(each["machine"] == own["machine"] for each in workers.values()))

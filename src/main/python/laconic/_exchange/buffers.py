@@ -20,7 +20,7 @@ import torch
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import packing, sharded, transfer
-from laconic._exchange.changes import Changes
+from laconic._exchange.changes import Changes, checksum
 from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror
 from laconic._exchange.packing import STATISTICS
@@ -31,6 +31,8 @@ COUNTER = "num_batches_tracked"
 
 SAMPLED_MAX = 32
 """A round reads so many of the frozen parameters, while none has changed. A large base has hundreds, and each costs several kernels."""
+
+HASHED_MAX = 1 << 16  # A parameter with more values gets a checksum, which needs no copy to the host.
 
 
 class Buffers:
@@ -165,11 +167,8 @@ class Buffers:
         resting = set() if round is None or set(frozen) & set(self.changed) else set(frozen) - set(frozen[round % parts :: parts])
         changes = group.current.on_leader(lambda: self._changes.look(own, set(self.changed), resting, downloads))
 
-        def changed() -> list[str]:
-            return changes() if changes else []
-
         def finish() -> list[str]:
-            names = group.current.from_leader(changed)
+            names = group.current.from_leader(lambda: changes() if changes else [])
             stepped = [name for name in self.names if id(self[name]) in self.stepped and self[name].requires_grad]
             layers = [name.removesuffix(each) for name in names for each in STATISTICS if self.share and name.endswith(each)]
             pooled = [layer + each for layer in layers for each in STATISTICS if layer + each in self]  # Each needs the other.
@@ -251,7 +250,7 @@ class Buffers:
         self._changes.accept(name, tensor, values)
 
     def digests(self) -> dict[str, str]:
-        """The shape and a hash of each tensor, except those of mirrors."""
+        """The shape and a hash of each tensor, except those of mirrors. All processes of a worker must call it."""
         return {name: f"{list(self[name].shape)} {_digest(self[name])}" for name in self.without(self.names, self.mirrors)}
 
     def load_initial(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], own: Mapping[str, str], worker: str) -> None:
@@ -282,6 +281,9 @@ def _is_plain(tensor: torch.Tensor) -> bool:
 
 
 def _digest(tensor: torch.Tensor) -> str:
+    if isinstance(tensor, torch.nn.Parameter) and tensor.numel() > HASHED_MAX:  # Each process sums its own rows, on their device.
+        own = sum(checksum(each, sharded.offset(tensor)).item() for each in _device.inner_tensors(sharded.local(tensor)))
+        return str(sum(group.current.all_gather(own * sharded.is_first_holder(tensor))) % 2**64)
     hashed = hashlib.sha1(usedforsecurity=False)
     for each in _device.inner_tensors(sharded.gathered(tensor)):
         hashed.update(transfer.bytes_of(_device.to_host(each, copy=True)))  # NumPy would fix the size of the original.

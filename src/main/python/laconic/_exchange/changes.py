@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Container, Mapping
+from itertools import count
 from typing import Callable, NamedTuple
 
 import torch
@@ -43,8 +44,8 @@ class Changes:
         """
         versions = {name: _version(tensor) for name, tensor in tensors.items()}
         touched = {name for name in tensors if name not in self._seen or self._seen[name].version != versions[name]}
-        sums = {(name, "sample"): _checksum(_sample(tensor)) for name, tensor in tensors.items() if name in touched or name not in resting}
-        sums.update({(name, "all"): _checksum(tensors[name]) for name in touched if name not in changing})
+        sums = {(name, "sample"): checksum(_sample(tensor)) for name, tensor in tensors.items() if name in touched or name not in resting}
+        sums.update({(name, "all"): checksum(tensors[name]) for name in touched if name not in changing})
         numbers: dict[tuple[str, str], int] = {}
         for device in {each.device for each in sums.values()}:
             keys = [key for key, each in sums.items() if each.device == device]
@@ -54,8 +55,8 @@ class Changes:
         def changed() -> list[str]:
             before, self._seen = self._seen, {}
             for name, tensor in tensors.items():
-                checksum = numbers.get((name, "all")) if name in touched else before[name].checksum
-                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], checksum) if (name, "sample") in numbers else before[name]
+                whole = numbers.get((name, "all")) if name in touched else before[name].checksum
+                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], whole) if (name, "sample") in numbers else before[name]
             unsure = {name for name in touched if name not in before or name in changing}
             # A cast is no change: bitsandbytes casts a bias in its first forward pass.
             cast = {name for name in touched - unsure if before[name].version.writes == versions[name].writes}
@@ -66,7 +67,7 @@ class Changes:
     def accept(self, name: str, tensor: torch.Tensor, values: torch.Tensor) -> None:
         """Records that Laconic has written these host values to a tensor, so that this does not count as the script's change."""
         values = values.to(tensor.dtype)
-        self._seen[name] = _Seen(_version(tensor), tensor.shape, int(_checksum(_sample(values))), int(_checksum(values)))
+        self._seen[name] = _Seen(_version(tensor), tensor.shape, int(checksum(_sample(values))), int(checksum(values)))
 
     def lend(self, name: str, tensor: torch.Tensor) -> Callable[[], None]:
         """Laconic is about to overwrite a tensor. Call the result when the tensor has its own values again."""
@@ -88,9 +89,9 @@ def _sample(tensor: torch.Tensor) -> torch.Tensor:
     return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1]  # odd, so that the sample is not one column
 
 
-def _checksum(tensor: torch.Tensor) -> torch.Tensor:
-    """Fletcher's sum of the bits, on the tensor's device. It also differs between two masks with equally many ones."""
+def checksum(tensor: torch.Tensor, offset: int = 0) -> torch.Tensor:
+    """The sum of each value's bits times its position, on the tensor's device. With their offsets, the sums of parts add up to that of the whole."""
     flat = tensor.detach().resolve_conj().reshape(-1)
     words = (chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()]) for chunk in torch.split(flat, CHUNK))
-    sums = [each.cumsum(0).sum() for each in words]
-    return sums[0] if len(sums) == 1 else torch.stack(sums).cumsum(0).sum()
+    sums = [torch.arange(at, at + len(each), device=each.device).mul_(each).sum() for at, each in zip(count(offset + 1, CHUNK), words)]
+    return sums[0] if len(sums) == 1 else torch.stack(sums).sum()
