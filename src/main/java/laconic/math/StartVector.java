@@ -23,12 +23,7 @@ public final class StartVector {
 
     /** Whether all bits are zero. */
     public static boolean isZero(double[] entries) {
-        for (double entry : entries) {
-            if (Double.doubleToRawLongBits(entry) != 0) {
-                return false;
-            }
-        }
-        return true;
+        return Arrays.stream(entries).allMatch(entry -> Double.doubleToRawLongBits(entry) == 0);
     }
 
     public boolean isZero() {
