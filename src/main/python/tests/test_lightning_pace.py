@@ -35,7 +35,7 @@ SCRIPT = """
                 each.step()
         def validation_step(self, rows):
             self.log("val_loss", float({loss}))
-            toy.record(validated=[self.current_epoch, self.global_step], weights=self.layers[1].bias)
+            toy.record(validated=[self.current_epoch, self.global_step], weights=[each.sum().item() for each in self.parameters()])
         def configure_optimizers(self):
             optimizer = torch.optim.SGD(self.parameters(), 0.1)
             return {optimizers}
@@ -128,6 +128,18 @@ def test_a_worker_that_returns_between_two_epochs_has_the_rate_of_each_step(new_
     run.train().finish()
     assert run.codes == {0: 0, 1: 0} and run.values("batch")[1][-1][0] == 5
     assert all(rate == pytest.approx(0.1 * (1 - step / 100)) for *_, step, rate in chain(*run.values("batch")))
+
+
+@pytest.mark.parametrize("away", [1, 2, slow(3), slow(4)])
+def test_a_worker_that_returns_at_a_validation_validates_the_common_model(new_run, away):
+    """After one round away, the peer has just taken the last step before the validation. Later, that peer is at the meeting."""
+    script = text(arguments="max_epochs=2, accumulate_grad_batches=2, val_check_interval=22").replace("train_steps=5", "train_steps=20")
+    run = new_run(script, fragments=4).start().train(1)
+    run.kill(1)
+    run.train(away).start(1, returning=True).prepare_return(1)
+    run.train().finish()
+    assert run.codes == {0: 0, 1: 0}
+    assert run.values("weights")[1] == run.values("weights")[0]
 
 
 @pytest.mark.parametrize("delay", [-1, slow(0)])

@@ -119,7 +119,7 @@ class Loop:
         self.log = optimizers.untraced(self.logged.add)
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.why_no_return: str | None = None  # for a script that cannot continue at a later step; set it before `start`
-        self.mirrors: dict[str, Mirror] = {}
+        self.mirrors: dict[str, Mirror] = {}  # such as an EMA; averaged whenever the script gets the common model
         self._final_weights: Weights | None = None
         self._is_returning = False
         self._stepped_to: int | None = None  # the position after this worker's last dealt step of `run.steps`
@@ -198,7 +198,7 @@ class Loop:
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
             self.recovery.follow(self.pace)
         else:
-            self._equal_steps = EqualSteps(connection, self.rounds, deals, lambda: self.position.step - self._meetings.surplus)
+            self._equal_steps = EqualSteps(connection, self.rounds, deals, lambda: self.position.step - self.meetings.surplus)
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": self.pace is not None})
         request = connection.next_round()
         if request:
@@ -242,9 +242,9 @@ class Loop:
         self.rounds = rounds = Rounds(connection, exchange, events)
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
-        self._meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
+        self.meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
         self.recovery = Recovery(
-            connection, peers, rounds, self._meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
+            connection, peers, rounds, self.meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
         )
         self.resumption, self.recovery.sites = self.recovery.resumption, self.sites
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
@@ -323,13 +323,13 @@ class Loop:
         self._start.publish_update(self.exchange)
         self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
-        publish_buffers = self._buffer_rounds.collect(self._meetings.occasion, downloads)
+        publish_buffers = self._buffer_rounds.collect(self.meetings.occasion, downloads)
 
         def collected() -> tuple[Numbers, Numbers]:
             logged_and_progress = numbers(self.sharing.worker)
             publish_buffers()
             self._checks.check_buffers()
-            self._meetings.publish(self.connection.round + 1)
+            self.meetings.publish(self.connection.round + 1)
             return logged_and_progress
 
         return collected
@@ -355,7 +355,7 @@ class Loop:
 
     def _merging(self) -> AbstractContextManager[None]:
         self.step_check.reset()
-        checks = self.peers.others and self._meetings.occasion == "round" and not self._meetings.is_averaging
+        checks = self.peers.others and self.meetings.occasion == "round" and not self.meetings.is_averaging
         return self._merge_check.merging(self.rounds.steps, self.rounds.fragments) if checks else nullcontext()
 
     def _merged(self, request: Request) -> None:
@@ -383,7 +383,7 @@ class Loop:
         if self.pace:
             self.pace.lanes.leave(has_finished=False)
         rounds.merge()
-        self._meetings.depart()
+        self.meetings.depart()
         while rounds.owed and not self.ended:
             rounds.exchange_now()
         self.recovery.save_if_quick()
@@ -450,25 +450,12 @@ class Loop:
         """Gives the script the common model now, buffers included. See `Meetings.average`. Takes and returns `Meetings.mark`."""
         self._merge_check.cancel()
         self.step_check.reset()
-        self._meetings.mark = mark
+        self.meetings.mark = mark
         self.averages.complete()
         with self.pace.lanes.meeting() if self.pace else nullcontext():
-            self._meetings.average(waits, leaves)
-        highest, self._meetings.mark = self._meetings.mark, 0
+            self.meetings.average(waits, leaves)
+        highest, self.meetings.mark = self.meetings.mark, 0
         return highest
-
-    def meet(self, value: Any) -> list[Any]:
-        """As `average`. Returns each worker's value, which JSON must be able to hold; None for a worker that is not here."""
-        self.average()
-        return self.gather(value)
-
-    def gather(self, value: Any) -> list[Any]:
-        """As `meet`, for workers that have averaged since their last step. It leaves the model as it is."""
-        return self._meetings.gather(value)
-
-    def add_copies(self, name: str, mirror: Mirror) -> None:
-        """Averages a second set of weights, such as an EMA, whenever the script gets the common model."""
-        self.mirrors[name] = mirror
 
     def end_with(self, weights: Weights) -> None:
         """Gives the workers and the model file these weights in place of the common ones. The function sees the averaged mirrors."""
@@ -494,7 +481,7 @@ class Loop:
             self._tell_tally()
             if self.pace:
                 self._rates.compare(self.position.step, is_last=True)
-            self._meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
+            self.meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
         self.common.restore_final()
         self.first_steps.close()
         for hook in self._hooks:

@@ -366,7 +366,7 @@ class WorkerBlock(Block):
         numbers = group.current.all_gather(number)
         own = sum(numbers) / len(numbers), loop.sites.weight if loop.sites else 1
         self.average()
-        pairs = [each for each in loop.gather(own) if each] or [own]
+        pairs = [each for each in loop.meetings.gather(own) if each] or [own]
         return float(sum(each * weight for each, weight in pairs) / sum(weight for _, weight in pairs))
 
     def _is_due(self, interval: int, line: Hashable) -> bool:

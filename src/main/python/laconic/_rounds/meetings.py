@@ -123,6 +123,14 @@ class Meetings:
                     self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
 
+    def keeps_waiting(self, peer: int) -> bool:
+        """Whether the peer whose state this worker has just copied needs a further round for its meeting."""
+        round, step = self._connection.round, self._position.step
+        self.publish(round)
+        status = dict(enumerate(self._peers.gathered("waiting", brief=True))).get(peer) or {}
+        arrivals = [each.get("since", round + 1) for each in self._awaited(leaves=True) if not self._was_restored_beyond(each, {step})]
+        return "since" in status and status["step"] == step and status["round"] >= round and max(arrivals, default=0) > round
+
     def _are_all_here(self) -> bool:
         """Whether all workers have arrived here after their last reports. Then they need no further round."""
         if self._connection.ended or self._position.step == self.restored_step:
@@ -147,7 +155,7 @@ class Meetings:
         return restored is not None and (restored in steps and not waits_there or other.get("pass", []) > self._pass())
 
     def gather(self, value: Any) -> list[Any]:
-        """Each worker's value; None for a worker that is not at this place. Call it after `average`."""
+        """Each worker's value, which JSON must be able to hold; None for a worker that is not at this place. Call it after `average`."""
         return [each and each.get("value") for each in self._gather({"value": value})]
 
     def _gather(self, fields: dict[str, Any]) -> list[Any]:

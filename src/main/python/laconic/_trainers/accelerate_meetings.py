@@ -95,7 +95,7 @@ class AccelerateMeetings(TrainerLoop):
         # A script gives its EMA to no call of Accelerate, so only the frames show it.
         objects = {name: each for name, each in variables(sys._getframe(), {}) if not issubclass(type(each), (ModuleType, type))}
         for name, mirror in Mirrors(self._models, held).among(objects).items() if self.loop.sharing.split != "own" else ():
-            self.loop.add_copies(name, mirror)
+            self.loop.mirrors[name] = mirror
 
     def count_step(self) -> None:
         """Exchanges if that is due. In a pass this waits for the next batch, so that the script can finish its iteration."""

@@ -177,7 +177,7 @@ class HuggingFaceLoop(TrainerLoop):
         schedule = getattr(self.trainer.lr_scheduler, "scheduler", self.trainer.lr_scheduler)
         if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):  # No search finds GreedyLR.
             self.loop.objects.named["lr_scheduler"] = schedule
-        self.loop.resumption.on_trainer_ready()
+        self.on_ready()
         if getattr(self.trainer.args, "use_vllm", False) and hasattr(self.model(), "peft_config") and versions.is_older("trl", "1.21"):
             self.loop.warn('This TRL may change the frozen base for each update of vLLM, so that the base must travel: pip install "trl>=1.21"')
         if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.

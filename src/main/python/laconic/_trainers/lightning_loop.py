@@ -112,7 +112,7 @@ class LightningLoop(TrainerLoop):
         with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
             if self.restored:
                 self._restore(self.restored)
-            self.loop.resumption.on_trainer_ready()
+            self.on_ready()
             self._pass_stop_on()
             self._set_up_data()
             run()

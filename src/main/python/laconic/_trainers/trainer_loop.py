@@ -135,6 +135,12 @@ class TrainerLoop:
         self.passes.seed_common(loop.sharing.seed, "block")
         self._averaged_at, self.training = loop.position.step, True
 
+    def on_ready(self) -> None:
+        """The trainer has its optimizers, schedules and counters."""
+        self.loop.resumption.on_trainer_ready()
+        if self.place < self.loop.position.step:  # The restored step's evaluation is still to come, so the workers meet there as usual.
+            self._averaged_at, self.loop.meetings.restored_step = self.place, None
+
     @contextmanager
     def in_run(self, checkpoint: Any, objects: Mapping[str, Any]) -> Iterator[None]:
         """Takes part in the run during the `with` block. Afterwards the model is the run's final one."""
@@ -225,7 +231,7 @@ class TrainerLoop:
         own = self.within_worker(value)
         if not self.training or self.loop.ended:
             return own
-        found = self.loop.gather(base64.b64encode(transfer.encode(own)).decode())
+        found = self.loop.meetings.gather(base64.b64encode(transfer.encode(own)).decode())
         return [each for text in found for each in (transfer.decode(base64.b64decode(text)) if text else [None] * len(own))] or own
 
     def meeting_at(self, place: str, value: Any) -> list[Any]:
