@@ -415,7 +415,7 @@ class Recovery:
             # The peer has replied at the end of its round. Until that round this worker sends no change.
             while connection.round < saved["round"] <= connection.round + connection.sharing.workers and not connection.ended:
                 rounds.exchange_now()
-            while self.pace and saved.get("averaging") and self._meetings.keeps_waiting(peer):  # The script may evaluate that meeting's model.
+            while self.pace and saved.get("averaging") and self._meetings.keeps_waiting(peer, saved):  # The script may evaluate that meeting's model.
                 rounds.exchange_now()
             keeps_step = rounds.delay and not (self.pace and rounds.delay == AUTO)  # Else the peer's steps would count twice.
             rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken

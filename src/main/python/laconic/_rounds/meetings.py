@@ -123,13 +123,14 @@ class Meetings:
                     self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
 
-    def keeps_waiting(self, peer: int) -> bool:
-        """Whether the peer whose state this worker has just copied needs a further round for its meeting."""
-        round, step = self._connection.round, self._position.step
-        self.publish(round)
-        status = dict(enumerate(self._peers.gathered("waiting", brief=True))).get(peer) or {}
-        arrivals = [each.get("since", round + 1) for each in self._awaited(leaves=True) if not self._was_restored_beyond(each, {step})]
-        return "since" in status and status["step"] == step and status["round"] >= round and max(arrivals, default=0) > round
+    def keeps_waiting(self, peer: int, copied: dict[str, Any]) -> bool:
+        """Whether the meeting at which this worker has copied a peer's state needs a further round."""
+        self.publish(round := self._connection.round)
+        status, step = dict(enumerate(self._peers.gathered("waiting", brief=True))).get(peer) or {}, self._position.step
+        if "since" not in status:  # The peer may have arrived after its last report.
+            return status.get("round") == round == copied["round"] and bool(self._rounds.delay == AUTO or copied["taken"] or copied["unsent"])
+        arrivals = [each.get("since", round + 1) for each in self._awaited(leaves=True) if each.get("restored") != step]
+        return bool(status["step"] == step and status["round"] >= round and max(arrivals, default=0) > round)
 
     def _are_all_here(self) -> bool:
         """Whether all workers have arrived here after their last reports. Then they need no further round."""
@@ -145,8 +146,7 @@ class Meetings:
         if self._position.step == self.restored_step:
             return []
         steps = {self._position.step, *(each.get("step") for each in present if "since" in each)} - {None}
-        late = [each for each in present if each.get("missed") and self._rounds.delay != AUTO]
-        return [each for each in present if each not in late and not self._was_restored_beyond(each, steps)]
+        return [each for each in present if (self._rounds.delay == AUTO or not each.get("missed")) and not self._was_restored_beyond(each, steps)]
 
     def _was_restored_beyond(self, other: Status, steps: set[Any]) -> bool:
         """Whether the other worker has resumed at or after this meeting, and so will not come. steps: those at which workers wait here."""
