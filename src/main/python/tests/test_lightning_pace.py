@@ -130,7 +130,7 @@ def test_a_worker_that_returns_between_two_epochs_has_the_rate_of_each_step(new_
     assert all(rate == pytest.approx(0.1 * (1 - step / 100)) for *_, step, rate in chain(*run.values("batch")))
 
 
-@pytest.mark.parametrize(("away", "interval", "delay"), [(1, 22, 0), (2, 22, 0), slow(4, 22, 0), (1, 23, 1)])
+@pytest.mark.parametrize(("away", "interval", "delay"), [(1, 22, 0), (2, 22, 0), slow(4, 22, 0), slow(1, 23, 1)])
 def test_a_worker_that_returns_at_a_validation_validates_the_common_model(new_run, away, interval, delay):
     """The peer is just before the meeting, in its first round, in its last round, or has come to the meeting after its last report."""
     script = text(arguments=f"max_epochs=2, accumulate_grad_batches=2, val_check_interval={interval}").replace("train_steps=5", "train_steps=20")

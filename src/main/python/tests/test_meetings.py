@@ -1,6 +1,10 @@
 """Tests that workers meet by their place in the script, and that steps which Laconic cannot count are refused."""
 
+from unittest.mock import Mock
+
 import pytest
+
+from laconic._rounds.meetings import Meetings
 
 SCRIPT = """
     model = nn.Linear(4, 3)
@@ -77,3 +81,15 @@ LOGGING = """
 
 def test_a_logged_tensor_may_be_overwritten(finished):
     assert finished(LOGGING).answers[0][0]["loss"] == 1.5
+
+
+@pytest.mark.parametrize(
+    ("peer", "third", "round", "waits"),
+    [({}, {}, 5, True), ({}, {}, 6, False), ({"since": 5}, {}, 5, True), ({"since": 5}, {"since": 5}, 5, False), ({"since": 7, "step": 16}, {}, 6, False)],
+    ids=["arrived after its report", "has left", "a third is missing", "all are there", "at the next meeting"],
+)
+def test_a_returning_worker_knows_whether_the_copied_meeting_goes_on(peer, third, round, waits):
+    """The stand-in lets a peer report before anybody gathers, so no run has the first order."""
+    peers = Mock(gathered=Mock(return_value=[{"round": round, "step": 8, **each} for each in (peer, {"restored": 8}, third)]))
+    meetings = Meetings(Mock(round=round), peers, Mock(delay=-1), Mock(), Mock(step=8, epoch=None))
+    assert meetings.keeps_waiting(0, {"round": 5, "taken": 0, "unsent": 0}) == waits
