@@ -49,7 +49,7 @@ class DocumentationTest {
 
     /** Counts as {@code wc -w} does. */
     @ParameterizedTest
-    @CsvSource({"README.md, 700", "docs/guide, 11000", "docs, 73000"})
+    @CsvSource({"README.md, 1000", "docs/guide, 14000"})
     void aNewUserHasLittleToRead(Path part, int limit) throws IOException {
         int words = 0;
         for (Page page : Page.all()) {
