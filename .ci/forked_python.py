@@ -2,12 +2,12 @@
 
     LACONIC_PYTHON="python3 -S $PWD/.ci/forked_python.py" mvn -Plong test
 
-A script that mentions one of LIBRARIES runs as a fork of a server, which has imported them already. The fork gets this process's arguments,
-folder, environment and standard streams. This process passes on signals, and ends as the fork does. The fork dies with this process.
-Everything else, such as `-m pytest`, runs in a plain Python.
+A script that mentions one of LIBRARIES runs as a fork of a server, which has imported them already. The fork gets this
+process's arguments, folder, environment and standard streams. This process passes on signals, and ends as the fork
+does. The fork dies with this process. Everything else, such as `-m pytest`, runs in a plain Python.
 
-The first script starts the server, which ends after two idle minutes. Libraries read some variables when they are imported. So each set of
-libraries and of those variables has a server of its own, and so has each network namespace.
+The first script starts the server, which ends after two idle minutes. Libraries read some variables when they are
+imported. So each set of libraries and of those variables has a server of its own, and so has each network namespace.
 """
 
 from __future__ import annotations
@@ -142,7 +142,10 @@ def run_for(client: socket.socket) -> None:
     os.environ.clear()
     os.environ.update(variables)
     sys.argv = words
-    sys.path[:1] = [os.path.dirname(os.path.realpath(words[0])), *filter(None, variables.get("PYTHONPATH", "").split(os.pathsep))]
+    sys.path[:1] = [
+        os.path.dirname(os.path.realpath(words[0])),
+        *filter(None, variables.get("PYTHONPATH", "").split(os.pathsep)),
+    ]
     sys.modules["torch"].seed()  # A new process has other random numbers, unless it seeds them.
     sys.modules["numpy"].random.seed()
     runpy.run_path(words[0], run_name="__main__")

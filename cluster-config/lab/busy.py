@@ -1,12 +1,15 @@
 #!/usr/bin/env python3
-"""Trains a model of GPT-2's size at its own pace and with the automatic settings, while the links take one rate after the other.
+"""Trains a model of GPT-2's size at its own pace and with the automatic settings, while the links take one rate after
+the other.
 
-For each rate it prints the run's choice, the true turn, the share of time that a worker trains, and what its host sends. These are measured in the
-last 15 s of the first minute. The hosts are network namespaces on this machine (network.sh; root). A step takes 0.25 s and little of
-the processor, as on a GPU. It needs Linux, PyTorch, and 4 GB of memory for each host at the default size.
+For each rate it prints the run's choice, the true turn, the share of time that a worker trains, and what its host
+sends. These are measured in the last 15 s of the first minute. The hosts are network namespaces on this machine
+(network.sh; root). A step takes 0.25 s and little of the processor, as on a GPU. It needs Linux, PyTorch, and 4 GB of
+memory for each host at the default size.
 
-With --late the last host comes after 35 turns, when it needs the whole model. With --kill it is killed after a checkpoint, and gets its command
-again when that is at least ten turns old. Both print what the host receives before its first step, and the longest time for which the others stand still.
+With --late the last host comes after 35 turns, when it needs the whole model. With --kill it is killed after a
+checkpoint, and gets its command again when that is at least ten turns old. Both print what the host receives before its
+first step, and the longest time for which the others stand still.
 """
 
 from __future__ import annotations
@@ -44,10 +47,18 @@ def worker(layers: int, moments: bool, folder: Path) -> None:
     torch.manual_seed(1)
     model = torch.nn.ParameterList(torch.nn.Parameter(torch.randn(SHAPE).mul_(0.02)) for _ in range(layers))
     optimizer = torch.optim.AdamW(model.parameters(), 0)  # Without gradients its step does nothing.
-    with laconic.sync(model, optimizer, pace="own") as run, torch.no_grad(), open(folder / f"steps-{run.rank}", "a", buffering=1) as steps:
+    with (
+        laconic.sync(model, optimizer, pace="own") as run,
+        torch.no_grad(),
+        open(folder / f"steps-{run.rank}", "a", buffering=1) as steps,
+    ):
         noise = torch.randn(SHAPE[0] + 100, SHAPE[1]) * 1e-3
         for p in model if moments and not optimizer.state else ():
-            optimizer.state[p] = {"step": torch.ones(()), "exp_avg": torch.ones_like(p), "exp_avg_sq": torch.ones_like(p)}
+            optimizer.state[p] = {
+                "step": torch.ones(()),
+                "exp_avg": torch.ones_like(p),
+                "exp_avg_sq": torch.ones_like(p),
+            }
         for step, _ in enumerate(run.steps(10**6)):
             began = time.monotonic()
             for k in range(step % MOVED_EVERY, layers, MOVED_EVERY):
@@ -63,7 +74,9 @@ def output(*command: str) -> str:
 
 def jvm_peak(host: int) -> int:
     """The most bytes that the host's JVM has had in memory."""
-    statuses = [Path(f"/proc/{pid}/status").read_text() for pid in output("ip", "netns", "pids", f"laconic-{host}").split()]
+    statuses = [
+        Path(f"/proc/{pid}/status").read_text() for pid in output("ip", "netns", "pids", f"laconic-{host}").split()
+    ]
     return max(1024 * int(each.split("VmHWM:")[1].split()[0]) for each in statuses if each.split()[1] == "java")
 
 
@@ -100,7 +113,10 @@ def measure(rate: str, folder: Path) -> str:
     with (folder / "run" / "progress.csv").open() as file:
         turns = [float(row["turn_steps"]) for row in csv.DictReader(file) if row["worker"] == "1" and row["turn_steps"]]
     turn = statistics.harmonic_mean(turns[-MEASURE_SECONDS // PROGRESS_SECONDS :])
-    return f"{rate}: a turn of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
+    return (
+        f"{rate}: a turn of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, "
+        f"sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
+    )
 
 
 def await_turns(turns: int, parameters: int, before: int = 0) -> None:
@@ -131,8 +147,9 @@ def arrive(host: int, start: Callable[[int], None], parameters: int, folder: Pat
     others = [[*step_times(folder, worker), time.monotonic()] for worker in range(host)]
     pause = max(later - at - STEP_SECONDS for times in others for at, later in zip(times, times[1:]) if later > began)
     return (
-        f"host {host} steps {seconds:.0f} s after its command, and has received {own / parameters:.2f} bytes a parameter;"
-        f" host 1 has received {common / parameters:.2f} meanwhile; the others stood still for at most {pause:.1f} s"
+        f"host {host} steps {seconds:.0f} s after its command, and has received {own / parameters:.2f} bytes a "
+        f"parameter; host 1 has received {common / parameters:.2f} meanwhile; "
+        f"the others stood still for at most {pause:.1f} s"
     )
 
 
@@ -156,11 +173,27 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
     members: list[subprocess.Popen[bytes]] = []
 
     def start(host: int) -> None:
-        first = ["10.99.0.10:2551", "--members", f"{hosts - 1}..{hosts}" if args.late or args.kill else str(hosts), "--out", "run"]
-        options = ["--plaintext", "--server", *first] if args.server else ["--token", token(folder)] if host else ["--invite", *first]
+        first = [
+            "10.99.0.10:2551",
+            "--members",
+            f"{hosts - 1}..{hosts}" if args.late or args.kill else str(hosts),
+            "--out",
+            "run",
+        ]
+        options = (
+            ["--plaintext", "--server", *first]
+            if args.server
+            else ["--token", token(folder)]
+            if host
+            else ["--invite", *first]
+        )
         variables = {**environment, "LACONIC_STATE": str(folder / f"state-{host}")}
         with (folder / f"printed-{host}").open("a") as printed:
-            members.append(subprocess.Popen([*inside(host), LACONIC, "join", *options, *script], cwd=folder, env=variables, stdout=printed))
+            members.append(
+                subprocess.Popen(
+                    [*inside(host), LACONIC, "join", *options, *script], cwd=folder, env=variables, stdout=printed
+                )
+            )
 
     try:
         for host in range(hosts - args.late):
@@ -188,13 +221,21 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("rates", nargs="*", default=["100mbit"], help="of all links, one after the other (default: 100mbit)")
+    parser.add_argument(
+        "rates", nargs="*", default=["100mbit"], help="of all links, one after the other (default: 100mbit)"
+    )
     parser.add_argument("--millions", type=float, default=125, help="of parameters (default: 125)")
     parser.add_argument("--hosts", type=int, default=2, choices=range(2, 9), help="(default: 2)")
-    parser.add_argument("--server", action="store_true", help="joins the hosts by address, not by token; each then serves a slice")
+    parser.add_argument(
+        "--server", action="store_true", help="joins the hosts by address, not by token; each then serves a slice"
+    )
     parser.add_argument("--kill", action="store_true", help="kills the last host at the end, and lets it return")
-    parser.add_argument("--late", action="store_true", help="starts the last host when the others have trained for a while")
-    parser.add_argument("--moments", action="store_true", help="gives the optimizer Adam's moments, which a returning worker must copy")
+    parser.add_argument(
+        "--late", action="store_true", help="starts the last host when the others have trained for a while"
+    )
+    parser.add_argument(
+        "--moments", action="store_true", help="gives the optimizer Adam's moments, which a returning worker must copy"
+    )
     args = parser.parse_args()
     if (args.late or args.kill) and args.hosts < 3:
         parser.error("--late and --kill need --hosts 3 or more")

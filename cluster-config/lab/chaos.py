@@ -1,19 +1,22 @@
 #!/usr/bin/env python3
 """A cluster of real processes under a seeded schedule of faults, in a closed network of namespaces (network.sh; root).
 
-One server and N workers, a JVM each, run one experiment while a fault strikes every few seconds: kill -9, a pause (SIGSTOP),
-a partition, a one-way block, a rate limit, a reset of all connections. Processes that end are started again. Then:
-the run must have ended by itself, without a digest that differs; its recorded participation must give the same model, bit for
-bit (simulate --replay); its loss must be within 1 % of a fault-free run with as many uplinks applied; and 95 % of the workers'
-restarts must have been followed by a counted uplink within 15 s. Fewer than five restarts give no percentile, and mostly measure
-how fast this machine starts Java. Each of them must only have been followed by a counted uplink before the run's end.
+One server and N workers, a JVM each, run one experiment while a fault strikes every few seconds: kill -9, a pause
+(SIGSTOP), a partition, a one-way block, a rate limit, a reset of all connections. Processes that end are started again.
+Then: the run must have ended by itself, without a digest that differs; its recorded participation must give the same
+model, bit for bit (simulate --replay); its loss must be within 1 % of a fault-free run with as many uplinks applied;
+and 95 % of the workers' restarts must have been followed by a counted uplink within 15 s. Fewer than five restarts give
+no percentile, and mostly measure how fast this machine starts Java. Each of them must only have been followed by a
+counted uplink before the run's end.
 
-A restart is measured from the start of the process, or from the end of the last fault that struck it before it counted. Nobody is
-killed so late that the run ends before the 15 s; who ends by himself so late is reported as censored and not judged.
+A restart is measured from the start of the process, or from the end of the last fault that struck it before it counted.
+Nobody is killed so late that the run ends before the 15 s; who ends by himself so late is reported as censored and not
+judged.
 
 usage: chaos.py [--seconds 600] [--every 10] [--workers 4] [--seed 1] [--out DIR] [--laconic COMMAND]
 Exit codes: 0 all of it held; 1 something did not; 77 it cannot run here, with the reason.
 """
+
 import argparse
 import datetime
 import json
@@ -62,10 +65,21 @@ def unable():
 
 def node(number, options):
     settings = {
-        "PLAINTEXT": "on", "HOST": f"10.99.0.{10 + number}", "PORT": 2900, "SEEDS": "10.99.0.10:2900", "METRICS_PORT": 2950,
-        "STATE": options.out / "state"}
-    return Member(f"node-{number}", "worker" if number else "server", settings, options, JAVA,
-                  prefix=["ip", "netns", "exec", f"laconic-{number}"])
+        "PLAINTEXT": "on",
+        "HOST": f"10.99.0.{10 + number}",
+        "PORT": 2900,
+        "SEEDS": "10.99.0.10:2900",
+        "METRICS_PORT": 2950,
+        "STATE": options.out / "state",
+    }
+    return Member(
+        f"node-{number}",
+        "worker" if number else "server",
+        settings,
+        options,
+        JAVA,
+        prefix=["ip", "netns", "exec", f"laconic-{number}"],
+    )
 
 
 def schedule(options):
@@ -135,8 +149,21 @@ def drive(options, members, log):
     """The run under faults: the client's exit code, when the run began, and the faults that struck."""
     for member in members:
         member.start()
-    client = ["ip", "netns", "exec", "laconic-c", *shlex.split(options.laconic), "submit", str(experiment(options)),
-              "--cluster", "10.99.0.10:2900", "--members", str(options.workers), "--out", str(options.out / "run")]
+    client = [
+        "ip",
+        "netns",
+        "exec",
+        "laconic-c",
+        *shlex.split(options.laconic),
+        "submit",
+        str(experiment(options)),
+        "--cluster",
+        "10.99.0.10:2900",
+        "--members",
+        str(options.workers),
+        "--out",
+        str(options.out / "run"),
+    ]
     with open(options.out / "client.log", "wb") as out:
         submit = subprocess.Popen(client, stdout=out, stderr=out)
     began = first_row(options, submit)
@@ -172,8 +199,14 @@ def drive(options, members, log):
 
 
 def lines(path, since):
-    """The lines of a log with a time of day, each with the second since 1970 that it was written in; since: of the first one."""
-    day = datetime.datetime.fromtimestamp(since or time.time()).astimezone().replace(hour=0, minute=0, second=0, microsecond=0).timestamp()
+    """The lines of a log with a time of day, each with the second since 1970 that it was written in; since: of the
+    first one."""
+    day = (
+        datetime.datetime.fromtimestamp(since or time.time())
+        .astimezone()
+        .replace(hour=0, minute=0, second=0, microsecond=0)
+        .timestamp()
+    )
     found = []
     for text in path.read_text(errors="replace").splitlines():
         clock = re.match(r"(\d\d):(\d\d):(\d\d\.\d+) ", text)
@@ -190,8 +223,10 @@ class Counted:
         self.began = began
         self.clock = [(float(row["time_s"]), int(row["round"])) for row in rows(run / "rounds.csv")]
         self.responders = {int(row["round"]): row["responders"].split() for row in rows(run / "participation.csv")}
-        self.joins = [(int(number), int(slot)) for number, slot in
-                      re.findall(r"round (\d+), node (\d+): joined", (run / "log.txt").read_text())]
+        self.joins = [
+            (int(number), int(slot))
+            for number, slot in re.findall(r"round (\d+), node (\d+): joined", (run / "log.txt").read_text())
+        ]
         self.end = began + self.clock[-1][0]
 
     def closed(self, number):
@@ -210,19 +245,28 @@ class Counted:
 
 
 def restarts(members, struck, counted):
-    """What became of each restart: seconds to a counted uplink, "killed again" before it, "censored" by the run's end, or "never"."""
+    """What became of each restart: seconds to a counted uplink, "killed again" before it, "censored" by the run's end,
+    or "never"."""
     found = []
     for worker, member in enumerate(members[1:], start=1):
-        hosting = [(at, [int(slot) for slot in re.findall(r"\d+", said[1])])
-                   for at, text in lines(member.output, member.lives[0]["began"]) if (said := HOSTING.search(text))]
-        ends = [counted.began + at + seconds for at, kind, target, seconds in struck
-                if target == worker and kind not in ("kill", "reset")]
+        hosting = [
+            (at, [int(slot) for slot in re.findall(r"\d+", said[1])])
+            for at, text in lines(member.output, member.lives[0]["began"])
+            if (said := HOSTING.search(text))
+        ]
+        ends = [
+            counted.began + at + seconds
+            for at, kind, target, seconds in struck
+            if target == worker and kind not in ("kill", "reset")
+        ]
         since = None
         for before, life in zip(member.lives, member.lives[1:]):
             # A process that ended by itself before it counted began no new restart.
             since = life["began"] if before["killed"] or since is None else since
-            first = min((counted.first(slots, at) for at, slots in hosting if life["began"] <= at <= life["ended"]),
-                        default=math.inf)
+            first = min(
+                (counted.first(slots, at) for at, slots in hosting if life["began"] <= at <= life["ended"]),
+                default=math.inf,
+            )
             if first <= min(life["ended"], counted.end):
                 became = round(first - max([since, *(end for end in ends if end <= first)]), 1)
             elif life["ended"] < counted.end and not life["killed"]:
@@ -245,8 +289,14 @@ def judge(options, members, code, began, struck):
     def criterion(name, found, wanted, held):
         criteria.append({"criterion": name, "found": found, "wanted": wanted, "held": held})
 
-    verdict = {"seed": options.seed, "seconds": options.seconds, "faults": len(struck), "undecodable": text.count("undecodable"),
-               "joins": text.count(": joined"), "criteria": criteria}
+    verdict = {
+        "seed": options.seed,
+        "seconds": options.seconds,
+        "faults": len(struck),
+        "undecodable": text.count("undecodable"),
+        "joins": text.count(": joined"),
+        "criteria": criteria,
+    }
     criterion("exit code of submit", code, 0, code == 0)
     criterion("digest mismatches", text.count("digest mismatch"), 0, "digest mismatch" not in text)
     if code == 0:
@@ -258,23 +308,43 @@ def judge(options, members, code, began, struck):
         missed = sum(nodes - len(row["responders"].split()) for row in rows(run / "participation.csv"))
         equal = max(1, round((summary["round"] * nodes - missed) / nodes))
         verdict.update(rounds=summary["round"], uplinks=summary["round"] * nodes, missed_uplinks=missed)
-        calm = laconic(options, "simulate", options.out / "chaos.conf", "--set", f"stop={{ rounds = {equal} }}", "--set",
-                       f"evaluate.every={equal}", "--set", "faults={}", "--json", "--out", options.out / "calm")
+        calm = laconic(
+            options,
+            "simulate",
+            options.out / "chaos.conf",
+            "--set",
+            f"stop={{ rounds = {equal} }}",
+            "--set",
+            f"evaluate.every={equal}",
+            "--set",
+            "faults={}",
+            "--json",
+            "--out",
+            options.out / "calm",
+        )
         without = json.loads(calm.stdout.strip().splitlines()[-1])["loss"]
         verdict.update(loss=summary["loss"], loss_without_faults=without)
         apart = abs(summary["loss"] / without - 1)
-        criterion(f"loss, relative to {equal} rounds without faults", apart, f"at most {LOSS_APART}", apart <= LOSS_APART)
+        criterion(
+            f"loss, relative to {equal} rounds without faults", apart, f"at most {LOSS_APART}", apart <= LOSS_APART
+        )
         verdict["restarts"] = restarts(members, struck, Counted(run, began))
         became = [each["became"] for each in verdict["restarts"]]
-        waits = sorted(math.inf if each == "never" else each for each in became if each not in ("killed again", "censored"))
+        waits = sorted(
+            math.inf if each == "never" else each for each in became if each not in ("killed again", "censored")
+        )
         verdict.update({each: became.count(each) for each in ("killed again", "censored", "never")})
         if len(waits) < RESTARTS_FOR_P95:
             criterion("s from restart to counted uplink", str(waits), "none is infinite", math.inf not in waits)
         else:
             p95 = waits[math.ceil(0.95 * len(waits)) - 1]
             median = waits[len(waits) // 2]
-            criterion(f"s from restart to counted uplink, p95 of {len(waits)} (median {median}, most {waits[-1]})", str(p95),
-                      f"at most {RESTART_P95}", p95 <= RESTART_P95)
+            criterion(
+                f"s from restart to counted uplink, p95 of {len(waits)} (median {median}, most {waits[-1]})",
+                str(p95),
+                f"at most {RESTART_P95}",
+                p95 <= RESTART_P95,
+            )
     verdict["ok"] = code == 0 and all(each["held"] for each in criteria)
     return verdict
 
@@ -310,7 +380,9 @@ def main():
     verdict = judge(options, members, code, began, struck)
     (options.out / "verdict.json").write_text(json.dumps(verdict, indent=2) + "\n")
     for each in verdict["criteria"]:
-        print(f"{'held  ' if each['held'] else 'MISSED'}  {each['criterion']}: {each['found']} (wanted: {each['wanted']})")
+        print(
+            f"{'held  ' if each['held'] else 'MISSED'}  {each['criterion']}: {each['found']} (wanted: {each['wanted']})"
+        )
     print(json.dumps(verdict))
     return 0 if verdict["ok"] else 1
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Kills machines while four machines train the race's model, by token and with the automatic settings. It needs root and PyTorch.
+"""Kills machines while four machines train the race's model, by token and with the automatic settings. It needs root
+and PyTorch.
 
 A machine that was killed gets the same command again at once.
 """
@@ -23,7 +24,13 @@ VICTIMS = {"none": [], "worker": [2], "server": [0], "all": list(range(HOSTS))}
 @contextmanager
 def race_job(text: Path, out: Path, total: int, step_seconds: float, link: str) -> Iterator[Job]:
     """A job that has started, on links of the race. Its steps are padded to the end."""
-    with Job(out, HOSTS, [LETTERS / "survivor.py", LETTERS / "model.py"], [str(text.resolve()), str(total)], padding=step_seconds) as job:
+    with Job(
+        out,
+        HOSTS,
+        [LETTERS / "survivor.py", LETTERS / "model.py"],
+        [str(text.resolve()), str(total)],
+        padding=step_seconds,
+    ) as job:
         switch.limit(HOSTS, LINKS[link])
         job.inject([again(*range(HOSTS))])
         yield job

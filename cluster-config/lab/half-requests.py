@@ -4,6 +4,7 @@
 usage: half-requests.py [--at HOST:PORT] [--count 300] [--seconds 120] [--within 0.1]
 Whom the member sends away comes again at once. Exit codes: 0 every answer came in time; 1 one did not.
 """
+
 import argparse
 import http.client
 import select
@@ -47,8 +48,10 @@ def main():
             again += 1
     for path, times in took.items():
         times.sort()
-        print(f"{path}: {len(times)} answers, half within {1000 * times[len(times) // 2]:.1f} ms,"
-              f" the slowest {1000 * times[-1]:.1f} ms")
+        print(
+            f"{path}: {len(times)} answers, half within {1000 * times[len(times) // 2]:.1f} ms,"
+            f" the slowest {1000 * times[-1]:.1f} ms"
+        )
     print(f"{options.count} half requests were held; {again} were sent away and came again")
     return int(max(times[-1] for times in took.values()) > options.within)
 

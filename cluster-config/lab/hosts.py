@@ -1,8 +1,10 @@
 #!/usr/bin/env python3
-"""How a round grows with the number of hosts: with one server, with a server in slices, and with PyTorch's ring all-reduce over gloo.
+"""How a round grows with the number of hosts: with one server, with a server in slices, and with PyTorch's ring
+all-reduce over gloo.
 
-The hosts are network namespaces (network.sh; root), on links so slow that they decide and not the processor. Nothing is compressed.
-It prints the milliseconds of a round, and fails if a run in slices has another digest than in the simulator.
+The hosts are network namespaces (network.sh; root), on links so slow that they decide and not the processor. Nothing is
+compressed. It prints the milliseconds of a round, and fails if a run in slices has another digest than in the
+simulator.
 
 usage: hosts.py [HOSTS...], by default 4 8 16. LACONIC_PYTHON is a Python with PyTorch.
 """
@@ -42,8 +44,14 @@ dist.destroy_process_group()
 def ring(hosts: int) -> float:
     python = os.environ.get("LACONIC_PYTHON", "python3")
     ranks = [
-        subprocess.Popen([*inside(rank + 1), python, "-c", GLOO], env=gloo_environment(rank, hosts), stdout=subprocess.PIPE, text=True)
-        for rank in range(hosts)]
+        subprocess.Popen(
+            [*inside(rank + 1), python, "-c", GLOO],
+            env=gloo_environment(rank, hosts),
+            stdout=subprocess.PIPE,
+            text=True,
+        )
+        for rank in range(hosts)
+    ]
     said = [rank.communicate(timeout=PATIENCE)[0] for rank in ranks]
     if any(rank.returncode for rank in ranks):
         sys.exit(f"{python} could not run gloo; LACONIC_PYTHON names a Python with PyTorch")
@@ -53,15 +61,23 @@ def ring(hosts: int) -> float:
 def digest(*words: object) -> str:
     """Of the model that a command of Laconic has trained."""
     ended = subprocess.run(
-        [*inside(0), LACONIC, *map(str, words)], env=dict(os.environ, JDK_JAVA_OPTIONS=JAVA), capture_output=True, text=True,
-        timeout=PATIENCE, check=False)
+        [*inside(0), LACONIC, *map(str, words)],
+        env=dict(os.environ, JDK_JAVA_OPTIONS=JAVA),
+        capture_output=True,
+        text=True,
+        timeout=PATIENCE,
+        check=False,
+    )
     if ended.returncode:
         sys.exit(ended.stderr)
     return re.findall(r"digest (\w{16})", ended.stdout)[-1]
 
 
 def laconic(folder: pathlib.Path, hosts: int, sliced: bool) -> float:
-    """The second half of a run is timed. It ends with an evaluation; one more round and its evaluation are subtracted."""
+    """The second half of a run is timed.
+
+    It ends with an evaluation; one more round and its evaluation are subtracted.
+    """
     half = 1 + (ROUNDS if sliced else 2)
     run = folder / f"{'slices' if sliced else 'server'}-{hosts}"
     file = run.with_suffix(".conf")
@@ -85,8 +101,14 @@ def main() -> None:
         parser.error("a number of hosts must be from 2 to 30")
     options.laconic, options.out = LACONIC, pathlib.Path(tempfile.mkdtemp(prefix="laconic-hosts-"))
     shared = {
-        "PORT": 2900, "SEEDS": SERVER, "PLAINTEXT": "on", "METRICS_ENABLED": "off", "STATE": "",
-        "JOIN_TIMEOUT": "300s", "MEMBERS_TIMEOUT": "300s"}
+        "PORT": 2900,
+        "SEEDS": SERVER,
+        "PLAINTEXT": "on",
+        "METRICS_ENABLED": "off",
+        "STATE": "",
+        "JOIN_TIMEOUT": "300s",
+        "MEMBERS_TIMEOUT": "300s",
+    }
     members: list[Member] = []
     subprocess.run([NETWORK, "up", str(max(options.hosts))], check=True)
     try:
@@ -96,7 +118,11 @@ def main() -> None:
             gloo = ring(hosts)
             for host in range(len(members), hosts + 1):
                 role = "worker" if host else "server"
-                members.append(Member(f"{role}-{host}", role, dict(shared, HOST=f"10.99.0.{10 + host}"), options, JAVA, inside(host)))
+                members.append(
+                    Member(
+                        f"{role}-{host}", role, dict(shared, HOST=f"10.99.0.{10 + host}"), options, JAVA, inside(host)
+                    )
+                )
                 members[-1].start()
             sliced = laconic(options.out, hosts, True)
             print(f"{hosts:5}{laconic(options.out, hosts, False):12.0f}{sliced:12.0f}{gloo:12.0f}", flush=True)

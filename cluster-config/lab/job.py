@@ -1,11 +1,13 @@
-"""Runs the README's job under faults: a script on machines that join by a token, with the automatic settings. It needs Linux and root.
+"""Runs the README's job under faults: a script on machines that join by a token, with the automatic settings. It needs
+Linux and root.
 
     with Job(folder, machines=3, files=[Path("train.py")]) as job:
         result = job.run([steps(50), kill(2), steps(50), again(2), steps(50), sigterm(0), again(1, 2, 0)])
     assert result.exit_codes == [0, 0, 0] and len(set(result.models)) == 1
 
-Each machine is a network namespace, with a folder and a LACONIC_STATE of its own. Machine 0 is the first machine. The script tells the job
-its steps and its final model through witness.py. LACONIC names the launcher, by default that of these sources.
+Each machine is a network namespace, with a folder and a LACONIC_STATE of its own. Machine 0 is the first machine. The
+script tells the job its steps and its final model through witness.py. LACONIC names the launcher, by default that of
+these sources.
 """
 
 from __future__ import annotations
@@ -62,12 +64,31 @@ class Machine:
         self._steps: list[Step] = []
 
     def type(self, words: Sequence[str]) -> None:
-        variables = {"LACONIC_PYTHON": sys.executable, **os.environ, "OMP_NUM_THREADS": "1", "LACONIC_STATE": str(self.folder / "state")}
+        variables = {
+            "LACONIC_PYTHON": sys.executable,
+            **os.environ,
+            "OMP_NUM_THREADS": "1",
+            "LACONIC_STATE": str(self.folder / "state"),
+        }
         # A shell's background job would ignore Ctrl-C.
-        command = ["ip", "netns", "exec", switch.namespace(self.number), "env", "--default-signal=INT", LACONIC, "join", *words]
+        command = [
+            "ip",
+            "netns",
+            "exec",
+            switch.namespace(self.number),
+            "env",
+            "--default-signal=INT",
+            LACONIC,
+            "join",
+            *words,
+        ]
         with self._log.open("ab") as log:
             self._printed_before = log.tell()
-            self.commands.append(subprocess.Popen(command, cwd=self.folder, env=variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log))
+            self.commands.append(
+                subprocess.Popen(
+                    command, cwd=self.folder, env=variables, stdin=subprocess.DEVNULL, stdout=log, stderr=log
+                )
+            )
 
     @property
     def is_running(self) -> bool:
@@ -123,9 +144,10 @@ class Result:
 
     def __str__(self) -> str:
         return (
-            f"exit codes {self.exit_codes}, {len(set(self.models))} final model(s) on {len(self.models)} machines, loss {self.loss};"
-            f" step numbers went back by {sum(self.steps_lost)}; {len(self.rows)} rows trained, {sum(n > 1 for n in self.rows.values())} more than once;"
-            f" {self.seconds:.0f} s from the first step to the last"
+            f"exit codes {self.exit_codes}, {len(set(self.models))} final model(s) on {len(self.models)} machines, "
+            f"loss {self.loss}; step numbers went back by {sum(self.steps_lost)}; {len(self.rows)} rows trained, "
+            f"{sum(n > 1 for n in self.rows.values())} more than once; {self.seconds:.0f} s from the first step to "
+            "the last"
         )
 
 
@@ -148,7 +170,8 @@ class Job:
         files: are copied to each machine. The first is the script or the experiment.
         words: follow it on each command line.
         members: the value of --members, by default the number of machines.
-        padding: the seconds of a step until the last fault is over, so that the run outlasts its faults. Later steps are not padded.
+        padding: the seconds of a step until the last fault is over, so that the run outlasts its faults. Later steps
+            are not padded.
         patience: the seconds that a wait may last while no machine takes a step.
         options: come before the script on each command line.
         """
@@ -157,7 +180,13 @@ class Job:
         self.token = ""
         self._files, self._padding, self._patience = files, padding, patience
         self.words = [*options, files[0].name, *words]
-        self.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--members", members or str(machines), *self.words]
+        self.first_words = [
+            "--invite",
+            f"{switch.address(0)}:{PORT}",
+            "--members",
+            members or str(machines),
+            *self.words,
+        ]
         self.script = next(file.name for file in files if file.suffix == ".py")
         self._stops: list[float] = []
         self._cleanup = ExitStack()
@@ -173,7 +202,9 @@ class Job:
         self._cleanup.enter_context(switch.hosts(len(self.machines)))
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None) -> None:
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, trace: TracebackType | None
+    ) -> None:
         self._cleanup.close()
         for machine in self.machines:
             for command in machine.commands:
@@ -192,7 +223,11 @@ class Job:
         for machine in self.machines:
             (machine.folder / witness.PADDING).unlink(missing_ok=True)
         self.await_end(self.machines)
-        finals = [json.loads(file.read_text()) for machine in self.machines if (file := machine.folder / witness.FINAL).exists()]
+        finals = [
+            json.loads(file.read_text())
+            for machine in self.machines
+            if (file := machine.folder / witness.FINAL).exists()
+        ]
         model_files = sorted(self.first.folder.glob("runs/*/model.safetensors"))
         taken = sorted(step for machine in self.machines for step in machine.steps())
         return Result(
@@ -222,20 +257,32 @@ class Job:
         while not has_come():
             if taken < (taken := sum(len(machine.steps()) for machine in self.machines)):
                 deadline = time.monotonic() + self._patience
-            if time.monotonic() > deadline or not any(machine.is_running for machine in self.machines) and not has_come():
-                lines = [f"machine {each.number}: {line}" for each in self.machines for line in each.printed().splitlines()[-15:]]
+            if (
+                time.monotonic() > deadline
+                or not any(machine.is_running for machine in self.machines)
+                and not has_come()
+            ):
+                lines = [
+                    f"machine {each.number}: {line}"
+                    for each in self.machines
+                    for line in each.printed().splitlines()[-15:]
+                ]
                 raise JobFailed("\n".join([f"the job has waited in vain for {what}", *lines]))
             time.sleep(POLL_SECONDS)
 
     def type(self, machine: Machine) -> None:
-        """Types a machine's command, and returns when the machine has printed the token or looks for the first machine."""
+        """Types a machine's command, and returns when the machine has printed the token or looks for the first
+        machine."""
         if machine is self.first:
             machine.type(self.first_words)
             self.wait("the token", lambda: re.search(r"--token \S+ ", machine.printed()))
             self.token = re.findall(r"--token (\S+)", machine.printed())[0]
         else:
             machine.type(["--token", self.token, *self.words])
-            self.wait(f"the start of machine {machine.number}", lambda: re.search("retrying|looks for its cluster", machine.printed()))
+            self.wait(
+                f"the start of machine {machine.number}",
+                lambda: re.search("retrying|looks for its cluster", machine.printed()),
+            )
 
 
 def steps(count: int) -> Fault:
@@ -243,7 +290,9 @@ def steps(count: int) -> Fault:
 
     def wait(job: Job) -> None:
         goals = {each: len(each.steps()) + count for each in job.machines if each.is_running and each.is_connected}
-        job.wait(f"{count} further steps", lambda: goals and all(len(each.steps()) >= goal for each, goal in goals.items()))
+        job.wait(
+            f"{count} further steps", lambda: goals and all(len(each.steps()) >= goal for each, goal in goals.items())
+        )
 
     return wait
 
@@ -262,7 +311,10 @@ def kill(*numbers: int) -> Fault:
 
 
 def sigterm(number: int) -> Fault:
-    """Sends SIGTERM to a machine's command, and waits for its end. With the first machine's command, all others end too."""
+    """Sends SIGTERM to a machine's command, and waits for its end.
+
+    With the first machine's command, all others end too.
+    """
     return lambda job: _signal(job, job.machines[number], [job.machines[number].commands[-1].pid], signal.SIGTERM)
 
 
@@ -280,7 +332,10 @@ def _signal(job: Job, machine: Machine, processes: Sequence[int], number: int) -
 
 
 def mistake() -> Fault:
-    """Makes all scripts raise an error. When all commands have ended, the script is corrected, which changes its text."""
+    """Makes all scripts raise an error.
+
+    When all commands have ended, the script is corrected, which changes its text.
+    """
 
     def inject(job: Job) -> None:
         job.note_stop()
@@ -296,7 +351,10 @@ def mistake() -> Fault:
 
 
 def take_over(number: int) -> Fault:
-    """Waits until all machines have given up on the first one. This machine then becomes the first, by the command that it has printed."""
+    """Waits until all machines have given up on the first one.
+
+    This machine then becomes the first, by the command that it has printed.
+    """
 
     def inject(job: Job) -> None:
         job.await_end(job.machines)

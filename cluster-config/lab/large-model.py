@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """Measures the pause of a training loop in each round, and Laconic's memory, with a model of GPT-2's size.
 
-Two workers on this machine train a model whose steps take almost no time. PyTorch's side averages it in place with gloo's all-reduce.
-It needs Linux and PyTorch, and 12 GB of memory at the default size.
+Two workers on this machine train a model whose steps take almost no time. PyTorch's side averages it in place with
+gloo's all-reduce. It needs Linux and PyTorch, and 12 GB of memory at the default size.
 """
 
 from __future__ import annotations
@@ -76,8 +76,9 @@ def with_gloo(layers: int, folder: Path) -> float:
 def with_laconic(program: Path, method: str, layers: int, folder: Path) -> tuple[float, int]:
     """The pause, and the most resident bytes of the JVM."""
     (folder / "e.conf").write_text(
-        f"workers = 2, local.steps = 1, evaluate.every = 1000, method {method}\n"
-        f'problem {{ type = process, script = "{Path(__file__).resolve()}", arguments = [laconic, "{layers}", "{folder}/pause"] }}'
+        f"workers = 2, local.steps = 1, evaluate.every = 1000, method {method}\nproblem "
+        f'{{ type = process, script = "{Path(__file__).resolve()}", '
+        f'arguments = [laconic, "{layers}", "{folder}/pause"] }}'
     )
     command = [str(program), "run", "--quiet", "--out", tempfile.mkdtemp(dir=folder), str(folder / "e.conf")]
     jvm = subprocess.Popen(command, stdout=subprocess.DEVNULL, env={**os.environ, "LACONIC_PYTHON": sys.executable})

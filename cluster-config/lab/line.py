@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """A line with delay and loss between two network namespaces, for kernels without netem. `network.sh router` starts it.
 
-usage: line.py NODE ROUTER DELAY_MS LOSS_PERCENT. It makes the devices `eth0` in NODE and `lan` in ROUTER, and ends with these namespaces.
+usage: line.py NODE ROUTER DELAY_MS LOSS_PERCENT. It makes the devices `eth0` in NODE and `lan` in ROUTER, and ends with
+    these namespaces.
 """
 
 from __future__ import annotations

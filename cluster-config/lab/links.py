@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
-"""How long a round takes on slow links, beside PyTorch's all-reduce over gloo: two workers and a network of 784, HIDDEN and 10 units.
+"""How long a round takes on slow links, beside PyTorch's all-reduce over gloo: two workers and a network of 784, HIDDEN
+and 10 units.
 
-The hosts are network namespaces (network.sh; root), a link's rate is limited both ways. For each link and size it prints the
-milliseconds of a step by gloo, of Laconic's dense SGD, and of DoubleSqueeze with Top-1 % and with QSGD both ways, as after the first minute of a run.
+The hosts are network namespaces (network.sh; root), a link's rate is limited both ways. For each link and size it
+prints the milliseconds of a step by gloo, of Laconic's dense SGD, and of DoubleSqueeze with Top-1 % and with QSGD both
+ways, as after the first minute of a run.
 
-usage: links.py RATE... [--hidden 256 1258], with rates such as 100mbit and 1gbit. LACONIC_PYTHON is a Python with PyTorch.
+usage: links.py RATE... [--hidden 256 1258], with rates such as 100mbit and 1gbit. LACONIC_PYTHON is a Python with
+    PyTorch.
 """
+
 import argparse
 import os
 import pathlib
@@ -54,9 +58,15 @@ dist.destroy_process_group()
 
 
 def gloo(hidden, rounds):
-    trainers = [subprocess.Popen(
-        [*inside(host), PYTHON, "-c", GLOO, str(hidden), str(rounds)], stdout=subprocess.PIPE, text=True,
-        env=gloo_environment(host - 1, 2)) for host in HOSTS[1:]]
+    trainers = [
+        subprocess.Popen(
+            [*inside(host), PYTHON, "-c", GLOO, str(hidden), str(rounds)],
+            stdout=subprocess.PIPE,
+            text=True,
+            env=gloo_environment(host - 1, 2),
+        )
+        for host in HOSTS[1:]
+    ]
     said = [trainer.communicate()[0] for trainer in trainers]
     if any(trainer.returncode for trainer in trainers):
         raise SystemExit(f"{PYTHON} could not train by gloo; LACONIC_PYTHON names a Python with PyTorch")
@@ -69,7 +79,8 @@ def seconds(options, hidden, method, rounds):
     experiment = out.with_suffix(".conf")
     experiment.write_text(f"""
         workers = 2, optimum = none, evaluate.every = 1000000, stop.rounds = {rounds}
-        problem {{ type = mlp, hidden = [{hidden}], batch = 64, data {{ type = synthetic, rows = 20000, features = 784 }} }}
+        problem {{ type = mlp, hidden = [{hidden}], batch = 64 }}
+        problem.data {{ type = synthetic, rows = 20000, features = 784 }}
         {method}""")
     ended = laconic(options, "submit", experiment, "--cluster", SERVER, "--members", 2, "--out", out, "--quiet")
     if ended.returncode:
@@ -79,7 +90,9 @@ def seconds(options, hidden, method, rounds):
 
 def measured(options, hidden, method, rounds):
     """Milliseconds of a round, without those in which a run begins."""
-    return 1000 * (seconds(options, hidden, method, 4 * rounds) - seconds(options, hidden, method, rounds)) / (3 * rounds)
+    return (
+        1000 * (seconds(options, hidden, method, 4 * rounds) - seconds(options, hidden, method, rounds)) / (3 * rounds)
+    )
 
 
 def main():
@@ -90,10 +103,24 @@ def main():
     options.laconic = " ".join([*inside(0), LACONIC])
     options.out = pathlib.Path(tempfile.mkdtemp(prefix="laconic-links-"))
     subprocess.run([HERE / "network.sh", "up", "2"], check=True)
-    members = [Member(role + str(host), role, {
-        "HOST": SERVER.replace("0.10:2900", f"0.1{host}"), "PORT": 2900, "SEEDS": SERVER, "PLAINTEXT": "on",
-        "METRICS_ENABLED": "off", "STATE": ""}, argparse.Namespace(laconic=LACONIC, out=options.out), "-Xmx1500m", inside(host))
-        for host, role in zip(HOSTS, ("server", "worker", "worker"))]
+    members = [
+        Member(
+            role + str(host),
+            role,
+            {
+                "HOST": SERVER.replace("0.10:2900", f"0.1{host}"),
+                "PORT": 2900,
+                "SEEDS": SERVER,
+                "PLAINTEXT": "on",
+                "METRICS_ENABLED": "off",
+                "STATE": "",
+            },
+            argparse.Namespace(laconic=LACONIC, out=options.out),
+            "-Xmx1500m",
+            inside(host),
+        )
+        for host, role in zip(HOSTS, ("server", "worker", "worker"))
+    ]
     try:
         for member in members:
             member.start()

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
-"""Compares Laconic's messages with one plain TCP stream, between two routers: 50 Mbit/s, a round trip of 100 ms, 0.3 % loss, CUBIC.
+"""Compares Laconic's messages with one plain TCP stream, between two routers: 50 Mbit/s, a round trip of 100 ms, 0.3 %
+loss, CUBIC.
 
 Needs root, and takes two minutes. A worker and the server exchange dense vectors, one direction at a time.
 """
@@ -52,7 +53,19 @@ def laconic_rate(folder: Path) -> float:
     """The rounds' time includes their computing, so this is a lower bound."""
     (folder / "dense.conf").write_text(EXPERIMENT)
     where = {"cwd": folder, "env": dict(os.environ, LACONIC_STATE=""), "stderr": subprocess.DEVNULL}
-    invite = [LACONIC, "join", "--invite", "10.99.0.10:40001", "--listen", "2551", "--members", "2", "--out", "run", "dense.conf"]
+    invite = [
+        LACONIC,
+        "join",
+        "--invite",
+        "10.99.0.10:40001",
+        "--listen",
+        "2551",
+        "--members",
+        "2",
+        "--out",
+        "run",
+        "dense.conf",
+    ]
     with subprocess.Popen([*inside(0), *invite], stdout=subprocess.PIPE, text=True, **where) as first:
         token = next(filter(None, (re.search(r"--token (\S+)", line) for line in first.stdout)))[1]
         subprocess.run([*inside(1), LACONIC, "join", "--token", token, "dense.conf"], check=True, **where)

@@ -1,4 +1,6 @@
-"""A cluster's processes, for the scripts of this directory: members that are started, killed and started again; and what runs left."""
+"""A cluster's processes, for the scripts of this directory: members that are started, killed and started again; and
+what runs left."""
+
 import csv
 import math
 import os
@@ -16,8 +18,10 @@ NETWORK = str(ROOT / "cluster-config" / "lab" / "network.sh")
 class Member:
     """A member of the cluster, the server or a worker, and the processes that it has been, one after the other.
 
-    settings: the environment's names without LACONIC_, such as PORT, and their values. prefix: words before the command.
-    lives: of each process when it began, when it was found to have ended, and whether kill() ended it; in seconds since 1970.
+    settings: the environment's names without LACONIC_, such as PORT, and their values. prefix: words before the
+        command.
+    lives: of each process when it began, when it was found to have ended, and whether kill() ended it; in seconds since
+        1970.
     """
 
     def __init__(self, name, role, settings, options, java, prefix=()):
@@ -66,12 +70,21 @@ def limit(rate: str, queue: str = "50ms") -> None:
 def gloo_environment(rank: int, ranks: int) -> dict[str, str]:
     """For a process of PyTorch on host rank + 1, as torchrun would set it."""
     return dict(
-        os.environ, RANK=str(rank), WORLD_SIZE=str(ranks), MASTER_ADDR="10.99.0.11", MASTER_PORT="2950",
-        GLOO_SOCKET_IFNAME="eth0", OMP_WAIT_POLICY="passive", TORCH_CPP_LOG_LEVEL="ERROR")
+        os.environ,
+        RANK=str(rank),
+        WORLD_SIZE=str(ranks),
+        MASTER_ADDR="10.99.0.11",
+        MASTER_PORT="2950",
+        GLOO_SOCKET_IFNAME="eth0",
+        OMP_WAIT_POLICY="passive",
+        TORCH_CPP_LOG_LEVEL="ERROR",
+    )
 
 
 def laconic(options, *words):
-    return subprocess.run([*shlex.split(options.laconic), *map(str, words)], capture_output=True, text=True, check=False)
+    return subprocess.run(
+        [*shlex.split(options.laconic), *map(str, words)], capture_output=True, text=True, check=False
+    )
 
 
 def rows(path):

@@ -1,11 +1,13 @@
 #!/usr/bin/env python3
-"""Trains the race's model on four machines for an hour, by token, with a failure every three minutes. It needs root and PyTorch.
+"""Trains the race's model on four machines for an hour, by token, with a failure every three minutes. It needs root and
+PyTorch.
 
-The failures are drawn from kill, SIGTERM, a cut of 30 s, and a reset of all connections. Each kind hits the server's host and another one.
-A host whose command has ended gets it again. With --calm nothing fails, which gives the loss to compare with.
+The failures are drawn from kill, SIGTERM, a cut of 30 s, and a reset of all connections. Each kind hits the server's
+host and another one. A host whose command has ended gets it again. With --calm nothing fails, which gives the loss to
+compare with.
 
-Host 1 is never killed, and the server gets SIGTERM only in the first half. So host 1 lives through the second half, and a leak shows in its
-memory, files or disk. They are printed before each failure.
+Host 1 is never killed, and the server gets SIGTERM only in the first half. So host 1 lives through the second half, and
+a leak shows in its memory, files or disk. They are printed before each failure.
 """
 
 from __future__ import annotations
@@ -54,9 +56,13 @@ def main() -> None:
     parser.add_argument("text", type=Path, help="as for letters.sh")
     parser.add_argument("out", type=Path, help="a new folder for the logs and the hosts' disks")
     parser.add_argument("--calm", action="store_true", help="nothing fails")
-    parser.add_argument("--failures", type=int, default=20, choices=range(8, 1000), metavar="N", help="at least 8 (default: 20)")
+    parser.add_argument(
+        "--failures", type=int, default=20, choices=range(8, 1000), metavar="N", help="at least 8 (default: 20)"
+    )
     parser.add_argument("--every", type=float, default=180, help="seconds between two failures (default: 180)")
-    parser.add_argument("--steps", type=int, default=14000, help="of all hosts together, of a second each (default: 14000)")
+    parser.add_argument(
+        "--steps", type=int, default=14000, help="of all hosts together, of a second each (default: 14000)"
+    )
     parser.add_argument("--seed", type=int, default=1, help="of the failures (default: 1)")
     args = parser.parse_args()
     with race_job(args.text, args.out, args.steps, STEP_SECONDS, "2") as job:
@@ -67,7 +73,11 @@ def main() -> None:
             if not all(machine.is_running for machine in job.machines):
                 break
             usage = " | ".join(machine.usage() for machine in job.machines)
-            print(f"{time.monotonic() - began:4.0f} s, step {job.first.steps()[-1].number:4}: {usage} | {kind} of host {host}", flush=True)
+            print(
+                f"{time.monotonic() - began:4.0f} s, step {job.first.steps()[-1].number:4}: "
+                f"{usage} | {kind} of host {host}",
+                flush=True,
+            )
             job.inject(faults(kind, host))
         result = finish(job, args.steps)
     print(result)

@@ -1,4 +1,5 @@
-"""Measures what machines of unequal speed add with `pace="own"`: the run's time against the work divided by the sum of the speeds.
+"""Measures what machines of unequal speed add with `pace="own"`: the run's time against the work divided by the sum of
+the speeds.
 
 It needs Linux and root. The steps are padded, so that two cores can play four machines.
 """

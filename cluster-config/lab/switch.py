@@ -84,7 +84,9 @@ def limit(count: int, bits_a_second: int) -> None:
 
 
 def limit_uplink(rank: int, bits_a_second: int) -> None:
-    _call(f"tc -n {namespace(rank)} qdisc replace dev eth0 root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}")
+    _call(
+        f"tc -n {namespace(rank)} qdisc replace dev eth0 root tbf rate {bits_a_second}bit burst {BURST} limit {QUEUE}"
+    )
 
 
 def lift_limit(count: int) -> list[int]:

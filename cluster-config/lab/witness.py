@@ -1,4 +1,7 @@
-"""What a script of job.py calls, so that the job knows its steps, its rows and its final model. Each machine has a copy beside the script."""
+"""What a script of job.py calls, so that the job knows its steps, its rows and its final model.
+
+Each machine has a copy beside the script.
+"""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""The race's task: a network of 269 322 parameters learns Fashion-MNIST. Each of four sites has two and a half of the ten classes."""
+"""The race's task: a network of 269 322 parameters learns Fashion-MNIST.
+
+Each of four sites has two and a half of the ten classes.
+"""
 
 from __future__ import annotations
 
@@ -17,7 +20,11 @@ SITES, BATCH, RATE, MOMENTUM, STEP_SECONDS = 4, 32, 0.05, 0.9, 0.1
 
 def rows(data: Path, part: str, site: int | None = None) -> tuple[torch.Tensor, torch.Tensor]:
     def read(name: str, header: int) -> torch.Tensor:
-        return torch.from_numpy(np.frombuffer(gzip.decompress((data / f"{part}-{name}-ubyte.gz").read_bytes()), np.uint8, offset=header).copy())
+        return torch.from_numpy(
+            np.frombuffer(
+                gzip.decompress((data / f"{part}-{name}-ubyte.gz").read_bytes()), np.uint8, offset=header
+            ).copy()
+        )
 
     labels = read("labels-idx1", 8).long()
     own = slice(None) if site is None else labels.argsort(stable=True).chunk(SITES)[site]
@@ -36,7 +43,13 @@ def network(seed: int) -> tuple[nn.Module, torch.optim.Optimizer]:
     return model, torch.optim.SGD(model.parameters(), RATE, MOMENTUM)
 
 
-def step(model: nn.Module, optimizer: torch.optim.Optimizer, batch: list[torch.Tensor], progress: float, seconds: float = STEP_SECONDS) -> None:
+def step(
+    model: nn.Module,
+    optimizer: torch.optim.Optimizer,
+    batch: list[torch.Tensor],
+    progress: float,
+    seconds: float = STEP_SECONDS,
+) -> None:
     """The rate rises for the first 5 % of the run, and then falls to zero."""
     until = time.monotonic() + seconds
     optimizer.param_groups[0]["lr"] = RATE * max(0, min(progress / 0.05 + 1e-3, (1 - progress) / 0.95))
@@ -52,8 +65,13 @@ def accuracy(model: nn.Module, test: tuple[torch.Tensor, torch.Tensor]) -> float
 
 
 def meter() -> tuple[float, int]:
-    """The time, and the bytes through this host's interface in both directions. All traffic of either side passes the first host."""
-    return time.monotonic(), sum(int(Path(f"/sys/class/net/eth0/statistics/{way}_bytes").read_text()) for way in ("rx", "tx"))
+    """The time, and the bytes through this host's interface in both directions.
+
+    All traffic of either side passes the first host.
+    """
+    return time.monotonic(), sum(
+        int(Path(f"/sys/class/net/eth0/statistics/{way}_bytes").read_text()) for way in ("rx", "tx")
+    )
 
 
 def write_curve(began: float, points: list[tuple[tuple[float, int], float]]) -> None:

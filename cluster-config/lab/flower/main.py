@@ -1,4 +1,7 @@
-"""Races Laconic against Flower. A run that OUT has already is not repeated. OUT also gets the table flower.md and the figure flower.svg."""
+"""Races Laconic against Flower.
+
+A run that OUT has already is not repeated. OUT also gets the table flower.md and the figure flower.svg.
+"""
 
 from __future__ import annotations
 
@@ -61,14 +64,30 @@ class Race:
     def flower(self, steps: int, rate: float) -> Curve:
         def train(folder: Path) -> None:
             def start(host: int, *words: object) -> subprocess.Popen[bytes]:
-                command = ["ip", "netns", "exec", switch.namespace(host), sys.executable, HERE / "with_flower.py", *self._words, *words]
+                command = [
+                    "ip",
+                    "netns",
+                    "exec",
+                    switch.namespace(host),
+                    sys.executable,
+                    HERE / "with_flower.py",
+                    *self._words,
+                    *words,
+                ]
                 with (folder / f"{words[0]}-{host}.log").open("w") as log:
                     return subprocess.Popen(list(map(str, command)), cwd=folder, stdout=log, stderr=log)
 
             with switch.hosts(clothes.SITES):
                 switch.limit(clothes.SITES, round(1e6 * self._options.mbit))
-                server, deadline = start(0, "server", self._options.seconds, steps, rate), time.monotonic() + START_SECONDS
-                while "[ROUND 1]" not in (folder / "server-0.log").read_text() and server.poll() is None and time.monotonic() < deadline:
+                server, deadline = (
+                    start(0, "server", self._options.seconds, steps, rate),
+                    time.monotonic() + START_SECONDS,
+                )
+                while (
+                    "[ROUND 1]" not in (folder / "server-0.log").read_text()
+                    and server.poll() is None
+                    and time.monotonic() < deadline
+                ):
                     time.sleep(0.2)
                 for site in range(clothes.SITES):
                     start(site, "client", site)
@@ -80,12 +99,17 @@ class Race:
     def pooled(self) -> float:
         """All-reduce on the pooled rows, over a link that costs no time."""
         (model, optimizer), steps = clothes.network(self._options.seed), self.steps(1)
-        for step, batch in zip(range(steps), itertools.chain.from_iterable(itertools.repeat(clothes.loader(self._options.data, None)))):
+        for step, batch in zip(
+            range(steps), itertools.chain.from_iterable(itertools.repeat(clothes.loader(self._options.data, None)))
+        ):
             clothes.step(model, optimizer, batch, step / steps, seconds=0)
         return clothes.accuracy(model, clothes.rows(self._options.data, "t10k"))
 
     def rivals(self) -> dict[str, Curve]:
-        """Each with the settings of its best point. The server rate is tuned at the middle round length, and then gets all three."""
+        """Each with the settings of its best point.
+
+        The server rate is tuned at the middle round length, and then gets all three.
+        """
         tuned = max(SERVER_RATES, key=lambda rate: _best(self.flower(LOCAL_STEPS[1], rate))[2])
         found = {}
         for name, rate in ("FedAvg", 0), ("FedAdam", DEFAULT_RATE), (f"FedAdam with the server rate {tuned:g}", tuned):
@@ -101,9 +125,16 @@ def _best(curve: Curve) -> list[float]:
 def draw(laconic: Curve, rivals: dict[str, Curve], pooled: float, file: Path) -> None:
     pyplot.rcParams.update({"svg.fonttype": "none", "svg.hashsalt": "laconic"})
     figure, panels = pyplot.subplots(1, 2, figsize=(9, 4.2), sharey=True, layout="constrained")
-    for column, (panel, unit, label) in enumerate(zip(panels, (1, 1e6), ("seconds", "MB through the first host's interface"))):
+    for column, (panel, unit, label) in enumerate(
+        zip(panels, (1, 1e6), ("seconds", "MB through the first host's interface"))
+    ):
         for name, curve in {"Laconic, the ends of two whole runs": laconic, **rivals}.items():
-            panel.plot([each[column] / unit for each in curve], [100 * each[2] for each in curve], "o" if curve is laconic else "-", label=name)
+            panel.plot(
+                [each[column] / unit for each in curve],
+                [100 * each[2] for each in curve],
+                "o" if curve is laconic else "-",
+                label=name,
+            )
         panel.axhline(100 * pooled, color="grey", linestyle=":", label="all-reduce on the pooled rows")
         panel.set(xlabel=label, xlim=(0, None), ylabel="" if column else "test accuracy, %")
         panel.grid(color="#e4e4e4")
@@ -112,7 +143,9 @@ def draw(laconic: Curve, rivals: dict[str, Curve], pooled: float, file: Path) ->
 
 
 def main() -> None:
-    parser = argparse.ArgumentParser(prog="flower.sh", description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="flower.sh", description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter
+    )
     parser.add_argument("data", type=Path, metavar="DATA", help="the folder of Fashion-MNIST's four files")
     parser.add_argument("out", type=Path, metavar="OUT", help="a folder")
     parser.add_argument("--seed", type=int, default=1, help="of the initial model")
@@ -124,7 +157,11 @@ def main() -> None:
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the hosts are removed
     race = Race(options)
     rivals, short, full, pooled = race.rivals(), race.laconic(1 / 3), race.laconic(1), race.pooled()
-    lines = ["| side | best accuracy | after | bytes until then |", "|---|---|---|---|", f"| all-reduce on the pooled rows | {100 * pooled:.1f} % | | |"]
+    lines = [
+        "| side | best accuracy | after | bytes until then |",
+        "|---|---|---|---|",
+        f"| all-reduce on the pooled rows | {100 * pooled:.1f} % | | |",
+    ]
     for name, curve in {"Laconic": full, "Laconic, a third of the steps": short, **rivals}.items():
         seconds, size, accuracy = _best(curve)
         lines.append(f"| {name} | {100 * accuracy:.1f} % | {seconds:.0f} s | {size / 1e6:.0f} MB |")

@@ -1,6 +1,8 @@
 """Flower's server, or one of its clients. The weights travel in float16, which halves Flower's usual bytes.
 
-usage: with_flower.py DATA SEED client SITE | DATA SEED server SECONDS LOCAL_STEPS SERVER_RATE     The rate 0 means FedAvg.
+usage: with_flower.py DATA SEED client SITE | DATA SEED server SECONDS LOCAL_STEPS SERVER_RATE
+
+The rate 0 means FedAvg.
 """
 
 from __future__ import annotations
@@ -60,7 +62,11 @@ def serve(seconds: float, steps: int, rate: float) -> None:
         def configure_fit(self, server_round: int, parameters: Any, client_manager: Any) -> Any:
             client_manager.wait_for(clothes.SITES)
             is_over = time.monotonic() > config.setdefault("began", time.monotonic()) + seconds
-            return [] if is_over else super().configure_fit(server_round, converted(parameters, np.float16), client_manager)
+            return (
+                []
+                if is_over
+                else super().configure_fit(server_round, converted(parameters, np.float16), client_manager)
+            )
 
         def aggregate_fit(self, server_round: int, results: list[Any], failures: list[Any]) -> Any:
             if failures:
@@ -72,11 +78,18 @@ def serve(seconds: float, steps: int, rate: float) -> None:
             return result
 
     own = {"eta": rate} if rate else {}
-    strategy = Strategy(fraction_evaluate=0, initial_parameters=ndarrays_to_parameters(weights()), on_fit_config_fn=lambda _: config, **own)
+    strategy = Strategy(
+        fraction_evaluate=0,
+        initial_parameters=ndarrays_to_parameters(weights()),
+        on_fit_config_fn=lambda _: config,
+        **own,
+    )
     rounds = 1 + int(seconds / (steps * clothes.STEP_SECONDS))
     flwr.server.start_server(server_address=ADDRESS, config=flwr.server.ServerConfig(rounds), strategy=strategy)
     test = clothes.rows(data, "t10k")
-    clothes.write_curve(config["began"], [(at, clothes.accuracy(load(parameters_to_ndarrays(each)), test)) for at, each in models])
+    clothes.write_curve(
+        config["began"], [(at, clothes.accuracy(load(parameters_to_ndarrays(each)), test)) for at, each in models]
+    )
 
 
 if sys.argv[3] == "client":

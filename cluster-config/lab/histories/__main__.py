@@ -19,7 +19,9 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("start", type=int, help="the first seed")
     parser.add_argument("stop", type=int, help="the seed after the last one")
-    parser.add_argument("--by-token", action="store_true", help="types the real commands, which takes minutes for a seed")
+    parser.add_argument(
+        "--by-token", action="store_true", help="types the real commands, which takes minutes for a seed"
+    )
     parser.add_argument("--commands", type=int, default=COMMANDS, help="of a history")
     parser.add_argument("--first", action="store_true", help="ends at the first violation")
     parser.add_argument("--show", action="store_true", help="also prints the histories without a violation")

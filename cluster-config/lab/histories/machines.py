@@ -13,7 +13,9 @@ from typing import Literal, NamedTuple
 
 ROOT = Path(__file__).resolve().parents[3]
 
-End = Literal["finish", "stop", "stop while the rounds stand still", "kill the first", "kill all", "stop before the other comes"]
+End = Literal[
+    "finish", "stop", "stop while the rounds stand still", "kill the first", "kill all", "stop before the other comes"
+]
 
 
 @dataclass(frozen=True)
@@ -105,4 +107,8 @@ class Machines(ABC):
             (home / "over").unlink(missing_ok=True)
 
     def _steps(self, *machines: int) -> list[Step]:
-        return [Step(*json.loads(line)) for each in machines for line in (self.homes[each] / "steps").read_text().split("\n")[:-1]]
+        return [
+            Step(*json.loads(line))
+            for each in machines
+            for line in (self.homes[each] / "steps").read_text().split("\n")[:-1]
+        ]

@@ -1,4 +1,7 @@
-"""Machines without a cluster. The records in Java and the workers in Python are real. The server, its checkpoints and the dealer are stand-ins."""
+"""Machines without a cluster.
+
+The records in Java and the workers in Python are real. The server, its checkpoints and the dealer are stand-ins.
+"""
 
 from __future__ import annotations
 
@@ -30,7 +33,10 @@ def tell(channel, do, lane, plain=DealChannel.tell, **fields):
         channel.ask("ledger", lane, settled=0, ended=0)
 DealChannel.tell = tell
 """
-"""Begins each script. The script then waits for each answer of the server and of the dealer, so a seed always has the same history."""
+"""Begins each script.
+
+The script then waits for each answer of the server and of the dealer, so a seed always has the same history.
+"""
 
 
 class Training(Run):
@@ -150,7 +156,9 @@ class StandIns(Machines):
             outcome = Outcome(str(refusal), is_refused=True)
         finally:
             for each in command.machines:
-                self._ask("end", each, "FINISHED" if outcome.has_finished else "STOPPED" if "stop" in command.end else "BEGUN")
+                self._ask(
+                    "end", each, "FINISHED" if outcome.has_finished else "STOPPED" if "stop" in command.end else "BEGUN"
+                )
         return outcome
 
     def _train(self, command: Command, script: Script, folders: list[Path], outcome: Outcome) -> None:
@@ -187,6 +195,16 @@ def _interrupt(run: Training, command: Command) -> bool:
 @contextmanager
 def started() -> Iterator[Callable[[Path], StandIns]]:
     """Starts the two processes that all histories share. Gives a function that makes machines in a folder."""
-    java = ["java", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-cp", "target/test-classes:target/laconic.jar", "laconic.app.join.RecordServer"]
-    with subprocess.Popen(java, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as records, closing(Forks()) as forks:
+    java = [
+        "java",
+        "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        "-cp",
+        "target/test-classes:target/laconic.jar",
+        "laconic.app.join.RecordServer",
+    ]
+    with (
+        subprocess.Popen(java, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as records,
+        closing(Forks()) as forks,
+    ):
         yield lambda folder: StandIns(folder, records, forks)

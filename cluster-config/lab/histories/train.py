@@ -1,4 +1,7 @@
-"""The user's script. A history edits its first constants. Step k moves column k of the weights, so the model shows which steps it has."""
+"""The user's script.
+
+A history edits its first constants. Step k moves column k of the weights, so the model shows which steps it has.
+"""
 
 import json
 import time

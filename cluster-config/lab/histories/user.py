@@ -10,16 +10,30 @@ from histories.promises import Promises, Violation
 
 COMMANDS = 10
 EPOCH, STEPS_MAX = 12, 60
-EARLY_ENDS: list[End] = ["stop", "stop", "stop", "stop while the rounds stand still", "kill the first", "kill the first", "kill all"]
+EARLY_ENDS: list[End] = [
+    "stop",
+    "stop",
+    "stop",
+    "stop while the rounds stand still",
+    "kill the first",
+    "kill the first",
+    "kill all",
+]
 
 
 class User:
-    """With an even seed, scripts run in the first two to four commands, of which the last one finishes. Other commands try only the records."""
+    """With an even seed, scripts run in the first two to four commands, of which the last one finishes.
+
+    Other commands try only the records.
+    """
 
     def __init__(self, seed: int, machines: Machines) -> None:
         self._seed, self._random, self._machines, self._promises = seed, Random(seed), machines, Promises(machines.turn)
         self._members = self._random.choice(["2", "1..2", "1..2", "1..2"])
-        self._script = Script(self._random.choice([2, 2, 4]) * EPOCH * machines.scale, self._random.choice([None, None, EPOCH * machines.scale]))
+        self._script = Script(
+            self._random.choice([2, 2, 4]) * EPOCH * machines.scale,
+            self._random.choice([None, None, EPOCH * machines.scale]),
+        )
         self._sets_rate_in_block = self._chance(0.5)
         self.trainings = 0 if seed % 2 else self._random.choice([2, 2, 2, 3, 3, 4])
         self._last: Command | None = None
@@ -45,7 +59,11 @@ class User:
 
     def _edit(self) -> None:
         script, scale = self._script, self._machines.scale
-        if self._last and script.steps < STEPS_MAX * scale and self._chance(0.8 if self._last.end == "finish" else 0.15):
+        if (
+            self._last
+            and script.steps < STEPS_MAX * scale
+            and self._chance(0.8 if self._last.end == "finish" else 0.15)
+        ):
             script = replace(script, steps=script.steps + EPOCH * scale)
         if self._last and self._chance(0.4):
             rate = self._random.choice([0.003, 0.005, 0.02])
@@ -71,12 +89,20 @@ class User:
         choice, trains = self._random.choice, number < self.trainings
         end: End = "finish" if number == self.trainings - 1 or self._chance(0.25) else choice(EARLY_ENDS)
         command = Command(0, self._members, "", None, "comes", end, self._random.randint(2, 13), trains)
-        if (last := self._last) and self._chance(0.7 if last.end in ("finish", "kill the first") or trains and last.option == "--continue" else 0.25):
+        if (last := self._last) and self._chance(
+            0.7 if last.end in ("finish", "kill the first") or trains and last.option == "--continue" else 0.25
+        ):
             first = last.machines[-1] if last.end == "kill the first" else choice(last.machines if trains else [0, 1])
             name = choice([None, *self._promises.kept(first)])
-            command = replace(command, first=first, members=choice(["2", "1..2", "1..2"]), option="--continue", name=name)
+            command = replace(
+                command, first=first, members=choice(["2", "1..2", "1..2"]), option="--continue", name=name
+            )
             if not trains and self._chance(0.15):
                 return replace(command, members="2", other="stays away", end="stop before the other comes")
         elif last and self._chance(0.05 if trains else 0.3):
             command = replace(command, first=choice([0, 0, 1]), option=choice(["", "--new", "--new"]))
-        return command if command.members == "2" else replace(command, other=choice(["comes", "comes late", "stays away", "stays away"]))
+        return (
+            command
+            if command.members == "2"
+            else replace(command, other=choice(["comes", "comes late", "stays away", "stays away"]))
+        )

@@ -111,7 +111,9 @@ def main() -> None:
     elif arguments.command == "race":
         race(arguments)
     else:
-        order = Order(arguments.side, arguments.link, arguments.seed, arguments.steps, dict(arguments.set), arguments.name)
+        order = Order(
+            arguments.side, arguments.link, arguments.seed, arguments.steps, dict(arguments.set), arguments.name
+        )
         (reach if arguments.command == "reach" else run_once)(order, arguments)
 
 

@@ -37,7 +37,9 @@ class Gpt(nn.Module):
 class Trainer:
     """AdamW on nine tenths of the text, with a warm-up and a cosine that ends with the budget of steps."""
 
-    def __init__(self, text: Path, seed: int, budget: int, rank: int, batch: int = BATCH, rate_factor: float = 1) -> None:
+    def __init__(
+        self, text: Path, seed: int, budget: int, rank: int, batch: int = BATCH, rate_factor: float = 1
+    ) -> None:
         torch.set_num_threads(1)
         letters = torch.frombuffer(bytearray(text.read_bytes()), dtype=torch.uint8)
         alphabet, tokens = torch.unique(letters, return_inverse=True)
@@ -48,7 +50,9 @@ class Trainer:
         self.budget, self._batch = budget, batch
         self.model = Gpt(len(alphabet))
         self.forward: nn.Module = self.model  # DistributedDataParallel puts its wrapper here
-        self.optimizer = torch.optim.AdamW(self.model.parameters(), 3e-3 * rate_factor, (0.9, 0.95), weight_decay=0.1, fused=True)
+        self.optimizer = torch.optim.AdamW(
+            self.model.parameters(), 3e-3 * rate_factor, (0.9, 0.95), weight_decay=0.1, fused=True
+        )
         self._schedule = torch.optim.lr_scheduler.LambdaLR(self.optimizer, self._rate)
 
     def _rate(self, step: int) -> float:

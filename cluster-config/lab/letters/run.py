@@ -54,7 +54,12 @@ def _command(order: Order, folder: Path, rank: int) -> list[str]:
 
 
 def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
-    environment = {**os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable, "LACONIC_STATE": str(folder / f"state-{rank}")}
+    environment = {
+        **os.environ,
+        "OMP_NUM_THREADS": "1",
+        "LACONIC_PYTHON": sys.executable,
+        "LACONIC_STATE": str(folder / f"state-{rank}"),
+    }
     if order.side != "laconic":
         environment.update(
             RANK=str(rank),
@@ -94,7 +99,8 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     if order.side == "laconic":  # compiles if needed, which the hosts cannot: they reach no repository
         subprocess.run([_launcher(), "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
     with switch.hosts(HOSTS):
-        if order.link != FREE and order.side == "laconic":  # It measures the links as it starts. The rivals start without a limit.
+        # It measures the links as it starts. The rivals start without a limit.
+        if order.link != FREE and order.side == "laconic":
             switch.limit(HOSTS, LINKS[order.link])
         processes = [_start(order, folder, rank) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)

@@ -1,4 +1,7 @@
-"""The race's model as a script of ../job.py, for ../failures.py and ../soak.py. Its arguments: the text, and the steps."""
+"""The race's model as a script of ../job.py, for ../failures.py and ../soak.py.
+
+Its arguments: the text, and the steps.
+"""
 
 import os
 import sys

@@ -48,7 +48,9 @@ def laconic(options: Namespace) -> None:
             client = cluster.start(SETTING, PATIENT)
             if name == "disturbed":
                 end = time.monotonic() + PATIENCE
-                while client.poll() is None and not any(int(row["round"]) >= ROUNDS / 4 for row in rows(cluster.rounds)):
+                while client.poll() is None and not any(
+                    int(row["round"]) >= ROUNDS / 4 for row in rows(cluster.rounds)
+                ):
                     if time.monotonic() > end:
                         client.kill()
                         raise SystemExit(f"the run has not done a quarter of its rounds within {PATIENCE} s")
@@ -56,5 +58,8 @@ def laconic(options: Namespace) -> None:
                 kill_host()
                 cluster.members[VICTIM].start()
             done = cluster.rows(client)
-            print(f"{name}: {ROUNDS} rounds, {float(done[-1]['time_s']):.1f} s, {float(done[-1]['accuracy']):.2%};"
-                  f" workers that counted: {' '.join(row['responders'] for row in done)}", flush=True)
+            print(
+                f"{name}: {ROUNDS} rounds, {float(done[-1]['time_s']):.1f} s, {float(done[-1]['accuracy']):.2%};"
+                f" workers that counted: {' '.join(row['responders'] for row in done)}",
+                flush=True,
+            )

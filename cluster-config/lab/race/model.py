@@ -46,7 +46,8 @@ def optimiser(model, rate, momentum):
 def network():
     """669 706 parameters, the same start everywhere."""
     torch.set_num_threads(1)
-    torch.set_flush_denormal(True)  # The momentum of units that are off decays to numbers that would double the time of a step.
+    # The momentum of units that are off decays to numbers that would double the time of a step.
+    torch.set_flush_denormal(True)
     torch.manual_seed(1)
     return nn.Sequential(
         nn.Flatten(), nn.Linear(28 * 28, 512), nn.ReLU(), nn.Linear(512, 512), nn.ReLU(), nn.Linear(512, 10)
@@ -65,7 +66,10 @@ def accuracy(net: nn.Module, test: Images) -> float:
 
 
 class Trainer:
-    """A host in plain PyTorch. It takes the batches that Laconic's worker takes, so neither side has better luck with them."""
+    """A host in plain PyTorch.
+
+    It takes the batches that Laconic's worker takes, so neither side has better luck with them.
+    """
 
     def __init__(self, train: Images, setting: Setting, seed: int, host: int) -> None:
         self.net = network()

@@ -1,7 +1,8 @@
 """Trains the same network by PyTorch's answers to slow links and by Laconic, on the hosts that race.sh made.
 
-Each row of the race leaves a file in OUT/RATE, NAME.json. Its "looks" are [steps, seconds, megabytes that the hosts have sent, test
-accuracy], of the run with the median time. Local SGD is timed before and after Laconic, in case the machine's speed changes.
+Each row of the race leaves a file in OUT/RATE, NAME.json. Its "looks" are [steps, seconds, megabytes that the hosts
+have sent, test accuracy], of the run with the median time. Local SGD is timed before and after Laconic, in case the
+machine's speed changes.
 """
 
 from __future__ import annotations
@@ -59,7 +60,9 @@ class Race:
         readings = side.timed(name, setting, until)
         curve = [
             [step, *(round(part * max(1, step / until), 3) for part in elapsed(readings, min(step, until))), accuracy]
-            for step, accuracy in course.items() if 0 < step <= last]
+            for step, accuracy in course.items()
+            if 0 < step <= last
+        ]
         print(f"{rate} {name}, {setting.local} local steps: {curve[-1]}", flush=True)
         return curve
 
@@ -67,9 +70,18 @@ class Race:
         runs = self._runs.setdefault((rate, name), [])
         runs.append(curve)
         (self._out / rate).mkdir(exist_ok=True)
-        (self._out / rate / f"{name}.json").write_text(json.dumps({
-            "name": name, "setting": setting._asdict(), "looks": sorted(runs, key=cost)[len(runs) // 2],
-            "seconds": [run[-1][1] for run in runs], "estimated": estimated(rate, name)}) + "\n")
+        (self._out / rate / f"{name}.json").write_text(
+            json.dumps(
+                {
+                    "name": name,
+                    "setting": setting._asdict(),
+                    "looks": sorted(runs, key=cost)[len(runs) // 2],
+                    "seconds": [run[-1][1] for run in runs],
+                    "estimated": estimated(rate, name),
+                }
+            )
+            + "\n"
+        )
 
     def best(self, side: Torch | Laconic, rate: str, name: str, *settings: Setting) -> Setting:
         """Times each setting, and records the fastest."""

@@ -1,6 +1,7 @@
 """PyTorch's side: its answers to slow links, one process a host; the environment says which, as torchrun does.
 
-Arguments: the folder of the data, and the seed. Each line of the input is JSON with the arguments of a run; a line of JSON answers it.
+Arguments: the folder of the data, and the seed. Each line of the input is JSON with the arguments of a run; a line of
+JSON answers it.
 """
 
 from __future__ import annotations

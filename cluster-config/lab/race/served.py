@@ -1,4 +1,7 @@
-"""Laconic's side: serves the model. Arguments: the folder of the data, the setting as JSON, and a file for the clock's readings."""
+"""Laconic's side: serves the model.
+
+Arguments: the folder of the data, the setting as JSON, and a file for the clock's readings.
+"""
 
 import itertools
 import json

@@ -29,7 +29,12 @@ GRADIENTS = Setting(360, rate=0.1, momentum=0.9)
 
 OFTEN, MIDDLE, RARELY = (Setting(steps, local, 1, 0.7) for steps, local in ((384, 32), (448, 64), (640, 128)))
 
-DENSE = {"20mbit": (MIDDLE, RARELY), "100mbit": (OFTEN, MIDDLE, RARELY), "1gbit": (OFTEN, MIDDLE), "10gbit": (OFTEN, MIDDLE)}
+DENSE = {
+    "20mbit": (MIDDLE, RARELY),
+    "100mbit": (OFTEN, MIDDLE, RARELY),
+    "1gbit": (OFTEN, MIDDLE),
+    "10gbit": (OFTEN, MIDDLE),
+}
 """Local SGD, by link. The fastest of these in the race itself counts."""
 
 SPARSE = OFTEN._replace(steps=416, top=0.24)

@@ -1,6 +1,7 @@
 """The processes of both sides, on the hosts laconic-1 to laconic-4.
 
-A run takes the same steps to the same bits on every link. So each side evaluates a setting once, and is timed without evaluations.
+A run takes the same steps to the same bits on every link. So each side evaluates a setting once, and is timed without
+evaluations.
 """
 
 from __future__ import annotations
@@ -22,8 +23,10 @@ from members import Member, gloo_environment, inside, rows
 
 SERVER = "10.99.0.11:2900"
 # A member computes with one thread, as each process of PyTorch does: all hosts share the machine's cores.
-JAVA = ("-Xms1500m -Xmx1500m -Xmn1g -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=0"
-        " -Djava.io.tmpdir=/dev/shm")
+JAVA = (
+    "-Xms1500m -Xmx1500m -Xmn1g -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=0"
+    " -Djava.io.tmpdir=/dev/shm"
+)
 ROUNDED = "{ type = exponential-rounding, unbiased = false }"
 PATIENCE = 900  # seconds of a run
 
@@ -40,8 +43,14 @@ class Torch:
             self.trainers = [
                 subprocess.Popen(
                     [*inside(rank + 1), sys.executable, HERE / "rivals.py", options.data, str(options.seed)],
-                    env=gloo_environment(rank, HOSTS), stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=errors, text=True)
-                for rank in range(HOSTS)]
+                    env=gloo_environment(rank, HOSTS),
+                    stdin=subprocess.PIPE,
+                    stdout=subprocess.PIPE,
+                    stderr=errors,
+                    text=True,
+                )
+                for rank in range(HOSTS)
+            ]
 
     def start(self, name: str, setting: Setting, until: int | None) -> None:
         for trainer in self.trainers:
@@ -55,7 +64,9 @@ class Torch:
         lines = [trainer.stdout.readline() for trainer in self.trainers]
         watchdog.cancel()
         if not all(lines):
-            sys.exit(f"a process of PyTorch has ended, or has not answered within {PATIENCE} s:\n{self.log.read_text()}")
+            sys.exit(
+                f"a process of PyTorch has ended, or has not answered within {PATIENCE} s:\n{self.log.read_text()}"
+            )
         return [json.loads(line) for line in lines]
 
     def course(self, name: str, setting: Setting) -> dict[int, float]:
@@ -80,11 +91,26 @@ class Laconic:
         self._readings = options.out / "readings"
         self._losses: dict[Setting, str] = {}
         self.rounds = options.out / "run" / "rounds.csv"
-        shared = {"SEEDS": SERVER, "PLAINTEXT": "on", "METRICS_ENABLED": "off", "STATE": "", "SCRIPTS": HERE, "PYTHON": sys.executable}
+        shared = {
+            "SEEDS": SERVER,
+            "PLAINTEXT": "on",
+            "METRICS_ENABLED": "off",
+            "STATE": "",
+            "SCRIPTS": HERE,
+            "PYTHON": sys.executable,
+        }
         places = [("server", 1, 2900), *(("worker", host, 2901) for host in range(1, HOSTS + 1))]
         self.members = [
-            Member(f"{role}-{host}", role, dict(shared, HOST=f"10.99.0.{10 + host}", PORT=port), options, JAVA, inside(host))
-            for role, host, port in places]
+            Member(
+                f"{role}-{host}",
+                role,
+                dict(shared, HOST=f"10.99.0.{10 + host}", PORT=port),
+                options,
+                JAVA,
+                inside(host),
+            )
+            for role, host, port in places
+        ]
         for member in self.members:
             member.start()
 
@@ -111,10 +137,15 @@ class Laconic:
     def train(self, setting: Setting, every: int = 1_000_000) -> list[dict[str, str]]:
         """With one more round than the setting has: its start is the end of the last one."""
         top = f"{{ type = top-k, ratio = {setting.top}, then {ROUNDED} }}" if setting.top < 1 else "{ type = identity }"
-        return self.rows(self.start(setting, f"""
+        return self.rows(
+            self.start(
+                setting,
+                f"""
             slices = {HOSTS}, stop.rounds = {setting.steps // setting.local + 1}, evaluate.every = {every}
             method {{ type = double-squeeze, up {top}, down {top}
-                      step = {setting.outer_step}, momentum = {setting.outer_momentum}, nesterov = true }}"""))
+                      step = {setting.outer_step}, momentum = {setting.outer_momentum}, nesterov = true }}""",
+            )
+        )
 
     def course(self, name: str, setting: Setting) -> dict[int, float]:
         """The accuracy by steps."""

@@ -23,7 +23,11 @@ EXCHANGES = ((32, 1), (64, 1), (128, 1), (32, 0.24), (64, 0.24), (32, 0.1))
 def sent(residual: torch.Tensor, top: float) -> torch.Tensor:
     """Takes about the largest entries of each slice out of a residual, each rounded to the nearest power of two."""
     parts = [part * (part.abs() >= part[::37].abs().quantile(1 - top)) for part in residual.chunk(HOSTS)]
-    message = residual.clone() if top == 1 else ((torch.cat(parts).view(torch.int32) + (1 << 22)) & -(1 << 23)).view(torch.float32)
+    message = (
+        residual.clone()
+        if top == 1
+        else ((torch.cat(parts).view(torch.int32) + (1 << 22)) & -(1 << 23)).view(torch.float32)
+    )
     residual -= message
     return message
 
@@ -58,7 +62,9 @@ if __name__ == "__main__":
         sys.exit(__doc__)
     grid = [
         Setting(steps, local, *outer, top)
-        for local, top in EXCHANGES for steps, outer in itertools.product(STEPS[local], OUTER)]
+        for local, top in EXCHANGES
+        for steps, outer in itertools.product(STEPS[local], OUTER)
+    ]
     with ProcessPoolExecutor() as pool:
         for tried, result in zip(grid, pool.map(needed, grid)):
             print(tried, result, flush=True)

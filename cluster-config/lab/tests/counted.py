@@ -1,4 +1,7 @@
-"""A script with a schedule of a fixed length. Its argument: the steps. Each step's epoch is the count of Adam's steps, which a restart must keep."""
+"""A script with a schedule of a fixed length.
+
+Its argument: the steps. Each step's epoch is the count of Adam's steps, which a restart must keep.
+"""
 
 import math
 import sys
@@ -15,7 +18,9 @@ schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, steps)
 with laconic.sync(model, optimizer, pace="own") as run:
     for step in run.steps(steps):
         rate = 0.005 * (1 + math.cos(math.pi * run.step / steps))
-        assert abs(optimizer.param_groups[0]["lr"] - rate) < 1e-4 or not optimizer.state, "the schedule has lost its place"
+        assert abs(optimizer.param_groups[0]["lr"] - rate) < 1e-4 or not optimizer.state, (
+            "the schedule has lost its place"
+        )
         optimizer.zero_grad()
         model(torch.randint(task.ROWS, [task.BATCH]))["loss"].backward()
         optimizer.step()

@@ -1,4 +1,7 @@
-"""Fine-tunes Pythia-14M on Python's manual with Hugging Face's Trainer. The arguments are `full` or `lora`, `sharded` or `whole`, and the steps."""
+"""Fine-tunes Pythia-14M on Python's manual with Hugging Face's Trainer.
+
+The arguments are `full` or `lora`, `sharded` or `whole`, and the steps.
+"""
 
 import json
 import os
@@ -24,7 +27,9 @@ NAME, TOKENS, TEST_ROWS, BATCH = "EleutherAI/pythia-14m", 16, 256, 6
 
 
 def all_rows():
-    tokens = torch.tensor(AutoTokenizer.from_pretrained(NAME)(" ".join("".join(topics.values()).split()), verbose=False)["input_ids"])
+    tokens = torch.tensor(
+        AutoTokenizer.from_pretrained(NAME)(" ".join("".join(topics.values()).split()), verbose=False)["input_ids"]
+    )
     rows = tokens.unfold(0, TOKENS, TOKENS)
     return rows[torch.randperm(len(rows), generator=torch.Generator().manual_seed(0))]
 
@@ -42,7 +47,9 @@ class Witness(TrainerCallback):
 def shard_on_cpu(trainer):
     """What `fsdp=True` does on GPUs. Accelerate ignores that argument on a CPU."""
     state = trainer.accelerator.state
-    state.fsdp_plugin = FullyShardedDataParallelPlugin(fsdp_version=2, auto_wrap_policy="transformer_based_wrap", state_dict_type="FULL_STATE_DICT")
+    state.fsdp_plugin = FullyShardedDataParallelPlugin(
+        fsdp_version=2, auto_wrap_policy="transformer_based_wrap", state_dict_type="FULL_STATE_DICT"
+    )
     state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
     trainer.is_fsdp_enabled = True
 

@@ -1,4 +1,7 @@
-"""Each of two sites has half of the rows, and numbers the classes in its own way. So it needs its own head. The argument is the epochs."""
+"""Each of two sites has half of the rows, and numbers the classes in its own way.
+
+So it needs its own head. The argument is the epochs.
+"""
 
 import sys
 from pathlib import Path
@@ -23,7 +26,9 @@ class Model(task.Model):
 model = Model()
 model.linear = torch.nn.Sequential(torch.nn.Linear(task.FEATURES, 8), torch.nn.Linear(8, task.CLASSES))
 first_head = model.linear[1].weight.detach().clone()
-arguments = TrainingArguments("out", num_train_epochs=int(sys.argv[1]), learning_rate=0.01, save_strategy="no", disable_tqdm=True, use_cpu=True)
+arguments = TrainingArguments(
+    "out", num_train_epochs=int(sys.argv[1]), learning_rate=0.01, save_strategy="no", disable_tqdm=True, use_cpu=True
+)
 trainer = Trainer(model, arguments, train_dataset=[{"rows": row} for row in range(site, task.ROWS, 2)])
 
 

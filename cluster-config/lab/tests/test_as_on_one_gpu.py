@@ -35,7 +35,9 @@ def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_
 
     summaries = [json.loads(each.read_text()) for each in sorted(job.first.folder.glob("runs/*/summary.json"))]
     assert result.exit_codes == [0, 0] and result.models == 2 * [result.model_file], job.first.printed()
-    assert {step.number for each, count in zip(job.machines, before) for step in each.steps()[count:]} == {*range(500, 1000)}
+    assert {step.number for each, count in zip(job.machines, before) for step in each.steps()[count:]} == {
+        *range(500, 1000)
+    }
     assert all([step.epoch - 1 for step in each.steps()] == [*range(len(each.steps()))] for each in job.machines)
     assert [(each["steps_asked"], each["steps_trained"]) for each in summaries] == [(500, 500), (1000, 1000)]
     assert "the finished run trains on" in job.first.printed()
@@ -50,7 +52,9 @@ def is_calm(seed):
 @pytest.mark.parametrize("seed", [*filter(is_calm, range(1, 200))][: int(os.environ.get("SCRIPTS", "1"))])
 def test_a_composed_script_trains_as_on_one_gpu(tmp_path, seed):
     case = Case.of(seed)
-    (tmp_path / "train.py").write_text(case.text(pause=f"time.sleep({0.2 / case.accumulation} / {case.speeds}[run.rank])"))
+    (tmp_path / "train.py").write_text(
+        case.text(pause=f"time.sleep({0.2 / case.accumulation} / {case.speeds}[run.rank])")
+    )
     with Job(tmp_path, 2, [tmp_path / "train.py"]) as job:
         result = job.run([])
 

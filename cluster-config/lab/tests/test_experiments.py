@@ -43,8 +43,29 @@ def test_after_a_short_cut_a_worker_returns_with_its_running_script(tmp_path):
 
 @pytest.mark.slow
 def test_a_ring_goes_on_while_peers_leave_and_return_and_after_a_stop_and_a_power_cut(tmp_path):
-    faults = [sigterm(1), steps(20), again(1), steps(20), cut(2), steps(200), heal(2), steps(60), kill(0), again(0), steps(40)]
-    faults += [ctrl_c(0), again(0, 3, 2, 1), steps(60), kill(0, 1, 2, 3), again(0, 1, 2, 3), steps(40), kill(3), steps(40)]
+    faults = [
+        sigterm(1),
+        steps(20),
+        again(1),
+        steps(20),
+        cut(2),
+        steps(200),
+        heal(2),
+        steps(60),
+        kill(0),
+        again(0),
+        steps(40),
+    ]
+    faults += [
+        ctrl_c(0),
+        again(0, 3, 2, 1),
+        steps(60),
+        kill(0, 1, 2, 3),
+        again(0, 1, 2, 3),
+        steps(40),
+        kill(3),
+        steps(40),
+    ]
 
     with Job(tmp_path, 4, OWN_LOOP, ["16", "own"]) as job:
         job.first_words[:0] = ["--gossip", "ring"]

@@ -36,7 +36,18 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
 
 @pytest.mark.slow
 def test_gossip_survives_a_peer_that_stays_away_one_that_returns_and_a_power_cut(tmp_path):
-    faults = [kill(2), again(2), steps(40), sigterm(1), steps(80), kill(0, 2, 3), again(0, 1, 2, 3), steps(40), kill(3), steps(40)]
+    faults = [
+        kill(2),
+        again(2),
+        steps(40),
+        sigterm(1),
+        steps(80),
+        kill(0, 2, 3),
+        again(0, 1, 2, 3),
+        steps(40),
+        kill(3),
+        steps(40),
+    ]
 
     with Job(tmp_path, 4, [HERE / "gossip.conf", *OWN_LOOP], padding=0.05) as job:
         result = job.run([steps(40), *faults])
@@ -57,5 +68,8 @@ def test_a_worker_of_accelerate_that_returns_is_refused_at_once(tmp_path):
         job.inject([steps(20)])
 
     assert job.machines[1].commands[-1].returncode == 2
-    assert re.fullmatch(r"laconic: .*worker 1 cannot continue the run in round \d+: .*laconic.sync.*", job.machines[1].printed().splitlines()[-1])
+    assert re.fullmatch(
+        r"laconic: .*worker 1 cannot continue the run in round \d+: .*laconic.sync.*",
+        job.machines[1].printed().splitlines()[-1],
+    )
     assert "It continues" not in job.first.printed()

@@ -14,13 +14,19 @@ STEPS = {"full": 100, "lora": 160}
 def fine_tune(folder, trained, layout):
     """Returns the first machine's folder."""
     words = [trained, layout, str(STEPS[trained])]
-    with Job(folder, 2, [HERE / "fine_tuning.py"], words, padding=0, patience=600, options=["--processes-per-worker", "2"]) as job:
+    with Job(
+        folder, 2, [HERE / "fine_tuning.py"], words, padding=0, patience=600, options=["--processes-per-worker", "2"]
+    ) as job:
         result = job.run([steps(10), kill(1), lambda job: job.first.pad(5), again(1), steps(2)])
     print(trained, layout, "steps:", [len(each.steps()) for each in job.machines], f"in {result.seconds:.0f} s")
     assert result.exit_codes == [0, 0]
-    first, second = ([json.loads((each.folder / f"process-{k}.json").read_text()) for k in (0, 1)] for each in job.machines)
+    first, second = (
+        [json.loads((each.folder / f"process-{k}.json").read_text()) for k in (0, 1)] for each in job.machines
+    )
     assert first == second
-    assert [each["parameters"] for each in first] == pytest.approx([7.04e6 if layout == "sharded" else 14.08e6] * 2, rel=0.01)
+    assert [each["parameters"] for each in first] == pytest.approx(
+        [7.04e6 if layout == "sharded" else 14.08e6] * 2, rel=0.01
+    )
     return job.first.folder
 
 
@@ -42,7 +48,11 @@ def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monke
     for layout in "sharded", "whole":
         folder = fine_tune(tmp_path / layout, trained, layout)
         saved = folder / "final"
-        model = AutoModelForCausalLM.from_pretrained(saved) if trained == "full" else PeftModel.from_pretrained(fine_tuning.pretrained(), saved)
+        model = (
+            AutoModelForCausalLM.from_pretrained(saved)
+            if trained == "full"
+            else PeftModel.from_pretrained(fine_tuning.pretrained(), saved)
+        )
         of_run, state = load_file(max(folder.glob("runs/*/model.safetensors"))), model.state_dict()
         assert of_run and all(torch.equal(state[name], each) for name, each in of_run.items())
         losses[layout] = loss(model)

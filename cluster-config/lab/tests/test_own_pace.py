@@ -13,7 +13,15 @@ EPOCHS = 20  # The faults must be over before the last one, also where a machine
 
 
 def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_cut(tmp_path):
-    with Job(tmp_path, 4, [HERE / "own_loop.py", HERE / "task.py"], [str(EPOCHS), "own"], members="2..4", padding=0.05, options=IN_PARTS) as job:
+    with Job(
+        tmp_path,
+        4,
+        [HERE / "own_loop.py", HERE / "task.py"],
+        [str(EPOCHS), "own"],
+        members="2..4",
+        padding=0.05,
+        options=IN_PARTS,
+    ) as job:
         job.machines[3].pad(0.2)
         job.inject([again(0, 1), steps(40), again(2, 3), steps(20), sigterm(1), steps(20), kill(2), steps(120)])
         pauses = [job.machines[number].longest_pause(time.monotonic()) for number in (0, 3)]

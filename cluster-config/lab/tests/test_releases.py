@@ -17,7 +17,9 @@ def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tm
     with Job(tmp_path, 2, [stored / "train.py"]) as job:
         shutil.copytree(stored / "runs", job.first.folder / "runs")
         for machine in job.machines:
-            shutil.copytree(stored / f"state-{1 - machine.number}", machine.folder / "state", copy_function=shutil.copyfile)
+            shutil.copytree(
+                stored / f"state-{1 - machine.number}", machine.folder / "state", copy_function=shutil.copyfile
+            )
         result = job.run([])
 
     (run,) = (job.first.folder / "runs").iterdir()

@@ -18,10 +18,15 @@ def test_groups_keep_their_heads_through_a_kill_and_with_another_first_machine(t
     def check_end():
         result = job.finish()
         assert result.exit_codes == [0, 0] and len(set(result.models)) == 1, job.first.printed()
-        assert all(json.loads((each.folder / witness.FINAL).read_text())["loss"] < 1.03 * task.GOOD_LOSS for each in job.machines)
+        assert all(
+            json.loads((each.folder / witness.FINAL).read_text())["loss"] < 1.03 * task.GOOD_LOSS
+            for each in job.machines
+        )
         assert "the head is trained" in job.machines[1].printed()
 
-    with Job(tmp_path, 2, [HERE / "site_trainer.py", HERE / "task.py"], ["4"], options=["--processes-per-worker", "2"]) as job:
+    with Job(
+        tmp_path, 2, [HERE / "site_trainer.py", HERE / "task.py"], ["4"], options=["--processes-per-worker", "2"]
+    ) as job:
         job.inject([again(0, 1), steps(160), kill(1)])
         job.first.pad(0.5)
         job.inject([again(1), steps(4)])

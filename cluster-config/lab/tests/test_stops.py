@@ -1,4 +1,7 @@
-"""Tests that no stop of the whole run loses its training. STOPS=20 makes the run with random stops longer, and adds a Trainer."""
+"""Tests that no stop of the whole run loses its training.
+
+STOPS=20 makes the run with random stops longer, and adds a Trainer.
+"""
 
 import itertools
 import json
@@ -21,11 +24,17 @@ KINDS = {"SIGTERM": sigterm(0), "kill of all": kill(0, 1, 2), "error": mistake()
 
 def checkpoint_steps(machine):
     """The steps of the states that a machine has beside its checkpoints."""
-    return [torch.load(file, weights_only=False)["position"]["step"] for file in machine.folder.glob("state/workers/*/*.state-*")]
+    return [
+        torch.load(file, weights_only=False)["position"]["step"]
+        for file in machine.folder.glob("state/workers/*/*.state-*")
+    ]
 
 
 def checkpoints(job):
-    job.wait("a checkpoint on each machine", lambda: all(list(each.folder.glob("state/workers/*/*.state-*")) for each in job.machines))
+    job.wait(
+        "a checkpoint on each machine",
+        lambda: all(list(each.folder.glob("state/workers/*/*.state-*")) for each in job.machines),
+    )
 
 
 def files(folder):
@@ -138,7 +147,9 @@ def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp
         kept, before = max(checkpoint_steps(job.machines[2])), len(job.machines[2].steps())
         for machine in job.machines[1:]:
             assert machine.commands[-1].returncode == 3
-            assert (machine.folder / re.findall(r"common model, of round \d+, is in (\S+)", machine.printed())[0]).is_file()
+            assert (
+                machine.folder / re.findall(r"common model, of round \d+, is in (\S+)", machine.printed())[0]
+            ).is_file()
 
         job.inject([take_over(2), again(1), steps(30), sigterm(2), again(1, 2), steps(1)])
         old.type(old_words)
@@ -166,7 +177,13 @@ EARLY_ENDS = {
     "a stop below the quorum": [kill(1, 2), steps(120), sigterm(0), again(0, 1, 2)],
     "the time-out below the quorum": [kill(1, 2), all_end, again(0, 1, 2)],
     "Ctrl-C on two survivors": [kill(0), says(1, "no server answers"), ctrl_c(1), ctrl_c(2), take_over(2), again(1)],
-    "a stop of a first machine that returns": [kill(0), again(0), says(0, "has joined as the first"), sigterm(0), again(0, 1, 2)],
+    "a stop of a first machine that returns": [
+        kill(0),
+        again(0),
+        says(0, "has joined as the first"),
+        sigterm(0),
+        again(0, 1, 2),
+    ],
 }
 
 

@@ -1,4 +1,7 @@
-"""Each of three workers pulls its own third of the parameters to 1, and shakes all. The final loss is that of the last third's worst piece."""
+"""Each of three workers pulls its own third of the parameters to 1, and shakes all.
+
+The final loss is that of the last third's worst piece.
+"""
 
 import laconic
 import torch

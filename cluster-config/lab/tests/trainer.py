@@ -10,7 +10,9 @@ from transformers import Trainer, TrainerCallback, TrainingArguments
 
 class Witness(TrainerCallback):
     def on_pre_optimizer_step(self, args, state, control, model, **_):
-        witness.step(state.global_step, state.global_step * int(args.num_train_epochs) // state.max_steps, model.last_rows)
+        witness.step(
+            state.global_step, state.global_step * int(args.num_train_epochs) // state.max_steps, model.last_rows
+        )
 
 
 arguments = TrainingArguments(
@@ -23,5 +25,7 @@ arguments = TrainingArguments(
     use_cpu=True,
 )
 model = task.Model()
-laconic.prepare(Trainer(model, arguments, train_dataset=[{"rows": row} for row in range(task.ROWS)], callbacks=[Witness])).train()
+laconic.prepare(
+    Trainer(model, arguments, train_dataset=[{"rows": row} for row in range(task.ROWS)], callbacks=[Witness])
+).train()
 witness.final(model, model.test_loss())

@@ -19,7 +19,10 @@ def mean(points: Iterable[Point]) -> Point:
 
 
 def worth(run: Point, alone: Sequence[Point]) -> str:
-    """How many times as long one machine needs for the run's loss. Between two of its runs, the loss is taken as linear in log time."""
+    """How many times as long one machine needs for the run's loss.
+
+    Between two of its runs, the loss is taken as linear in log time.
+    """
     if run.loss >= alone[0].loss:
         return f"under {alone[0].seconds / run.seconds:.1f}"
     for shorter, longer in zip(alone, alone[1:]):

@@ -27,10 +27,16 @@ def main() -> None:
     if not options.text.is_file():
         parser.error(f"{options.text} is not a file")
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))  # so that the hosts are removed
-    print("| side | test loss | seconds | the busiest link sends | the quietest link sends |\n|---|---|---|---|---|", flush=True)
+    print(
+        "| side | test loss | seconds | the busiest link sends | the quietest link sends |\n|---|---|---|---|---|",
+        flush=True,
+    )
     for number, (name, words) in enumerate(SIDES.items()):
         end, sent = sides.by_token(options.text, SEED, STEPS, MACHINES * [1.0], MBIT, words, options.out / str(number))
-        print(f"| {name} | {end.loss:.3f} | {end.seconds:.0f} | {max(sent) / 1e6:.0f} MB | {min(sent) / 1e6:.0f} MB |", flush=True)
+        print(
+            f"| {name} | {end.loss:.3f} | {end.seconds:.0f} | {max(sent) / 1e6:.0f} MB | {min(sent) / 1e6:.0f} MB |",
+            flush=True,
+        )
 
 
 if __name__ == "__main__":

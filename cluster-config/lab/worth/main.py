@@ -1,4 +1,7 @@
-"""Says what machines are worth. A run that OUT has already is not repeated. OUT also gets the table worth.md and the figure worth.svg."""
+"""Says what machines are worth.
+
+A run that OUT has already is not repeated. OUT also gets the table worth.md and the figure worth.svg.
+"""
 
 from __future__ import annotations
 
@@ -57,9 +60,21 @@ class Benchmark:
 
     def by_token(self) -> list[Point]:
         given = self._options
-        name = "_".join(["token" + "+".join(f"{each:g}" for each in given.speeds), f"steps{given.steps}", f"mbit{given.mbit:g}", *given.set])
+        name = "_".join(
+            [
+                "token" + "+".join(f"{each:g}" for each in given.speeds),
+                f"steps{given.steps}",
+                f"mbit{given.mbit:g}",
+                *given.set,
+            ]
+        )
         words = [word for each in given.set for word in ("--set", each)]
-        return self._seeds(name, lambda seed, folder: sides.by_token(given.text, seed, given.steps, given.speeds, given.mbit, words, folder)[0])
+        return self._seeds(
+            name,
+            lambda seed, folder: sides.by_token(given.text, seed, given.steps, given.speeds, given.mbit, words, folder)[
+                0
+            ],
+        )
 
 
 def _cell(seeds: list[Point]) -> str:
@@ -69,11 +84,17 @@ def _cell(seeds: list[Point]) -> str:
 def table(benchmark: Benchmark, speeds: list[float]) -> Iterator[str]:
     laconic = benchmark.by_token()
     yield f"Laconic ends at a test loss of {_cell(laconic)} after {mean(laconic).seconds:.0f} s.\n"
-    yield "| the others' learning rate | one machine's loss | all-reduce's loss | all-reduce is worth | Laconic is worth |\n|---|---|---|---|---|"
+    yield (
+        "| the others' learning rate | one machine's loss | all-reduce's loss | all-reduce is worth | Laconic is "
+        "worth |\n|---|---|---|---|---|"
+    )
     for label, rates in ("the script's", (1,)), ("the better of that and twice that", (1, 2)):
         alone, rival = benchmark.alone(rates), benchmark.in_one_process(speeds, 1, rates)
         curve = [mean(each) for each in alone]
-        yield f"| {label} | {_cell(alone[0])} | {_cell(rival)} | {worth(mean(rival), curve)} | {worth(mean(laconic), curve)} |"
+        yield (
+            f"| {label} | {_cell(alone[0])} | {_cell(rival)} | {worth(mean(rival), curve)} | "
+            f"{worth(mean(laconic), curve)} |"
+        )
 
 
 def figure(benchmark: Benchmark, speeds: list[float], mbit: float) -> Iterator[str]:
@@ -81,17 +102,27 @@ def figure(benchmark: Benchmark, speeds: list[float], mbit: float) -> Iterator[s
     alone, laconic, count = benchmark.alone((1, 2)), benchmark.by_token(), len(speeds)
     series = [
         plot.Series("one machine", "#777777", alone),
-        plot.Series(f"{count} machines, all-reduce on a link that costs no time", "#e69f00", [benchmark.in_one_process(speeds, 1, (1, 2))]),
+        plot.Series(
+            f"{count} machines, all-reduce on a link that costs no time",
+            "#e69f00",
+            [benchmark.in_one_process(speeds, 1, (1, 2))],
+        ),
         plot.Series(f"{count} machines, Laconic at {mbit:g} Mbit/s", "#0072b2", [laconic]),
     ]
-    return plot.svg(f"A small GPT: {count} machines are worth {worth(mean(laconic), [mean(each) for each in alone])}", series)
+    return plot.svg(
+        f"A small GPT: {count} machines are worth {worth(mean(laconic), [mean(each) for each in alone])}", series
+    )
 
 
 def parse() -> argparse.Namespace:
-    parser = argparse.ArgumentParser(prog="worth.sh", description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter)
+    parser = argparse.ArgumentParser(
+        prog="worth.sh", description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter
+    )
     parser.add_argument("text", type=Path, metavar="TEXT", help="at least 500 kB of text, such as Tiny Shakespeare")
     parser.add_argument("out", type=Path, metavar="OUT", help="a folder")
-    parser.add_argument("--speeds", type=float, nargs="+", default=[1, 1, 1, 1], help="of each machine; the fastest has 1")
+    parser.add_argument(
+        "--speeds", type=float, nargs="+", default=[1, 1, 1, 1], help="of each machine; the fastest has 1"
+    )
     parser.add_argument("--seeds", type=int, nargs="+", default=[1, 2, 3], help="each side runs once with each")
     parser.add_argument("--steps", type=int, default=700, help="of the fastest machine")
     parser.add_argument("--mbit", type=float, default=2, help="each link's Mbit/s")
@@ -100,7 +131,9 @@ def parse() -> argparse.Namespace:
     if not options.text.is_file() or options.text.stat().st_size < 500_000:
         parser.error(f"{options.text} is not a file of at least 500 kB")
     if len(options.speeds) < 2 or max(options.speeds) != 1 or min(*options.speeds, options.steps, options.mbit) <= 0:
-        parser.error("--speeds needs two or more numbers, of which the largest is 1; speeds, --steps and --mbit must be above 0")
+        parser.error(
+            "--speeds needs two or more numbers, of which the largest is 1; speeds, --steps and --mbit must be above 0"
+        )
     return options
 
 

@@ -36,12 +36,18 @@ def svg(title: str, series: Sequence[Series]) -> Iterator[str]:
     def y(loss: float) -> float:
         return round(BOTTOM - (BOTTOM - TOP) * (loss - losses[0]) / (losses[-1] - losses[0]), 1)
 
-    yield f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" font-family="sans-serif" font-size="12">'
+    yield (
+        f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {WIDTH} {HEIGHT}" font-family="sans-serif" '
+        'font-size="12">'
+    )
     yield f'<rect width="{WIDTH}" height="{HEIGHT}" fill="#fff"/>'
     yield f'<text x="10" y="24" font-size="15" font-weight="bold">{title}</text>'
     yield f'<text transform="translate(16 {(TOP + BOTTOM) / 2}) rotate(-90)" text-anchor="middle">test loss</text>'
     for loss in losses:
-        yield f'<path d="M{LEFT} {y(loss)}H{RIGHT}" stroke="#e4e4e4"/><text x="{LEFT - 6}" y="{y(loss)}" dy="4" text-anchor="end">{loss:.2f}</text>'
+        yield (
+            f'<path d="M{LEFT} {y(loss)}H{RIGHT}" stroke="#e4e4e4"/>'
+            f'<text x="{LEFT - 6}" y="{y(loss)}" dy="4" text-anchor="end">{loss:.2f}</text>'
+        )
     for seconds in times:
         yield f'<text x="{x(seconds)}" y="{BOTTOM + 18}" text-anchor="middle">{seconds:g} s</text>'
     yield f'<rect x="440" y="{TOP + 2}" width="{RIGHT - 440}" height="{20 * len(series) + 8}" fill="#fff"/>'
@@ -55,6 +61,9 @@ def svg(title: str, series: Sequence[Series]) -> Iterator[str]:
             yield f'<circle cx="{x(point.seconds)}" cy="{y(point.loss)}" r="5" fill="{each.colour}"/>'
         row = TOP + 16 + 20 * place
         yield f'<circle cx="455" cy="{row}" r="5" fill="{each.colour}"/><text x="468" y="{row + 4}">{each.label}</text>'
-    legend = f"Each point is the end of a whole run, as the mean of {len(series[0].runs[0])} seeds. Upright lines are their range."
+    legend = (
+        f"Each point is the end of a whole run, as the mean of {len(series[0].runs[0])} seeds. "
+        "Upright lines are their range."
+    )
     yield f'<text x="{LEFT}" y="{HEIGHT - 14}" font-size="11" fill="#555">{legend}</text>'
     yield "</svg>"

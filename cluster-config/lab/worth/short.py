@@ -1,4 +1,5 @@
-"""Short runs with a cautious learning rate, in which a second machine is worth the least. Run it alone, or with laconic join.
+"""Short runs with a cautious learning rate, in which a second machine is worth the least. Run it alone, or with laconic
+join.
 
 usage: short.py timm|diffusers FASHION_MNIST_FOLDER STEPS [--scale-lr]
        short.py llama TEXT STEPS [--scale-lr]
@@ -27,11 +28,16 @@ Task = tuple[torch.nn.Module, Callable[[torch.Tensor], torch.Tensor], int, float
 
 
 def fashion(folder: Path, name: str, header: int) -> torch.Tensor:
-    return torch.frombuffer(bytearray(gzip.decompress((folder / f"t10k-{name}-ubyte.gz").read_bytes())), dtype=torch.uint8, offset=header)
+    return torch.frombuffer(
+        bytearray(gzip.decompress((folder / f"t10k-{name}-ubyte.gz").read_bytes())), dtype=torch.uint8, offset=header
+    )
 
 
 def timm(folder: Path) -> Task:
-    images, labels = fashion(folder, "images-idx3", 16).view(-1, 1, 28, 28) / 255, fashion(folder, "labels-idx1", 8).long()
+    images, labels = (
+        fashion(folder, "images-idx3", 16).view(-1, 1, 28, 28) / 255,
+        fashion(folder, "labels-idx1", 8).long(),
+    )
     model = import_module("timm.models").VisionTransformer(28, 7, 1, 10, embed_dim=64, depth=2, num_heads=2)
     return model, lambda rows: functional.cross_entropy(model(images[rows]), labels[rows]), 32, 1e-3
 
@@ -41,7 +47,12 @@ def diffusers(folder: Path) -> Task:
     images = functional.adaptive_avg_pool2d(fashion(folder, "images-idx3", 16).view(-1, 1, 28, 28) / 127.5 - 1, 8)
     noise, times = torch.randn_like(images), torch.randint(1000, (len(images),))
     noisy = library.DDPMScheduler().add_noise(images, noise, times)
-    blocks = {"block_out_channels": [32], "down_block_types": ["DownBlock2D"], "up_block_types": ["UpBlock2D"], "layers_per_block": 1}
+    blocks = {
+        "block_out_channels": [32],
+        "down_block_types": ["DownBlock2D"],
+        "up_block_types": ["UpBlock2D"],
+        "layers_per_block": 1,
+    }
     model = library.UNet2DModel(8, 1, 1, norm_num_groups=8, add_attention=False, **blocks)
     return model, lambda rows: functional.mse_loss(model(noisy[rows], times[rows]).sample, noise[rows]), 8, 3e-4
 
@@ -58,7 +69,9 @@ def train(name: str, data: Path, steps: int, scale_lr: bool) -> None:
     torch.manual_seed(2)
     model, loss, batch, rate = {"timm": timm, "diffusers": diffusers, "llama": llama}[name](data)
     optimizer = torch.optim.AdamW(model.parameters(), rate, fused=True)
-    schedule = torch.optim.lr_scheduler.LambdaLR(optimizer, lambda step: min((step + 1) / steps / 0.05, (1 - step / steps) / 0.95))
+    schedule = torch.optim.lr_scheduler.LambdaLR(
+        optimizer, lambda step: min((step + 1) / steps / 0.05, (1 - step / steps) / 0.95)
+    )
     with laconic.sync(model, optimizer, pace="own", scale_lr=scale_lr) as run:
         for step in run.steps(steps):
             began = time.monotonic()
@@ -74,6 +87,11 @@ def train(name: str, data: Path, steps: int, scale_lr: bool) -> None:
 
 
 if __name__ == "__main__":
-    if len(sys.argv) < 4 or sys.argv[1] not in ("timm", "diffusers", "llama") or not sys.argv[3].isdigit() or sys.argv[4:] not in ([], ["--scale-lr"]):
+    if (
+        len(sys.argv) < 4
+        or sys.argv[1] not in ("timm", "diffusers", "llama")
+        or not sys.argv[3].isdigit()
+        or sys.argv[4:] not in ([], ["--scale-lr"])
+    ):
         sys.exit(__doc__)
     train(sys.argv[1], Path(sys.argv[2]), int(sys.argv[3]), len(sys.argv) == 5)

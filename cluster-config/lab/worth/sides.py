@@ -18,7 +18,10 @@ RATE = 0.5
 
 
 def in_one_process(text: Path, seed: int, steps: int, rate: int, speeds: Sequence[float]) -> Point:
-    """One machine, or all-reduce on a link that costs no time. Each machine adds rows to the batch in proportion to its speed."""
+    """One machine, or all-reduce on a link that costs no time.
+
+    Each machine adds rows to the batch in proportion to its speed.
+    """
     trainer = Trainer(text, seed, steps, rank=0, batch=round(BATCH * sum(speeds)), rate_factor=RATE * rate)
     for step in range(steps):
         trainer.seek(step)
@@ -27,8 +30,13 @@ def in_one_process(text: Path, seed: int, steps: int, rate: int, speeds: Sequenc
     return Point(steps * STEP_SECONDS, trainer.test_loss())
 
 
-def by_token(text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: float, options: Sequence[str], folder: Path) -> tuple[Point, list[int]]:
-    """The clock runs from the first step until all machines have the final model. Also returns the bytes that each machine has sent."""
+def by_token(
+    text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: float, options: Sequence[str], folder: Path
+) -> tuple[Point, list[int]]:
+    """The clock runs from the first step until all machines have the final model.
+
+    Also returns the bytes that each machine has sent.
+    """
     shutil.rmtree(folder, ignore_errors=True)
     words = [str(text.resolve()), str(seed), str(round(steps * sum(speeds))), str(RATE)]
     with Job(folder, len(speeds), [Path(__file__).with_name("train.py")], words, options=options) as job:
@@ -41,5 +49,10 @@ def by_token(text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: f
         sent = switch.lift_limit(len(speeds))
     if any(result.exit_codes) or len(set(result.models)) != 1 or result.loss is None:
         raise JobFailed(f"{result}; see the logs in {folder}")
-    began = min(step.time for machine in job.machines for step in machine.steps()) - STEP_SECONDS + time.time() - time.monotonic()
+    began = (
+        min(step.time for machine in job.machines for step in machine.steps())
+        - STEP_SECONDS
+        + time.time()
+        - time.monotonic()
+    )
     return Point(max((machine.folder / "ended").stat().st_mtime for machine in job.machines) - began, result.loss), sent

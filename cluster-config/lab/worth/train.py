@@ -1,4 +1,7 @@
-"""The script that each machine of worth.sh runs. Its arguments: the text, the seed, the steps of all machines, and a factor on the rate."""
+"""The script that each machine of worth.sh runs.
+
+Its arguments: the text, the seed, the steps of all machines, and a factor on the rate.
+"""
 
 import sys
 from pathlib import Path

@@ -1,4 +1,7 @@
-"""Puts laconic.jar and its launcher into the wheel. For a build that is asked for in this folder, it is also the backend."""
+"""Puts laconic.jar and its launcher into the wheel.
+
+For a build that is asked for in this folder, it is also the backend.
+"""
 
 from __future__ import annotations
 
@@ -30,4 +33,6 @@ class WithJar(BuildHookInterface):
         # The launcher builds the jar first where that is missing or older than its sources.
         subprocess.run(["bash", ROOT / "laconic", "--version"], check=True)
         if version != "editable":
-            build_data["force_include"].update({"target/laconic.jar": "laconic/laconic.jar", "laconic": "laconic/laconic"})
+            build_data["force_include"].update(
+                {"target/laconic.jar": "laconic/laconic.jar", "laconic": "laconic/laconic"}
+            )

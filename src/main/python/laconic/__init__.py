@@ -1,9 +1,9 @@
 """Trains a PyTorch model across many machines, and compresses what they send to each other.
 
 In a script that Laconic starts: `laconic.sync` goes around a training loop, and `laconic.steps` is its one-line form.
-`laconic.prepare` takes a trainer of Hugging Face or Lightning, or an Accelerator. `laconic.serve` provides a model, and Laconic
-takes the steps.
-In a notebook or any other program: `laconic.run` runs an experiment, and `laconic.read` reads the results.
+`laconic.prepare` takes a trainer of Hugging Face or Lightning, or an Accelerator. `laconic.serve` provides a model, and
+Laconic takes the steps. In a notebook or any other program: `laconic.run` runs an experiment, and `laconic.read` reads
+the results.
 """
 
 from __future__ import annotations
@@ -56,26 +56,26 @@ def sync(
                     ...
                 run.average()                       # optional: the common model, for validation
 
-    The workers exchange after every `local.steps` steps of the optimizer. After the block every worker has the run's model,
-    also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing after the block
-    runs. If Laconic has not started the script, it trains alone.
+    The workers exchange after every `local.steps` steps of the optimizer. After the block every worker has the run's
+    model, also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing
+    after the block runs. If Laconic has not started the script, it trains alone.
 
     model: a module, or a list or dict of modules.
     optimizer: whose steps count. Of a list the last one counts.
-    state: what else a restarted script needs, such as {"ema": ema, "scaler": scaler}: dicts, and objects with a state_dict.
-        Optimizers, and schedulers of torch.optim.lr_scheduler, are saved without being named.
-    evaluate: returns numbers for the model as it is at that moment, such as {"loss": …, "accuracy": …}; it is called without
-        gradients and in eval mode.
-    pace: with "own", write the script as for one GPU. Laconic deals its steps and batches to the workers, as fast as each can
-        take them. `run.steps`, `run.step` and schedules then count the steps of all workers. With "common", all workers take
-        equally many steps, so the slowest sets the pace.
-    scale_lr: multiplies the learning rate by the square root of the effective workers, and by at most 2. LoRA needs that to gain
-        from more machines. Schedules and saved states keep the script's own rate.
-    data: with "own", each worker is a site with rows of its own. An epoch has every row of every site once, and steps count as with
-        `pace="own"`. Only such a script has the further arguments.
+    state: what else a restarted script needs, such as {"ema": ema, "scaler": scaler}: dicts, and objects with a
+        state_dict. Optimizers, and schedulers of torch.optim.lr_scheduler, are saved without being named.
+    evaluate: returns numbers for the model as it is at that moment, such as {"loss": …, "accuracy": …}; it is called
+        without gradients and in eval mode.
+    pace: with "own", write the script as for one GPU. Laconic deals its steps and batches to the workers, as fast as
+        each can take them. `run.steps`, `run.step` and schedules then count the steps of all workers. With "common",
+        all workers take equally many steps, so the slowest sets the pace.
+    scale_lr: multiplies the learning rate by the square root of the effective workers, and by at most 2. LoRA needs
+        that to gain from more machines. Schedules and saved states keep the script's own rate.
+    data: with "own", each worker is a site with rows of its own. An epoch has every row of every site once, and steps
+        count as with `pace="own"`. Only such a script has the further arguments.
     site: this site's name, for messages and the table of sites.
-    weights: "sites" gives all sites equally many steps, and a number is this site's weight. By default the sites weigh by their rows.
-        Streams and `run.steps` have no known rows, and then weigh equally.
+    weights: "sites" gives all sites equally many steps, and a number is this site's weight. By default the sites weigh
+        by their rows. Streams and `run.steps` have no known rows, and then weigh equally.
     local: patterns for the parameters and buffers that never leave the site, such as ["head.*"].
     share_moments: whether the sites share the second moments of Adam, as means of rows and columns.
     all_sites: with False, a run may end while a site is absent.
@@ -88,7 +88,9 @@ def sync(
         from laconic._loop.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
-            raise UsageError("a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block")
+            raise UsageError(
+                "a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block"
+            )
         connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr, options)
         if connected:
             block = WorkerBlock(connected, optimizer, own_pace)
@@ -109,9 +111,9 @@ def steps(
 
         for inputs, targets in laconic.steps(model, train_loader):     # was: in train_loader
 
-    The workers exchange after every `local.steps` iterations, and after every pass. Inside another loop, such as one over
-    epochs, this is one pass over the worker's share. Else the batches repeat until `stop` ends the run. If Laconic has not
-    started the script, this is the loader itself.
+    The workers exchange after every `local.steps` iterations, and after every pass. Inside another loop, such as one
+    over epochs, this is one pass over the worker's share. Else the batches repeat until `stop` ends the run. If Laconic
+    has not started the script, this is the loader itself.
 
     loader: a DataLoader, a sequence such as `range(0, length, 35)`, or any other iterable.
     model, evaluate, state: as for `sync`.
@@ -163,11 +165,11 @@ def prepare(
         accelerator = laconic.prepare(accelerator)     # right after Accelerator(…)
 
     The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
-    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model. If
-    Laconic has not started the script, the trainer stays as it is.
+    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model.
+    If Laconic has not started the script, the trainer stays as it is.
 
-    pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A script with
-        an `Accelerator` needs `sync` for that.
+    pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A
+        script with an `Accelerator` needs `sync` for that.
     scale_lr: as for `sync`.
     data, and the further arguments: as for `sync`, only for a `Trainer`. An evaluation during the training gives the
         mean of all sites' figures, weighted by their rows.
@@ -178,12 +180,15 @@ def prepare(
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
     if not kinds & {"transformers.trainer", "accelerate.accelerator"} and not lightning:
         raise UsageError(
-            f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, or an Accelerator,"
-            " and laconic.sync takes a loop"
+            f"laconic.prepare got a {type(trainer).__name__}: it takes a Trainer of Hugging Face or Lightning, "
+            "or an Accelerator, and laconic.sync takes a loop"
         )
     own_pace, keyword = _is_own(pace) or options is not None, 'data="own"' if options else 'pace="own"'
     if own_pace and "accelerate.accelerator" in kinds:
-        raise UsageError(f"{keyword} cannot move the counters of a script with an Accelerator: put its loop into laconic.sync(model, optimizer, {keyword})")
+        raise UsageError(
+            f"{keyword} cannot move the counters of a script with an Accelerator: "
+            f"put its loop into laconic.sync(model, optimizer, {keyword})"
+        )
     if _is_worker():
         from laconic._trainers import versions
         from laconic._trainers.accelerate_loop import AccelerateLoop
@@ -197,7 +202,9 @@ def prepare(
         adapter: TrainerLoop
         is_dealt = own_pace and os.environ.get("LACONIC_WORKERS") != "1"
         if lightning:
-            adapter = (LightningPaceLoop if is_dealt else LightningLoop)(trainer, lightning.pop().removesuffix(".trainer.trainer"))
+            adapter = (LightningPaceLoop if is_dealt else LightningLoop)(
+                trainer, lightning.pop().removesuffix(".trainer.trainer")
+            )
         elif "transformers.trainer" in kinds:
             adapter = (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer)
         else:
@@ -212,10 +219,11 @@ def _is_worker() -> bool:
 
 
 def log(**numbers: Any) -> None:
-    """Records numbers of a training loop in the run, as in `laconic.log(loss=loss, lr=schedule.get_last_lr()[0], tokens=512)`.
+    """Records numbers of a training loop in the run, as in `laconic.log(loss=loss, lr=schedule.get_last_lr()[0],
+    tokens=512)`.
 
-    An `int` is a count: `tokens` becomes the column tokens_per_s, over the last 50 rounds. Of any other number the mean over
-    the last round is recorded. Outside a run this does nothing.
+    An `int` is a count: `tokens` becomes the column tokens_per_s, over the last 50 rounds. Of any other number the mean
+    over the last round is recorded. Outside a run this does nothing.
     """
     if "laconic._loop.loop" in sys.modules:
         from laconic._loop import loop
@@ -276,7 +284,8 @@ def serve(
 
     model: any torch.nn.Module; what requires a gradient is trained. Seed torch before making it, so that every process
         has the same initial model.
-    loss: (outputs, targets) -> the mean over the batch. Without it `outputs.loss` is taken, which Hugging Face's models have.
+    loss: (outputs, targets) -> the mean over the batch. Without it `outputs.loss` is taken, which Hugging Face's models
+        have.
     train, test: DataLoaders of (inputs, targets), or of dicts, which the model gets as keywords; their targets are
         `labels`, or the whole dict. The loaders' dataset, batch_size and collate_fn are used; Laconic shares the rows
         among the workers and chooses those of each step. Rows are read in this process, whatever num_workers says.

@@ -14,7 +14,10 @@ from typing import Any, Callable
 import torch
 
 PINNED_BYTES = 256 << 20
-"""The most pinned memory that a report or a merge holds. A larger report waits several times, and a larger tensor or merge is not pinned."""
+"""The most pinned memory that a report or a merge holds.
+
+A larger report waits several times, and a larger tensor or merge is not pinned.
+"""
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
@@ -33,7 +36,10 @@ def allow_threads(devices: Iterable[torch.device]) -> bool:
 
 @contextmanager
 def own_streams(devices: Iterable[torch.device]) -> Iterator[None]:
-    """For a second thread. Its copies wait once for the kernels that the script has queued, and not once for each tensor."""
+    """For a second thread.
+
+    Its copies wait once for the kernels that the script has queued, and not once for each tensor.
+    """
     with ExitStack() as stack:
         for device in [each for each in devices if each.type == "cuda"]:
             stream = torch.cuda.Stream(device)  # type: ignore[no-untyped-call]
@@ -74,14 +80,18 @@ def upload(values: torch.Tensor, device: torch.device, pin: bool = False) -> tor
 class Downloads:
     """Copies many tensors to the host, and waits for their devices once."""
 
-    def __init__(self, devices: Iterable[torch.device] = (), waiting: AbstractContextManager[None] | None = None) -> None:
-        """devices: those to wait for even if no tensor comes from them. waiting: a context around the first wait, such as a timer."""
+    def __init__(
+        self, devices: Iterable[torch.device] = (), waiting: AbstractContextManager[None] | None = None
+    ) -> None:
+        """devices: those to wait for even if no tensor comes from them. waiting: a context around the first wait, such
+        as a timer."""
         self._devices, self._waiting = set(devices), waiting
         self._pending: list[tuple[torch.Tensor, Callable[[torch.Tensor], object]]] = []
         self._bytes = 0
 
     def add(self, tensor: torch.Tensor, use: Callable[[torch.Tensor], object]) -> None:
-        """Calls `use` with the tensor's values on the host: now if the tensor is there, and else by the end of `wait`."""
+        """Calls `use` with the tensor's values on the host: now if the tensor is there, and else by the end of
+        `wait`."""
         if is_on_host(tensor):
             use(tensor)
             return
@@ -90,7 +100,14 @@ class Downloads:
             self.wait()
         self._bytes += size
         self._devices.add(tensor.device)
-        self._pending.append((tensor.to("cpu", non_blocking=True) if tensor.device.type == "cuda" and size <= PINNED_BYTES else tensor, use))
+        self._pending.append(
+            (
+                tensor.to("cpu", non_blocking=True)
+                if tensor.device.type == "cuda" and size <= PINNED_BYTES
+                else tensor,
+                use,
+            )
+        )
 
     def wait(self) -> None:
         with self._waiting or nullcontext():
@@ -100,8 +117,11 @@ class Downloads:
             use(to_host(values))
 
 
-def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]], maps: bool = False) -> Any:
-    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that `on_host` finds.
+def load(
+    path: str, devices: Sequence[torch.device], on_host: Callable[[Any], Iterable[Any]], maps: bool = False
+) -> Any:
+    """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that
+    `on_host` finds.
 
     maps: whether to read only the bytes that are used. It needs PyTorch 2.1.
     """
@@ -115,7 +135,8 @@ def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], It
     try:
         loaded = torch.load(path, note, weights_only=False, **options)
     except RuntimeError as error:
-        if "Callable map_location" not in str(error):  # torchao's moments allow only a dict, and so cannot wait on the host.
+        # torchao's moments allow only a dict, and so cannot wait on the host.
+        if "Callable map_location" not in str(error):
             raise
         gpus = {f"cuda:{index}": str(home(torch.device("cuda", index), devices)) for index in range(64)}
         return torch.load(path, gpus, weights_only=False, **options)
@@ -139,7 +160,8 @@ def load(path: str, devices: Sequence[torch.device], on_host: Callable[[Any], It
 
 
 def home(saved_on: torch.device, devices: Sequence[torch.device]) -> torch.device:
-    """The device for a tensor that another process had on `saved_on`. devices: the accelerators of this process's model."""
+    """The device for a tensor that another process had on `saved_on`. devices: the accelerators of this process's
+    model."""
     if saved_on.type == "cpu" or saved_on in devices:
         return saved_on
     return devices[0] if devices else torch.device("cpu")
@@ -154,7 +176,8 @@ def describe(device: torch.device) -> dict[str, str]:
     properties = torch.cuda.get_device_properties(device)
     visible = os.environ.get("CUDA_VISIBLE_DEVICES", "").split(",")
     place = f"{socket.gethostname()} {visible[device.index] if visible[0] else device.index}"
-    return {"device": f"{device} ({properties.name})", "device_id": str(getattr(properties, "uuid", place))}  # UUIDs since PyTorch 2.5
+    # UUIDs since PyTorch 2.5
+    return {"device": f"{device} ({properties.name})", "device_id": str(getattr(properties, "uuid", place))}
 
 
 def accelerators() -> list[str]:
@@ -167,7 +190,10 @@ def free_memory(device: str) -> str | None:
     """A GPU's name and free memory, for the user; None for other devices."""
     if not device.startswith("cuda"):
         return None
-    return f"{torch.cuda.get_device_name(device)} with {torch.cuda.mem_get_info(torch.device(device))[0] / 2**30:.1f} GiB free"
+    return (
+        f"{torch.cuda.get_device_name(device)} with {torch.cuda.mem_get_info(torch.device(device))[0] / 2**30:.1f} "
+        "GiB free"
+    )
 
 
 def seed_generators(seed: int) -> None:
@@ -186,7 +212,10 @@ def generator_states() -> tuple[torch.Tensor, ...]:
 
 
 def restore_generators(states: Sequence[torch.Tensor]) -> None:
-    """The states may come from another machine. Those of another kind of accelerator have another size, and are left out."""
+    """The states may come from another machine.
+
+    Those of another kind of accelerator have another size, and are left out.
+    """
     if states and torch.cuda.is_available():
         if len(states[0]) == len(torch.cuda.get_rng_state()):
             for state, gpu in zip(states, _gpus()):
@@ -208,11 +237,19 @@ def version(tensor: torch.Tensor) -> int:
 def is_plain(tensor: torch.Tensor) -> bool:
     """Whether a tensor has ordinary values that can be sampled. Those inside `torch.vmap` have not."""
     is_dense = tensor.layout == torch.strided and not (tensor.is_nested or tensor.is_quantized or tensor.is_meta)
-    return is_dense and type(tensor) is torch.Tensor and tensor.numel() > 0 and not torch._C._functorch.is_functorch_wrapped_tensor(tensor)
+    return (
+        is_dense
+        and type(tensor) is torch.Tensor
+        and tensor.numel() > 0
+        and not torch._C._functorch.is_functorch_wrapped_tensor(tensor)
+    )
 
 
 def is_quantized(tensor: torch.Tensor) -> bool:
-    """Whether a tensor's bytes mean nothing without scales that lie elsewhere, as in torchao and bitsandbytes. Pass no DTensor."""
+    """Whether a tensor's bytes mean nothing without scales that lie elsewhere, as in torchao and bitsandbytes.
+
+    Pass no DTensor.
+    """
     return any(hasattr(tensor, name) for name in ("__tensor_flatten__", "quant_state", "SCB"))
 
 
@@ -224,7 +261,10 @@ def inner_tensors(tensor: Any) -> list[torch.Tensor]:
 
 
 def is_paged(owner: Any) -> bool:
-    """Of an optimizer of bitsandbytes, or its moment. Such a moment seems to be on the host, but WSL crashes at a read while the GPU works."""
+    """Of an optimizer of bitsandbytes, or its moment.
+
+    Such a moment seems to be on the host, but WSL crashes at a read while the GPU works.
+    """
     return getattr(owner, "is_paged", False)
 
 
@@ -233,6 +273,9 @@ def is_out_of_memory(error: BaseException) -> bool:
 
 
 def own_tensors(module: torch.nn.Module) -> list[tuple[dict[str, Any], Collection[str]]]:
-    """The dicts of a module's parameters and of its buffers, each with the keys that `state_dict` has. A value may be None."""
+    """The dicts of a module's parameters and of its buffers, each with the keys that `state_dict` has.
+
+    A value may be None.
+    """
     persistent = [name for name in module._buffers if name not in module._non_persistent_buffers_set]
     return [(module._parameters, module._parameters), (module._buffers, persistent)]

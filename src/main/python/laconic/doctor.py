@@ -1,4 +1,5 @@
-"""The checks of `laconic doctor` that need Python: versions, a report and a merge on each device, and a script's source.
+"""The checks of `laconic doctor` that need Python: versions, a report and a merge on each device, and a script's
+source.
 
 Each check is printed as one line, which `PythonChecks` in the Java sources reads.
 """
@@ -73,14 +74,21 @@ def check_pytorch(needed: bool) -> Check:
     try:
         import torch
     except Exception as error:  # noqa: BLE001 (a broken installation raises anything)
-        return Check("PyTorch", FAILED if needed else NOTE, f"{_line(error)}; pip install torch, or name another Python in LACONIC_PYTHON")
+        return Check(
+            "PyTorch",
+            FAILED if needed else NOTE,
+            f"{_line(error)}; pip install torch, or name another Python in LACONIC_PYTHON",
+        )
     if int(torch.__version__.partition(".")[0]) < 2:
         return Check("PyTorch", FAILED, f'{torch.__version__} is too old: pip install "torch>=2.0"')
     return Check("PyTorch", OK, torch.__version__)
 
 
 def check_libraries(used: frozenset[str]) -> Iterator[Check]:
-    """used: the names in a script that calls `laconic.prepare`. An old library is a failure only for a script that uses it."""
+    """used: the names in a script that calls `laconic.prepare`.
+
+    An old library is a failure only for a script that uses it.
+    """
     for library in versions.OLDEST:
         try:
             version = metadata.version(library)
@@ -101,9 +109,21 @@ def check_devices(folder: str) -> Iterator[Check]:
     from laconic import _device
 
     gpus = _device.accelerators()
-    if not gpus and (glob.glob("/dev/nvidia[0-9]*") or os.path.exists(WSL_DRIVER)) and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1"):
-        remedy = "check the driver with nvidia-smi, and LD_LIBRARY_PATH" if torch.version.cuda else "install a build of PyTorch for CUDA"
-        yield Check("GPU", FAILED, f"this machine has one, but PyTorch finds none: {remedy}; an empty CUDA_VISIBLE_DEVICES takes the CPU")
+    if (
+        not gpus
+        and (glob.glob("/dev/nvidia[0-9]*") or os.path.exists(WSL_DRIVER))
+        and os.environ.get("CUDA_VISIBLE_DEVICES") not in ("", "-1")
+    ):
+        remedy = (
+            "check the driver with nvidia-smi, and LD_LIBRARY_PATH"
+            if torch.version.cuda
+            else "install a build of PyTorch for CUDA"
+        )
+        yield Check(
+            "GPU",
+            FAILED,
+            f"this machine has one, but PyTorch finds none: {remedy}; an empty CUDA_VISIBLE_DEVICES takes the CPU",
+        )
     for device in ["cpu", *gpus]:
         for dtype in torch.float32, torch.bfloat16:
             yield check_exchange(device, dtype, folder)
@@ -154,19 +174,26 @@ def check_fsdp() -> Check:
 
     gpus = sum(each.startswith("cuda") for each in _device.accelerators())
     device, count = ("cuda", gpus) if gpus else ("cpu", 2)
-    variables = {"LACONIC_PROCESSES": str(count), "LACONIC_USUAL_PROCESSES": "2", "LACONIC_SEED": "0"}  # One GPU is a group, too.
-    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/check.py", "w") as script:  # A module in the jar is no file.
+    # One GPU is a group, too.
+    variables = {"LACONIC_PROCESSES": str(count), "LACONIC_USUAL_PROCESSES": "2", "LACONIC_SEED": "0"}
+    # A module in the jar is no file.
+    with tempfile.TemporaryDirectory() as folder, open(f"{folder}/check.py", "w") as script:
         print(f"from laconic._exchange.sharded_check import main; main({device!r})", file=script, flush=True)
         command = [sys.executable, "-c", group.FOLLOWER, script.name]
         ended = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True, check=False)
     if ended.returncode:
-        cause = next((line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}")
+        cause = next(
+            (line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}"
+        )
         return Check("FSDP2", FAILED, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
     return Check("FSDP2", OK, f"a group of {count} on {device} steps, reports, merges and saves its shards")
 
 
 def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | None = None) -> Check:
-    """Merges and reports a model on a device, as a training loop does. A test's `place` puts the model on a device of its own."""
+    """Merges and reports a model on a device, as a training loop does.
+
+    A test's `place` puts the model on a device of its own.
+    """
     from laconic import _device
 
     name = f"{device}, {str(dtype).removeprefix('torch.')}"
@@ -182,7 +209,10 @@ def check_exchange(device: str, dtype: torch.dtype, folder: str, place: Place | 
 
 
 def _exchange(place: Place, dtype: torch.dtype, folder: str) -> tuple[float, float]:
-    """The seconds of a report and of a merge, in the second of two rounds. All values are integers that bfloat16 holds exactly."""
+    """The seconds of a report and of a merge, in the second of two rounds.
+
+    All values are integers that bfloat16 holds exactly.
+    """
     import torch
 
     from laconic import _device
@@ -216,7 +246,11 @@ def _exchange(place: Place, dtype: torch.dtype, folder: str) -> tuple[float, flo
         exchange.merge(trained.whole)
         trained.tensors()[-1][-1].item()  # waits for the device
         merge = time.perf_counter() - began
-        _compare("the merge", torch.cat([_device.to_host(tensor).float().view(-1) for tensor in trained.tensors()]).numpy(), expected)
+        _compare(
+            "the merge",
+            torch.cat([_device.to_host(tensor).float().view(-1) for tensor in trained.tensors()]).numpy(),
+            expected,
+        )
     return report, merge
 
 
@@ -240,7 +274,10 @@ def check_script(script: str, interfaces: list[str]) -> Iterator[Check]:
     if interfaces:
         yield Check("script", OK, f"{name} compiles, and uses {' and '.join(interfaces)}")
     else:
-        remedy = "unless it does that under another name, put its training loop into a block of laconic.sync(model, optimizer)"
+        remedy = (
+            "unless it does that under another name, put its training loop into a block of laconic.sync(model, "
+            "optimizer)"
+        )
         verdict = NOTE if "laconic" in used else FAILED
         yield Check("script", verdict, f"{name} compiles, but calls none of {', '.join(INTERFACES)}: {remedy}")
     yield _check_imports(trees, "sys.path" in used)
@@ -248,7 +285,12 @@ def check_script(script: str, interfaces: list[str]) -> Iterator[Check]:
 
 def _check_imports(trees: dict[str, ast.Module], changes_path: bool) -> Check:
     """An import inside `if`, `try` or a function may never run, and is left out."""
-    imports = [(file, node) for file, tree in trees.items() for node in tree.body if isinstance(node, (ast.Import, ast.ImportFrom))]
+    imports = [
+        (file, node)
+        for file, tree in trees.items()
+        for node in tree.body
+        if isinstance(node, (ast.Import, ast.ImportFrom))
+    ]
     errors = []
     for file, node in imports:
         try:
@@ -257,7 +299,11 @@ def _check_imports(trees: dict[str, ast.Module], changes_path: bool) -> Check:
             errors.append(f"{os.path.basename(file)}, line {node.lineno}: {_line(error)}")
     if not errors:
         return Check("imports", OK, "all resolve")
-    remedy = "the script changes sys.path, and may find more" if changes_path else "install that, or name another Python in LACONIC_PYTHON"
+    remedy = (
+        "the script changes sys.path, and may find more"
+        if changes_path
+        else "install that, or name another Python in LACONIC_PYTHON"
+    )
     return Check("imports", NOTE if changes_path else FAILED, "; ".join([*errors, remedy]))
 
 
@@ -271,7 +317,9 @@ def _resolve(node: ast.Import | ast.ImportFrom) -> None:
         package, *inner = module.split(".")
         spec = util.find_spec(package)
         folders = list(spec.submodule_search_locations or []) if spec else []
-        if spec and (spec.origin in ("built-in", "frozen") or any(map(source.is_library, [spec.origin or "", *folders]))):
+        if spec and (
+            spec.origin in ("built-in", "frozen") or any(map(source.is_library, [spec.origin or "", *folders]))
+        ):
             exec(statement, {})  # noqa: S102
             continue
         for part in inner:

@@ -1,7 +1,7 @@
 """Runs a worker's script as `python train.py` would, and stays in the run after the script has ended or failed.
 
-The run needs this process after the script's last line, for evaluations and the model file. An `atexit` handler would be
-too late: by then torch has closed its loaders.
+The run needs this process after the script's last line, for evaluations and the model file. An `atexit` handler would
+be too late: by then torch has closed its loaders.
 """
 
 from __future__ import annotations
@@ -39,11 +39,14 @@ def main() -> None:
             if hasattr(stream, "reconfigure"):
                 stream.reconfigure(line_buffering=True, write_through=False)
     seed = int(os.environ.pop("LACONIC_SEED"))
-    # Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store off the network.
+    # Gives a script that sets no seed the same initial model and data split in all workers, and keeps a group's store
+    # off the network.
     generators.seed_all(seed, "script")
     if "torch" in sys.modules:
         group.keep_store_private(sys.modules["torch"])
-    sys.meta_path.insert(0, _TorchHooks(lambda torch: torch.manual_seed(generators.seed_of(seed, "script")), group.keep_store_private))
+    sys.meta_path.insert(
+        0, _TorchHooks(lambda torch: torch.manual_seed(generators.seed_of(seed, "script")), group.keep_store_private)
+    )
     module = sys.modules["__main__"] = ModuleType("__main__")
     module.__file__ = script
     try:
@@ -69,8 +72,8 @@ def _finish(error: BaseException | None, failed: bool) -> None:
 
 
 def _set_ranks(script: str) -> None:
-    """Sets torchrun's rank variables, except for scripts with `laconic.sync` or `laconic.prepare`: these would start a process group.
-    Accelerate would too, so it gets only `RANK`.
+    """Sets torchrun's rank variables, except for scripts with `laconic.sync` or `laconic.prepare`: these would start a
+    process group. Accelerate would too, so it gets only `RANK`.
     """
     used = source.names_used(script)
     given = set(RANKS)
@@ -86,7 +89,10 @@ def _set_ranks(script: str) -> None:
 
 
 class _TorchHooks:
-    """Runs functions when the script has imported torch. An earlier import would miss environment variables that the script sets."""
+    """Runs functions when the script has imported torch.
+
+    An earlier import would miss environment variables that the script sets.
+    """
 
     def __init__(self, *hooks: Callable[[Any], object]) -> None:
         self._hooks = hooks

@@ -14,7 +14,10 @@ HERE = Path(__file__).resolve().parent
 
 
 def find() -> list[str]:
-    """The command that starts Laconic. The first of: the variable LACONIC, this wheel's launcher, the PATH, the sources' launcher."""
+    """The command that starts Laconic.
+
+    The first of: the variable LACONIC, this wheel's launcher, the PATH, the sources' launcher.
+    """
     if "LACONIC" in os.environ:
         return shlex.split(os.environ["LACONIC"])
     if (HERE / "laconic.jar").is_file() or sys.platform == "win32":
@@ -65,14 +68,17 @@ def _has_full_jdk() -> bool:
 
 
 def _warn_of_name_clash() -> None:
-    """Warns if PyPI's unrelated package `laconic` is installed. Both use the same folder, and overwrite each other's files."""
+    """Warns if PyPI's unrelated package `laconic` is installed.
+
+    Both use the same folder, and overwrite each other's files.
+    """
     try:
         other = metadata.version("laconic")
     except metadata.PackageNotFoundError:
         return
     print(
-        f"laconic: the package laconic {other} of another project is installed in the same folder, and one breaks the other:"
-        " pip uninstall laconic laconic-training, then install the one that you need",
+        f"laconic: the package laconic {other} of another project is installed in the same folder, "
+        "and one breaks the other: pip uninstall laconic laconic-training, then install the one that you need",
         file=sys.stderr,
     )
 

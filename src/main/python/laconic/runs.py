@@ -58,7 +58,8 @@ class Run:
 
     @cached_property
     def model(self) -> dict[str, np.ndarray]:
-        """The arrays of the final model: those of a torch module by its own names, and that of a model of one vector as x."""
+        """The arrays of the final model: those of a torch module by its own names, and that of a model of one vector as
+        x."""
         import numpy as np
 
         if (self.path / MODULE).exists():
@@ -185,4 +186,6 @@ def _plain(value: Any) -> Any:
 
 
 def _dashed(value: Any) -> Any:
-    return {key.replace("_", "-"): _dashed(each) for key, each in value.items()} if isinstance(value, Mapping) else value
+    return (
+        {key.replace("_", "-"): _dashed(each) for key, each in value.items()} if isinstance(value, Mapping) else value
+    )

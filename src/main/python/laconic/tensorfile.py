@@ -33,12 +33,15 @@ class Array(Protocol):
     def __array__(self) -> np.ndarray: ...
 
 
-def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None) -> None:
+def write(
+    path: str, tensors: Mapping[str, Array], types: Mapping[str, str], metadata: Mapping[str, str] | None = None
+) -> None:
     """Writes a file atomically. Only one tensor at a time is converted to an array.
 
     The call does not wait for the disk: the JVM copies the file into the run directory, and syncs that copy.
 
-    types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as integers.
+    types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as
+        integers.
     """
     # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
     ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
@@ -47,7 +50,8 @@ def write(path: str, tensors: Mapping[str, Array], types: Mapping[str, str], met
     for name, tensor in ordered:
         size = math.prod(tensor.shape) * tensor.dtype.itemsize
         header[name] = {
-            "dtype": types.get(name) or ("BOOL" if tensor.dtype.kind == "b" else f"{tensor.dtype.kind.upper()}{8 * tensor.dtype.itemsize}"),
+            "dtype": types.get(name)
+            or ("BOOL" if tensor.dtype.kind == "b" else f"{tensor.dtype.kind.upper()}{8 * tensor.dtype.itemsize}"),
             "shape": tensor.shape,
             "data_offsets": [offset, offset + size],
         }

@@ -1,4 +1,7 @@
-"""Fixtures for runs of scripts. With REQUIRE_PYTHON=1, as in continuous integration, a skipped test or file has failed."""
+"""Fixtures for runs of scripts.
+
+With REQUIRE_PYTHON=1, as in continuous integration, a skipped test or file has failed.
+"""
 
 from __future__ import annotations
 
@@ -9,10 +12,15 @@ from pathlib import Path
 
 import pytest
 
-collect_ignore = ["test_accelerate.py", "test_lightning_pace.py", "test_site_trainer.py", "test_trainers.py"] if sys.version_info < (3, 10) and not find_spec("accelerate") else []
+collect_ignore = (
+    ["test_accelerate.py", "test_lightning_pace.py", "test_site_trainer.py", "test_trainers.py"]
+    if sys.version_info < (3, 10) and not find_spec("accelerate")
+    else []
+)
 """The trainers need a newer PyTorch than the oldest environment has."""
 
-collect_ignore += ["test_opacus.py", "test_quantized.py", "test_sharded.py"] if sys.version_info < (3, 10) else []  # Those environments have no Opacus or torchao, and no public `fully_shard`.
+# Those environments have no Opacus or torchao, and no public `fully_shard`.
+collect_ignore += ["test_opacus.py", "test_quantized.py", "test_sharded.py"] if sys.version_info < (3, 10) else []
 
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:
@@ -56,7 +64,13 @@ def new_run(forks, tmp_path_factory):
     yield new
     for run in runs:
         run.kill()
-        print(run.script.read_text(), run.errors, run.warnings, *map(Path.read_text, run.folder.glob("output-*")), sep="\n")
+        print(
+            run.script.read_text(),
+            run.errors,
+            run.warnings,
+            *map(Path.read_text, run.folder.glob("output-*")),
+            sep="\n",
+        )
 
 
 @pytest.fixture

@@ -42,7 +42,9 @@ class Dealer:
                     number = self._draw(lane, request["floor"], request["limit"], self._told[lane], rank)
                     drawn.setdefault(lane, []).extend([number] * (number >= 0))
                     limit = self._limits.get((lane, request["floor"] // PASS), -1)
-                    _reply(connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request))
+                    _reply(
+                        connection, number=number, limit=limit, suspect=number in self.suspects, **self._ledger(request)
+                    )
                 elif request["do"] == "step":
                     self.steps[rank] = request
                     _reply(connection, number=request["floor"] if request["floor"] < self.step_limit else -1)
@@ -83,7 +85,9 @@ class Dealer:
         with self._lock:
             key = lane, floor // PASS
             if lane:
-                limit = self._limits[key] = min((each for each in (limit, self._limits.get(key, -1)) if each >= 0), default=-1)
+                limit = self._limits[key] = min(
+                    (each for each in (limit, self._limits.get(key, -1)) if each >= 0), default=-1
+                )
             number = max(floor, self._next.setdefault(key, settled))
             for each in self._returned.get(key, ()):
                 if self.suspects.get(each) != rank or 0 <= limit <= number:
@@ -92,7 +96,9 @@ class Dealer:
             if 0 <= limit <= number:
                 return -2
             self._next[key] = number + 1
-            self._returned.setdefault(key, [])[:0] = [number - number % PASS + each for each in self.repeated.pop(number % PASS, [])]
+            self._returned.setdefault(key, [])[:0] = [
+                number - number % PASS + each for each in self.repeated.pop(number % PASS, [])
+            ]
             return number
 
 
@@ -110,7 +116,9 @@ class SiteDealer(Dealer):
                 elif request["do"] == "close":
                     self.closed.add(rank)
                 elif request["do"] == "draw":
-                    floor = max(following, request["floor"], request["current"] * PASS + request["reached"] // self.accumulation)
+                    floor = max(
+                        following, request["floor"], request["current"] * PASS + request["reached"] // self.accumulation
+                    )
                     number = floor - floor % PASS + shares.following(floor % PASS)
                     is_over = 0 <= request["limit"] <= number
                     following = number + (not is_over)
@@ -120,11 +128,17 @@ class SiteDealer(Dealer):
 
 
 class Rota(Dealer):
-    """Gives each worker a fixed share of the numbers, by its speed. After a restart a worker repeats the numbers of its last turn."""
+    """Gives each worker a fixed share of the numbers, by its speed.
+
+    After a restart a worker repeats the numbers of its last turn.
+    """
 
     def __init__(self, speeds):
         super().__init__()
-        self._ranks = [rank for _, rank in sorted(((k + 0.5) / speed, rank) for rank, speed in enumerate(speeds) for k in range(speed))]
+        self._ranks = [
+            rank
+            for _, rank in sorted(((k + 0.5) / speed, rank) for rank, speed in enumerate(speeds) for k in range(speed))
+        ]
 
     def _serve(self, connection, rank):
         received, following, settled = [], 0, 0

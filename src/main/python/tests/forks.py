@@ -26,7 +26,12 @@ class Forks:
 
     def __init__(self):
         given = {name: value for name, value in os.environ.items() if not name.startswith("LACONIC_")}
-        variables = {**given, "PYTHONPATH": os.pathsep.join([PACKAGE, os.path.dirname(__file__)]), "OMP_NUM_THREADS": "1", "OPENBLAS_NUM_THREADS": "1"}
+        variables = {
+            **given,
+            "PYTHONPATH": os.pathsep.join([PACKAGE, os.path.dirname(__file__)]),
+            "OMP_NUM_THREADS": "1",
+            "OPENBLAS_NUM_THREADS": "1",
+        }
         pipe = subprocess.PIPE
         self._process = subprocess.Popen([sys.executable, __file__], stdin=pipe, stdout=pipe, env=variables, bufsize=0)
 
@@ -78,7 +83,8 @@ def _serve():
     import laconic._recovery.checkpoint
     import laconic.launch
 
-    laconic._recovery.checkpoint.EVERY_SECONDS = TIMEOUT  # Which states there are must not depend on the machine's load.
+    # Which states there are must not depend on the machine's load.
+    laconic._recovery.checkpoint.EVERY_SECONDS = TIMEOUT
     toy.warm_up()
     sys.path.append(sys.path[0])  # A script's folder replaces the first entry.
     gc.collect()

@@ -1,7 +1,8 @@
 """A stand-in for CUDA: after `install`, `.to("cuda:1")` gives a tensor that holds CPU values and reports that device.
 
-Such a tensor refuses what CUDA refuses. Each wait for the device is counted, and so is pinned memory. An asynchronous download
-holds NaN until its device is synchronised. The device belongs to a tensor's storage, so views and parameters share it.
+Such a tensor refuses what CUDA refuses. Each wait for the device is counted, and so is pinned memory. An asynchronous
+download holds NaN until its device is synchronised. The device belongs to a tensor's storage, so views and parameters
+share it.
 """
 
 import os
@@ -41,7 +42,8 @@ class Gpus(TorchFunctionMode):
         self.take_counts()
 
     def take_counts(self):
-        """Since the last call: the place of each wait, the bytes downloaded, and the most bytes pinned for each direction."""
+        """Since the last call: the place of each wait, the bytes downloaded, and the most bytes pinned for each
+        direction."""
         counts = getattr(self, "_counts", None)
         self._counts = {"waits": [], "downloaded": 0, "pinned_down": 0, "pinned_up": 0}
         return counts
@@ -64,7 +66,9 @@ class Gpus(TorchFunctionMode):
         return torch.device("cuda", self.current) if device == torch.device("cuda") else device
 
     def _device(self, tensor):
-        return self._storages.get(tensor.untyped_storage()._cdata, [HOST])[0] if tensor.layout == torch.strided else HOST
+        return (
+            self._storages.get(tensor.untyped_storage()._cdata, [HOST])[0] if tensor.layout == torch.strided else HOST
+        )
 
     def _place(self, storage, device):
         if device.type == "cuda":
@@ -75,8 +79,12 @@ class Gpus(TorchFunctionMode):
     def _pin(self, tensor, direction):
         """An upload may use its memory until the next wait. A download's is free with its tensor."""
         self._pinned = [each for each in self._pinned if each[0] == "pinned_up" or not each[2].expired()]
-        self._pinned.append((direction, tensor.numel() * tensor.element_size(), StorageWeakRef(tensor.untyped_storage())))
-        self._counts[direction] = max(self._counts[direction], sum(size for kind, size, _ in self._pinned if kind == direction))
+        self._pinned.append(
+            (direction, tensor.numel() * tensor.element_size(), StorageWeakRef(tensor.untyped_storage()))
+        )
+        self._counts[direction] = max(
+            self._counts[direction], sum(size for kind, size, _ in self._pinned if kind == direction)
+        )
         return tensor
 
     def __torch_function__(self, function, types, args=(), kwargs=None):
@@ -133,7 +141,9 @@ class Gpus(TorchFunctionMode):
             if own == HOST != device and at and name in ("__getitem__", "__setitem__"):
                 self.synchronize(device)
             elif own != device and not (own == HOST and is_number):
-                raise RuntimeError(f"Expected all tensors to be on the same device, but {name} found {device} and {own}")
+                raise RuntimeError(
+                    f"Expected all tensors to be on the same device, but {name} found {device} and {own}"
+                )
         return device
 
     def _to(self, name, tensor, *args, copy=False, **kwargs):
@@ -145,7 +155,10 @@ class Gpus(TorchFunctionMode):
         source = self._device(tensor)
         device = self._named(device or source)
         result = tensor.to(
-            HOST if device.type == "cuda" else device, dtype, copy=copy or device != source, memory_format=layout or torch.preserve_format
+            HOST if device.type == "cuda" else device,
+            dtype,
+            copy=copy or device != source,
+            memory_format=layout or torch.preserve_format,
         )
         self._place(result.untyped_storage(), device)
         if device == HOST != source and asynchronous:
@@ -197,7 +210,9 @@ class Gpus(TorchFunctionMode):
             "Stream": lambda device: SimpleNamespace(wait_stream=self.synchronize),
             "stream": nullcontext,
             "get_device_name": lambda device=None: "Stand-in",
-            "get_device_properties": lambda device: SimpleNamespace(name="Stand-in", uuid=f"GPU-{self._named(device).index}"),
+            "get_device_properties": lambda device: SimpleNamespace(
+                name="Stand-in", uuid=f"GPU-{self._named(device).index}"
+            ),
             "mem_get_info": lambda device=None: (1 << 30, 2 << 30),
             "manual_seed_all": lambda seed: [each.manual_seed(seed) for each in self._generators],
             "get_rng_state": lambda device=None: self._generators[self._named(device).index].get_state(),

@@ -35,7 +35,14 @@ UNSHUFFLED = "sequential", "iterable", "list", "range"
 SPLITTABLE = "shuffle", "sequential", "drop_last", "own_generator", "persistent"
 """Loaders whose rows a split by position or by label can choose."""
 
-ENDINGS = {"end": "", "stop": "", "hang_up": "", "break": "break", "exit": "sys.exit(3)", "error": "raise ValueError('bad row')"}
+ENDINGS = {
+    "end": "",
+    "stop": "",
+    "hang_up": "",
+    "break": "break",
+    "exit": "sys.exit(3)",
+    "error": "raise ValueError('bad row')",
+}
 
 CHOICES = {
     "interface": ["sync", "steps"],
@@ -113,7 +120,9 @@ def _possible(case):
     if case.delay and case.ending in ("break", "exit", "error") and case.fault not in ("none", "resume", "restart"):
         case = case._replace(ending="end")  # The victim may leave out the step at which the script ends.
     if case.processes > 1:
-        case = case._replace(interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average"))
+        case = case._replace(
+            interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average")
+        )
     if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has neither bfloat16 nor bool.
         case = case._replace(type="float32", buffer=case.buffer.replace("mask", "codebook"))
     if case.shape == "two_models" and case.has_ema:
@@ -142,7 +151,10 @@ def script(case):
         f"data, model = toy.numbered(n), toy.network('{case.buffer}').to('{case.device}', torch.{case.type})",
         f"net, ema = model, {'toy.ema_of(model)' if case.has_ema else None}",
         "model = nn.parallel.DistributedDataParallel(net)" if case.processes > 1 else "",
-        f"optimizers = [toy.OPTIMIZERS['{case.optimizer}'](part.parameters(), 0.1, {case.momentum}) for part in {parts}]",
+        (
+            f"optimizers = [toy.OPTIMIZERS['{case.optimizer}'](part.parameters(), 0.1, "
+            f"{case.momentum}) for part in {parts}]"
+        ),
         f"tally = {{'batches': torch.zeros(1, device='{case.device}')}}",
         "state = {'tally': tally, 'ema': ema}" if case.buffer == "ema_in_state" else "state = {'tally': tally}",
         "" if case.loader in MADE_IN_EPOCH or not case.has_loader else f"loader = {LOADERS[case.loader]}",
@@ -156,7 +168,9 @@ def script(case):
     if sync:
         body = _block(f"with laconic.sync({models}, optimizers, evaluate=evaluate, state=state) as run:", *body)
     if case.shape == "nested" or case.shape == "no_epochs" and case.seed % 2:
-        body = _block("def main():", *_block("try:", *_block("with torch.enable_grad():", *body)), "except KeyError:", "    pass")
+        body = _block(
+            "def main():", *_block("try:", *_block("with torch.enable_grad():", *body)), "except KeyError:", "    pass"
+        )
         body.append("main()")
     used = "toy.record(gpus=sorted(gpus.used))" if case.device == "cuda" else ""
     return "\n".join(filter(None, [*head, *body, used, "toy.record(final=toy.state(net, ema), tally=tally)\n"]))
@@ -170,9 +184,17 @@ def _loop(case, batches):
         advance if case.schedule.startswith("step") else "",
         f"if {last}: {ENDINGS[case.ending]}" if ENDINGS[case.ending] else "",
     ]
-    begin = [f"tally['batches'] += torch.ones(1, device='{case.device}')", "toy.follow(ema, model)" if case.has_ema else ""]
+    begin = [
+        f"tally['batches'] += torch.ones(1, device='{case.device}')",
+        "toy.follow(ema, model)" if case.has_ema else "",
+    ]
     if not case.has_loader:
-        return _block(f"for _ in range(run.step, {STEPS}):", *begin, "toy.backward(model, optimizers[0], torch.randint(n, (4,)))", *step)
+        return _block(
+            f"for _ in range(run.step, {STEPS}):",
+            *begin,
+            "toy.backward(model, optimizers[0], torch.randint(n, (4,)))",
+            *step,
+        )
     if case.shape == "no_epochs":
         return _block(f"for batch in {batches}:", *begin, "toy.backward(model, optimizers[0], batch)", *step)
     steps = "i % 2 == 1" if case.shape == "accumulation" else "True"

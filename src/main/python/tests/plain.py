@@ -17,7 +17,9 @@ def assert_close(model, expected, buffers=True):
     for name in model:
         is_trained = name.endswith(("weight", "bias")) and not name.startswith("ema.")
         if is_trained or buffers and "num_batches" not in name:  # A counter of batches is not averaged.
-            np.testing.assert_allclose(np.array(model[name], float), expected[name].double(), rtol=1e-4, atol=1e-5, err_msg=name)
+            np.testing.assert_allclose(
+                np.array(model[name], float), expected[name].double(), rtol=1e-4, atol=1e-5, err_msg=name
+            )
 
 
 class Worker:
@@ -148,7 +150,10 @@ class Replay:
 
     def combine(self, number, workers):
         self.x = self.x - torch.from_numpy(np.mean([self.report(number, each).numpy() for each in workers], axis=0))
-        states, trained = [toy.state(each.model, each.ema) for each in workers], dict(self._server.model.named_parameters())
+        states, trained = (
+            [toy.state(each.model, each.ema) for each in workers],
+            dict(self._server.model.named_parameters()),
+        )
         for name in states[0].keys() - trained.keys():
             values = [each[name] for each in states if name in each]
             mean = torch.stack(values).double().mean(0).float()
@@ -156,11 +161,20 @@ class Replay:
 
 
 def replayed(
-    run, momentum=0.0, buffers=True, frozen=lambda record: (), buffer="", dtype=torch.float32, optimizer="torch", counts_batches=False
+    run,
+    momentum=0.0,
+    buffers=True,
+    frozen=lambda record: (),
+    buffer="",
+    dtype=torch.float32,
+    optimizer="torch",
+    counts_batches=False,
 ):
-    """Returns the run's model, and checks each `common` model and each copied buffer that a worker has recorded on the way.
+    """Returns the run's model, and checks each `common` model and each copied buffer that a worker has recorded on the
+    way.
 
-    frozen: the names of the parameters that a batch does not train. counts_batches: whether the script has `laconic.steps`.
+    frozen: the names of the parameters that a batch does not train. counts_batches: whether the script has
+        `laconic.steps`.
     """
     replay = Replay(run, buffers, momentum, buffer, dtype, optimizer)
     for number, round in enumerate(run.rounds):

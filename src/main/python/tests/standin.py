@@ -1,7 +1,7 @@
 """A fake JVM for real worker processes: it averages their models, and relays the calls between workers.
 
-Calls are served one at a time, when no worker computes. So a run is deterministic. With a delay or fragments the workers merge
-each answer into their own models, as `LoopVector` in the Java sources describes.
+Calls are served one at a time, when no worker computes. So a run is deterministic. With a delay or fragments the
+workers merge each answer into their own models, as `LoopVector` in the Java sources describes.
 """
 
 import json
@@ -24,7 +24,10 @@ RANGE = 5
 """So small that every model has several ranges, and most parameters are cut."""
 
 SENT = 0.75
-"""With fragments, the share of a worker's displacement that counts. The rest is its residual, as after a compression."""
+"""With fragments, the share of a worker's displacement that counts.
+
+The rest is its residual, as after a compression.
+"""
 
 IMPORTS = "import os, sys, torch, laconic, gpu, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
 
@@ -108,7 +111,13 @@ class Worker:
         self.base, self.round = run.x.copy() if run.merges else None, len(run.rounds)
         fields = {"changed": spans, "report": [(*run.span(self.round), 0)], "fragments": run.fragments or 1}
         fields["count"] = run.local_steps * run.speeds[self.rank]
-        return {"vector": self.vector.filename, "delay": run.delay, "merge": merges, "residual": run.fragments > 0, **fields}
+        return {
+            "vector": self.vector.filename,
+            "delay": run.delay,
+            "merge": merges,
+            "residual": run.fragments > 0,
+            **fields,
+        }
 
     def displacement(self):
         """What counts of the loop's report."""
@@ -143,8 +152,22 @@ class Worker:
 class Run:
     """A run of one script. It is over after `finish` or `disconnect`."""
 
-    def __init__(self, forks, folder, script, workers=2, local_steps=2, processes=1, forks_followers=False, delay=0, fragments=0, dealer=None, **begin):
-        """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no residual."""
+    def __init__(
+        self,
+        forks,
+        folder,
+        script,
+        workers=2,
+        local_steps=2,
+        processes=1,
+        forks_followers=False,
+        delay=0,
+        fragments=0,
+        dealer=None,
+        **begin,
+    ):
+        """forks_followers: whether a group's leader forks them, which saves their imports. fragments: 0 for none and no
+        residual."""
         self.processes, self.forks_followers, self.delay, self.fragments = processes, forks_followers, delay, fragments
         self.merges, self.range = bool(delay or fragments), RANGE
         self.forks, self.folder, self.count, self.local_steps = forks, folder, workers, local_steps
@@ -155,7 +178,8 @@ class Run:
         self.warnings, self.understood, self.early, self.answers = [], [], [], []
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
-        self.pieces, self.departed = [], set()  # the replies of all side channels; the workers that have reported all their steps
+        # the replies of all side channels; the workers that have reported all their steps
+        self.pieces, self.departed = [], set()
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
         self.site_seed = "tests"
         self.posts = []  # of second moments: the site, the round, and the factors
@@ -198,7 +222,13 @@ class Run:
             request = {"do": "steps", "round": len(self.rounds), "stop": self._stops, **fields}
             answers = self._exchange(
                 {
-                    each: {**each.prepare(), **request, "worker": each.rank, "returning": each.returning, "depart": each.rank in departing}
+                    each: {
+                        **each.prepare(),
+                        **request,
+                        "worker": each.rank,
+                        "returning": each.returning,
+                        "depart": each.rank in departing,
+                    }
                     for each in pending
                 }
             )
@@ -223,7 +253,9 @@ class Run:
 
     def prepare_return(self, rank):
         """As `ModelProcess.prepareReturn`."""
-        if self._exchange({self.workers[rank]: {"do": "prepare", "worker": rank, "round": len(self.rounds)}})[rank].get("restart"):
+        if self._exchange({self.workers[rank]: {"do": "prepare", "worker": rank, "round": len(self.rounds)}})[rank].get(
+            "restart"
+        ):
             self.kill(rank)
             self.start(rank, returning=True).prepare_return(rank)
         return self
@@ -231,7 +263,9 @@ class Run:
     def _whole_mean(self):
         """Asks the scripts for the buffers that they have not published."""
         question = json.dumps({"tensors": len(self.rounds)}).encode()
-        replies = [worker.send({"do": "state"}, question) or worker.receive()[1] for _, worker in sorted(self.workers.items())]
+        replies = [
+            worker.send({"do": "state"}, question) or worker.receive()[1] for _, worker in sorted(self.workers.items())
+        ]
         return _mean_of([reply[8:] for reply in replies if reply[:8] == max(each[:8] for each in replies)])
 
     def export(self):
@@ -263,7 +297,9 @@ class Run:
         """Writes a checkpoint, dies so many rounds later, and starts again from the checkpoint."""
         self.request("keep")
         x, rounds = self.x, list(self.rounds)
-        bases = {rank: (worker.base.copy(), worker.round) for rank, worker in self.workers.items() if worker.base is not None}
+        bases = {
+            rank: (worker.base.copy(), worker.round) for rank, worker in self.workers.items() if worker.base is not None
+        }
         self.train(lost)
         self.x, self.rounds = x, rounds
         self.kill()
@@ -274,7 +310,10 @@ class Run:
         return self
 
     def stop(self):
-        """Writes a checkpoint as on a cluster, and kills all workers after that round. The run returns to the checkpoint."""
+        """Writes a checkpoint as on a cluster, and kills all workers after that round.
+
+        The run returns to the checkpoint.
+        """
         x, rounds = self.x, list(self.rounds)
         self.train(1, keep=True)
         self.request("look")  # A loop reads this request when it has ended its step.
@@ -325,7 +364,12 @@ class Run:
             self.departed.add(rank)
         elif "trained" in fields:
             self.statuses[rank].append(fields)
-        for kind, texts in ("warning", self.warnings), ("understood", self.understood), ("remark", self.understood), ("early", self.early):
+        for kind, texts in (
+            ("warning", self.warnings),
+            ("understood", self.understood),
+            ("remark", self.understood),
+            ("early", self.early),
+        ):
             texts.extend([fields[kind]] if kind in fields else [])
 
     def _exchange(self, requests, data=b""):
@@ -344,7 +388,11 @@ class Run:
     def _serve(self, waiting):
         """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last."""
         for worker in sorted(waiting, key=lambda each: (b'"end"' in each.call[1], -each.rank)):
-            reply = self._pool(worker, *worker.call) if worker.call[0]["ask"].endswith(" moments") else self._reply(*worker.call)
+            reply = (
+                self._pool(worker, *worker.call)
+                if worker.call[0]["ask"].endswith(" moments")
+                else self._reply(*worker.call)
+            )
             if reply is not None:
                 worker.call = None
                 return worker.send({}, reply)
@@ -354,8 +402,12 @@ class Run:
         """As `MomentPool` in the Java sources."""
         if data:
             self.posts.append((call["site"], call["round"], common_moments.decoded(data)))
-            newest = {site: factors for site, round, factors in self.posts if round < call["round"] or site == call["site"]}
-            worker.moments = common_moments.encoded(np.average([*newest.values()], 0, [call["weights"][site] for site in newest]))
+            newest = {
+                site: factors for site, round, factors in self.posts if round < call["round"] or site == call["site"]
+            }
+            worker.moments = common_moments.encoded(
+                np.average([*newest.values()], 0, [call["weights"][site] for site in newest])
+            )
         return b"" if data else worker.moments
 
     def _reply(self, call, data):
@@ -374,7 +426,11 @@ class Run:
         key = call["key"]
         if call["ask"] == "values":
             is_complete = call["round"] < 0 or all((rank, key) in self._values for rank in busy)
-            return json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode() if is_complete else None
+            return (
+                json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
+                if is_complete
+                else None
+            )
         which = (key, call["round"]) if key == "waiting" else key  # the only key that is gathered anew in each round
         if which not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
             self._replies[which] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
@@ -398,7 +454,10 @@ def _mean_of(published):
             (count,) = struct.unpack_from("<I", data, start - 4)
             tensors.setdefault(data[: start - 4], []).append(np.frombuffer(data, "<f4", count, start))
             data = data[start + 4 * count :]
-    return b"".join(head + struct.pack("<I", each[0].size) + _combined(head[4:], each).astype("<f4").tobytes() for head, each in tensors.items())
+    return b"".join(
+        head + struct.pack("<I", each[0].size) + _combined(head[4:], each).astype("<f4").tobytes()
+        for head, each in tensors.items()
+    )
 
 
 def _combined(name, each):

@@ -32,7 +32,11 @@ EVALUATION = """
 with torch.no_grad():
     for rows in test:
         outputs = accelerator.gather_for_metrics({"rows": rows, "outputs": model(toy.INPUTS[rows]).flatten(1)[:, 0]})
-        record(**outputs, names=accelerator.gather_for_metrics([f"row {row}" for row in rows]), all=accelerator.gather(rows))
+        record(
+            **outputs,
+            names=accelerator.gather_for_metrics([f"row {row}" for row in rows]),
+            all=accelerator.gather(rows),
+        )
 rank = torch.tensor(float(accelerator.process_index))
 padded = accelerator.pad_across_processes(torch.ones(accelerator.process_index + 1), pad_index=7)
 record(sum=accelerator.reduce(rank), mean=accelerator.reduce(rank, "mean"), padded=padded)
@@ -52,7 +56,14 @@ def script(before="", step="", epoch="", after="", shuffle=False):
                     optimizer.zero_grad()
     """
     parts = [HEAD.replace("SHUFFLE", str(shuffle)), dedent(before), dedent(loop), indent(dedent(step), " " * 8)]
-    return "\n".join([*parts, indent(dedent(epoch), " " * 4), dedent(after), "record(final=accelerator.unwrap_model(model).state_dict())\n"])
+    return "\n".join(
+        [
+            *parts,
+            indent(dedent(epoch), " " * 4),
+            dedent(after),
+            "record(final=accelerator.unwrap_model(model).state_dict())\n",
+        ]
+    )
 
 
 def records(folder, field=None):
@@ -70,16 +81,27 @@ def flat(value):
 def test_a_script_computes_what_it_does_under_torchrun(finished, tmp_path, workers, processes):
     """With plain SGD and an exchange after each step the models are equal, too."""
     counts = "record(counts=[len(loader), len(test), accelerator.num_processes, accelerator.is_main_process])"
-    text = script(f"with accelerator.main_process_first(): {counts}", epoch=EVALUATION, after="accelerator.wait_for_everyone()")
+    text = script(
+        f"with accelerator.main_process_first(): {counts}", epoch=EVALUATION, after="accelerator.wait_for_everyone()"
+    )
     run = finished(text, workers=workers, processes=processes, local_steps=1)
     (tmp_path / "train.py").write_text(IMPORTS + text)
-    torchrun = [sys.executable, "-m", "torch.distributed.run", "--standalone", "--local-addr=127.0.0.1", f"--nproc-per-node={workers * processes}"]
+    torchrun = [
+        sys.executable,
+        "-m",
+        "torch.distributed.run",
+        "--standalone",
+        "--local-addr=127.0.0.1",
+        f"--nproc-per-node={workers * processes}",
+    ]
     variables = {**os.environ, "PYTHONPATH": os.pathsep.join([PACKAGE, os.path.dirname(__file__)])}
     subprocess.run([*torchrun, "train.py"], cwd=tmp_path, env=variables, check=True, timeout=2 * TIMEOUT)
 
     assert not run.errors and not run.warnings and len(records(tmp_path)) == workers * processes
     assert flat(records(run.folder)) == pytest.approx(flat(records(tmp_path)), abs=1e-5)
-    assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * (workers * processes)
+    assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * (
+        workers * processes
+    )
 
 
 def test_each_epoch_has_each_row_once_and_checkpoints_have_the_common_model(finished):
@@ -95,10 +117,14 @@ def test_each_epoch_has_each_row_once_and_checkpoints_have_the_common_model(fini
     first, second = records(run.folder, "trained")
     assert sorted(flat([first[:9], second[:9]])) == list(range(54)) and first[:8] != first[9:]
     first, second = records(run.folder, "saved")
-    assert first == second and first[1] == {name: array.tolist() for name, array in load_file(run.folder / "0-step-8/model.safetensors").items()}
+    assert first == second and first[1] == {
+        name: array.tolist() for name, array in load_file(run.folder / "0-step-8/model.safetensors").items()
+    }
     assert not (run.folder / "1-step-8/model.safetensors").exists()
     assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * 2
-    assert run.understood[0].startswith("2 workers; 9 batches of 3 in each epoch; 2 of 2 tensors are exchanged, after every 4 steps of SGD")
+    assert run.understood[0].startswith(
+        "2 workers; 9 batches of 3 in each epoch; 2 of 2 tensors are exchanged, after every 4 steps of SGD"
+    )
     assert "the optimizer steps in prepared loader 1 of 2" in run.understood[0]
 
 
@@ -121,30 +147,43 @@ def test_after_break_the_model_and_its_ema_are_common(finished):
 
 @pytest.mark.parametrize("head", ["for rows in itertools.islice(loader, 6):", "for _, rows in zip(range(6), loader):"])
 def test_after_a_shortened_pass_the_model_is_common(finished, head):
-    run = finished(script("import itertools", epoch="record(seen=model.bias)").replace("for rows in loader:", head), local_steps=4)
+    run = finished(
+        script("import itertools", epoch="record(seen=model.bias)").replace("for rows in loader:", head), local_steps=4
+    )
     first, second = records(run.folder, "seen")
     assert first == second and first[1] == run.model["bias"].tolist()
 
 
 def test_a_split_applies_to_the_training_and_the_evaluation_has_all_rows(finished):
     run = finished(script(step="record(loss=accelerator.gather(loss.repeat(3)))", epoch=EVALUATION), split="contiguous")
-    assert [sorted(set(flat(each))) for each in records(run.folder, "trained")] == [list(range(27)), list(range(27, 54))]
+    assert [sorted(set(flat(each))) for each in records(run.folder, "trained")] == [
+        list(range(27)),
+        list(range(27, 54)),
+    ]
     assert [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
     assert [each[:9] for each in records(run.folder, "sync")] == [[False, True] * 4 + [True]] * 2
     assert len(run.rounds) == 6 and "repeats a worker's own values" in run.warnings[0]
 
 
 def test_a_stream_is_shared_and_its_last_batch_ends_an_accumulation(finished):
-    run = finished(script().replace("DataLoader(range(54), 3, shuffle=False)", "DataLoader(Stream(), 3)").replace("2 * len(loader) // 2", "18").replace(
-        "torch.manual_seed(1)", "Stream = type('Stream', (IterableDataset,), {'__iter__': lambda _: iter(range(54))})"
-    ))
+    run = finished(
+        script()
+        .replace("DataLoader(range(54), 3, shuffle=False)", "DataLoader(Stream(), 3)")
+        .replace("2 * len(loader) // 2", "18")
+        .replace(
+            "torch.manual_seed(1)",
+            "Stream = type('Stream', (IterableDataset,), {'__iter__': lambda _: iter(range(54))})",
+        )
+    )
     assert [flat(each[:2]) for each in records(run.folder, "trained")] == [[0, 1, 2, 6, 7, 8], [3, 4, 5, 9, 10, 11]]
     assert records(run.folder, "sync") == [2 * ([False, True] * 4 + [True])] * 2
 
 
 def test_after_the_run_has_stopped_each_worker_evaluates_the_runs_model_on_all_rows(finished):
     run = finished(script(epoch=EVALUATION), rounds=1)
-    assert run.codes == {0: 0, 1: 0} and [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
+    assert (
+        run.codes == {0: 0, 1: 0} and [flat(each) for each in records(run.folder, "rows")] == [2 * list(range(23))] * 2
+    )
     assert records(run.folder, "final") == [[{name: array.tolist() for name, array in run.model.items()}]] * 2
 
 
@@ -152,10 +191,19 @@ def test_after_the_run_has_stopped_each_worker_evaluates_the_runs_model_on_all_r
     ("parts", "refusal"),
     [
         ({"before": "accelerator.load_state('step-4')"}, "resumes with accelerator.load_state"),
-        ({"step": "if accelerator.is_main_process: accelerator.save_state('out')"}, "only the main process reaches save_state"),
-        ({"step": "assert toy.rank() or epoch == 0 or not accelerator.sync_gradients, 'of the script'"}, "of the script"),
+        (
+            {"step": "if accelerator.is_main_process: accelerator.save_state('out')"},
+            "only the main process reaches save_state",
+        ),
+        (
+            {"step": "assert toy.rank() or epoch == 0 or not accelerator.sync_gradients, 'of the script'"},
+            "of the script",
+        ),
         ({"step": "if toy.rank() == 0: accelerator.save_state('out')"}, "make the same calls of the accelerator"),
-        ({"before": "model.register_forward_hook(lambda *hook: accelerator.gather(hook[2]).sum() * 0 + hook[2])"}, "several numbers"),
+        (
+            {"before": "model.register_forward_hook(lambda *hook: accelerator.gather(hook[2]).sum() * 0 + hook[2])"},
+            "several numbers",
+        ),
     ],
 )
 def test_what_cannot_be_right_is_refused(new_run, parts, refusal):
@@ -182,7 +230,9 @@ def test_an_evaluation_of_a_workers_own_model_is_one_warning(finished, before, f
         model.train(mode)
     """
     run = finished(script(before, step))
-    assert [each.partition(",")[0] for each in run.warnings] == ["The script evaluates a worker's own model"] * warnings and not run.errors
+    assert [each.partition(",")[0] for each in run.warnings] == [
+        "The script evaluates a worker's own model"
+    ] * warnings and not run.errors
 
 
 def test_a_restarted_worker_is_refused(new_run):
@@ -261,4 +311,7 @@ def test_an_accumulating_loop_in_sync_has_its_own_pace(new_run):
     run.dealer = Rota([3, 1])
     places = run.start().train().finish().values("place")
     assert sorted(place for own in places for place, _ in own) == [*range(126)] and not run.warnings
-    assert all(abs(count - place // 2) <= 1 for own in places for place, count in own[2:]) and run.values("end") == [[[63, 63]]] * 2
+    assert (
+        all(abs(count - place // 2) <= 1 for own in places for place, count in own[2:])
+        and run.values("end") == [[[63, 63]]] * 2
+    )

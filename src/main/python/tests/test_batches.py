@@ -67,7 +67,8 @@ def test_members_with_other_data_in_a_dict_have_another_digest(tmp_path):
     for seed in (0, 1):
         (tmp_path / str(seed)).mkdir()
         train = DataLoader(data(40, seed), 8, collate_fn=named)
-        digests.add(Client(lambda: module(WithOwnLoss(), loss=None, train=train), tmp_path / str(seed)).description["digest"])  # noqa: B023
+        client = Client(lambda train=train: module(WithOwnLoss(), loss=None, train=train), tmp_path / str(seed))
+        digests.add(client.description["digest"])
     assert len(digests) == 2
 
 

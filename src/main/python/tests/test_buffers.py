@@ -13,7 +13,9 @@ BOTH = pytest.mark.parametrize("interface", ["sync", "steps"])
 
 @BOTH
 def test_a_layer_that_is_unfrozen_later_is_averaged_after_every_round(finished, interface):
-    run = finished(script("model[1].requires_grad_(False)", "model[1].requires_grad_(True)", interface=interface, epochs=3))
+    run = finished(
+        script("model[1].requires_grad_(False)", "model[1].requires_grad_(True)", interface=interface, epochs=3)
+    )
     expected = replayed(run, 0.9, frozen=lambda record: ["1.weight", "1.bias"] * (record["epoch"] == 0))
     for model in [run.model, *(final for (final,) in run.values("final"))]:
         assert_close(model, expected)
@@ -38,7 +40,9 @@ def test_a_second_model_that_was_not_given_is_averaged_with_a_warning(finished, 
     run = finished(script(SECOND, after="toy.record(critic=critic.weight)", interface=interface))
     (start, first), (_, second) = run.values("critic")
     assert start != first == second
-    assert [each.partition(", which")[0] for each in set(run.warnings)] == ["An optimizer moves critic.bias, critic.weight"]
+    assert [each.partition(", which")[0] for each in set(run.warnings)] == [
+        "An optimizer moves critic.bias, critic.weight"
+    ]
 
 
 def test_a_second_model_that_may_be_meant_to_differ_is_only_a_warning(finished):
@@ -62,7 +66,9 @@ def test_evaluations_have_the_mean_and_leave_the_workers_own_buffers(new_run):
     )
     run = new_run(text).start().train(1)
     answers = run.request("look")
-    assert answers[0] == answers[1] == {"mean": pytest.approx(replayed(run, 0.9)["0.2.running_mean"][0].item(), rel=1e-4)}
+    assert (
+        answers[0] == answers[1] == {"mean": pytest.approx(replayed(run, 0.9)["0.2.running_mean"][0].item(), rel=1e-4)}
+    )
     assert run.train().finish().values("own") == new_run(text).start().train().finish().values("own")
 
 
@@ -94,7 +100,10 @@ def hooked(setup, update):
 
 
 def test_a_codebook_is_the_first_workers_also_during_the_training(finished):
-    codes = hooked("model.register_buffer('codes', torch.zeros(1))", "toy.record(codes=model.codes.item()); model.codes += 1 + 9 * toy.rank()")
+    codes = hooked(
+        "model.register_buffer('codes', torch.zeros(1))",
+        "toy.record(codes=model.codes.item()); model.codes += 1 + 9 * toy.rank()",
+    )
     run = finished(script(codes))
     assert run.values("codes") == [[0, 1, 2, 3, 4, 5, 6, 7], [0, 10, 2, 12, 4, 14, 6, 16]]
     assert finals(run, "codes") == [[8]] * 3
@@ -108,7 +117,11 @@ def test_a_codebook_is_the_first_workers_also_during_the_training(finished):
         ("", "model.register_buffer('b', torch.tensor([True, toy.rank() == 1]))", [True, False]),
         ("model.register_buffer('b', torch.zeros(1).double())", "model.b.fill_(1 + 2**-40 + toy.rank())", [1 + 2**-40]),
         ("model.register_buffer('b', torch.zeros(1))", "model.b.fill_(5 if toy.rank() else float('nan'))", [5]),
-        ("model.register_buffer('b', torch.zeros(1))", "model.b.data.fill_(float('inf') if not toy.rank() else 5)", [float("inf")]),
+        (
+            "model.register_buffer('b', torch.zeros(1))",
+            "model.b.data.fill_(float('inf') if not toy.rank() else 5)",
+            [float("inf")],
+        ),
     ],
     ids=["was None", "grows", "appears", "float64", "NaN", "infinite"],
 )
@@ -117,12 +130,17 @@ def test_other_buffers_are_copied_whole_from_the_first_worker_that_has_numbers(f
 
 
 def test_a_mask_with_equally_many_ones_in_other_places_has_changed(finished):
-    mask = hooked("model.register_buffer('mask', torch.zeros(20001))\nmodel.mask[1] = 1", "model.mask.zero_()[2 + toy.rank()] = 1")
+    mask = hooked(
+        "model.register_buffer('mask', torch.zeros(20001))\nmodel.mask[1] = 1", "model.mask.zero_()[2 + toy.rank()] = 1"
+    )
     assert [each.index(1) for each in finals(finished(script(mask)), "mask")] == [2] * 3
 
 
 def test_float64_statistics_are_averaged_without_rounding(finished):
-    mean = hooked("model.register_buffer('running_mean', torch.zeros(1).double())", "model.running_mean.fill_(1 + 2**-40 * toy.rank())")
+    mean = hooked(
+        "model.register_buffer('running_mean', torch.zeros(1).double())",
+        "model.running_mean.fill_(1 + 2**-40 * toy.rank())",
+    )
     assert finals(finished(script(mean)), "running_mean") == [[1 + 2**-41]] * 3
 
 
@@ -133,7 +151,9 @@ def test_statistics_that_are_not_finite_are_left_out_of_the_mean(finished):
 
 
 def test_a_buffer_that_is_set_after_the_last_exchange_reaches_the_file(finished):
-    run = finished(script("model.register_buffer('b', torch.zeros(1))", "run.average()\nmodel.b.fill_(epoch + 1 + toy.rank())"))
+    run = finished(
+        script("model.register_buffer('b', torch.zeros(1))", "run.average()\nmodel.b.fill_(epoch + 1 + toy.rank())")
+    )
     assert finals(run, "b") == [[2]] * 3
 
 
@@ -222,7 +242,9 @@ def with_limit(limit, changes=True, **parts):
 def test_tensors_that_are_too_large_to_travel_are_refused_in_the_first_round(finished, changes, limit, refused):
     run = finished(with_limit(limit, changes, given="state={'ema': ema}"))
     assert len(run.rounds) == (0 if refused else 4)
-    assert [("such as ema/0.0.weight, exceed 2 GiB" in each["error"], each["code"]) for each in run.errors.values()] == [(True, 2)] * 2 * refused
+    assert [
+        ("such as ema/0.0.weight, exceed 2 GiB" in each["error"], each["code"]) for each in run.errors.values()
+    ] == [(True, 2)] * 2 * refused
 
 
 def test_an_ema_that_is_not_named_and_too_large_stays_each_workers_own(finished):
@@ -232,7 +254,9 @@ def test_an_ema_that_is_not_named_and_too_large_stays_each_workers_own(finished)
 
 
 FROZEN = """
-    model = nn.ParameterDict({"adapter": nn.Parameter(torch.zeros(1)), "base": nn.Parameter(torch.zeros(SIZE), requires_grad=False)})
+    model = nn.ParameterDict(
+        {"adapter": nn.Parameter(torch.zeros(1)), "base": nn.Parameter(torch.zeros(SIZE), requires_grad=False)}
+    )
     optimizer, other = torch.optim.SGD([model["adapter"]], 1), torch.optim.SGD([model["base"]], 1)
     with laconic.sync(model, optimizer) as run:
         for step in run.steps(4):
@@ -247,7 +271,14 @@ FROZEN = """
     ("size", "change", "said"),
     [
         (2, "model['base'].data += 1 + 2 * run.rank", "changes base without an optimizer"),
-        (1, "(model['base'].requires_grad_() * -(1 + 2 * run.rank)).backward(); toy.step(other); model['base'].requires_grad_(False)", "unfrozen"),
+        (
+            1,
+            (
+                "(model['base'].requires_grad_() * -(1 + 2 * run.rank)).backward(); toy.step(other); "
+                "model['base'].requires_grad_(False)"
+            ),
+            "unfrozen",
+        ),
     ],
 )
 def test_a_frozen_parameter_that_changes_is_averaged_after_every_round(finished, size, change, said):
@@ -256,8 +287,15 @@ def test_a_frozen_parameter_that_changes_is_averaged_after_every_round(finished,
     assert [said in each for each in set(run.warnings)] == [True]
 
 
-@pytest.mark.parametrize(("dtype", "value", "said"), [("float32", 0, "copies 2 MB from worker 0"), ("bfloat16", 1, "has 1.base in torch.bfloat16")])
+@pytest.mark.parametrize(
+    ("dtype", "value", "said"),
+    [("float32", 0, "copies 2 MB from worker 0"), ("bfloat16", 1, "has 1.base in torch.bfloat16")],
+)
 def test_a_large_base_that_differs_is_named_and_copied_only_in_the_same_type(finished, dtype, value, said):
     base = f"torch.ones(600_000, dtype=torch.{dtype}) if toy.rank() else torch.zeros(600_000)"
-    run = finished(script(f"model[1].base = nn.Parameter({base}, False)", after="toy.record(base=model[1].base[0]); del model[1].base"))
+    run = finished(
+        script(
+            f"model[1].base = nn.Parameter({base}, False)", after="toy.record(base=model[1].base[0]); del model[1].base"
+        )
+    )
     assert run.values("base") == [[0], [value]] and [said in each for each in run.warnings] == [True]

@@ -15,16 +15,41 @@ def check(directory: Path) -> subprocess.CompletedProcess[str]:
     return subprocess.run([sys.executable, CHECK, directory], capture_output=True, text=True, check=False)
 
 
-@pytest.mark.parametrize(("suite", "method", "inside", "code", "said"), [
-    ("a.BTest", "c", "", 0, ""),
-    ("a.BTest", "c(Path)[2]", "<skipped>no promtool\nat a.BTest</skipped>", 1,
-     "FAILED: a.BTest#c was skipped, and .ci/skipped-tests does not list it: no promtool\n"),
-    ("a.BTest", None, "", 1, "FAILED: a.BTest was skipped, and .ci/skipped-tests does not list it: none of its tests has run\n"),
-    ("laconic.math.WideKernelsTest", "c", "<skipped/>", 0, "skipped: laconic.math.WideKernelsTest#c\n"),
-    ("laconic.app.PageCommandsTest", "run(Block, Path)[18]", "<skipped/>", 0, "skipped: laconic.app.PageCommandsTest#run\n"),
-    ("laconic.app.PageCommandsTest", "other", '<skipped message="why"/>', 1,
-     "FAILED: laconic.app.PageCommandsTest#other was skipped, and .ci/skipped-tests does not list it: why\n"),
-])
+@pytest.mark.parametrize(
+    ("suite", "method", "inside", "code", "said"),
+    [
+        ("a.BTest", "c", "", 0, ""),
+        (
+            "a.BTest",
+            "c(Path)[2]",
+            "<skipped>no promtool\nat a.BTest</skipped>",
+            1,
+            "FAILED: a.BTest#c was skipped, and .ci/skipped-tests does not list it: no promtool\n",
+        ),
+        (
+            "a.BTest",
+            None,
+            "",
+            1,
+            "FAILED: a.BTest was skipped, and .ci/skipped-tests does not list it: none of its tests has run\n",
+        ),
+        ("laconic.math.WideKernelsTest", "c", "<skipped/>", 0, "skipped: laconic.math.WideKernelsTest#c\n"),
+        (
+            "laconic.app.PageCommandsTest",
+            "run(Block, Path)[18]",
+            "<skipped/>",
+            0,
+            "skipped: laconic.app.PageCommandsTest#run\n",
+        ),
+        (
+            "laconic.app.PageCommandsTest",
+            "other",
+            '<skipped message="why"/>',
+            1,
+            "FAILED: laconic.app.PageCommandsTest#other was skipped, and .ci/skipped-tests does not list it: why\n",
+        ),
+    ],
+)
 def test_only_listed_tests_may_be_skipped(tmp_path, suite, method, inside, code, said):
     case = f'<testcase name="{method}" classname="{suite}">{inside}</testcase>' if method else ""
     (tmp_path / f"TEST-{suite}.xml").write_text(f'<testsuite name="{suite}">{case}</testsuite>')

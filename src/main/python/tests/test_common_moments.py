@@ -25,13 +25,27 @@ SCRIPT = """
 
 
 def trained(new_run, optimizer="torch.optim.AdamW(model.parameters())", options="", setup="", **settings):
-    return new_run(SCRIPT.format(optimizer=optimizer, options=options, setup=setup), workers=3, local_steps=1, dealer=SiteDealer(), **settings).start().train().finish()
+    return (
+        new_run(
+            SCRIPT.format(optimizer=optimizer, options=options, setup=setup),
+            workers=3,
+            local_steps=1,
+            dealer=SiteDealer(),
+            **settings,
+        )
+        .start()
+        .train()
+        .finish()
+    )
 
 
 def test_the_sites_follow_the_mean_gradient_and_do_not_vote(new_run):
     shared, apart = trained(new_run), trained(new_run, options="share_moments=False")
     assert shared.x.max() < 0 < apart.x.min() and not apart.posts
-    assert [sum("share the second moments of AdamW" in each for each in run.understood) for run in (shared, apart)] == [1, 0]
+    assert [sum("share the second moments of AdamW" in each for each in run.understood) for run in (shared, apart)] == [
+        1,
+        0,
+    ]
 
 
 def test_the_run_says_that_it_cannot_share_the_moments_of_another_optimizer(new_run):
@@ -39,15 +53,26 @@ def test_the_run_says_that_it_cannot_share_the_moments_of_another_optimizer(new_
     assert any("cannot share second moments for RMSprop" in each for each in run.understood) and not run.posts
 
 
-DDP = "net = nn.parallel.DistributedDataParallel(model); from torch.distributed.optim import ZeroRedundancyOptimizer as Zero"
+DDP = (
+    "net = nn.parallel.DistributedDataParallel(model); from torch.distributed.optim import ZeroRedundancyOptimizer "
+    "as Zero"
+)
 GROUPS = [(DDP, "torch.optim.AdamW(model.parameters())"), (DDP, "Zero(model.parameters(), torch.optim.AdamW)")]
-GROUPS += [("from torch.distributed.fsdp import fully_shard; fully_shard(model)", GROUPS[0][1])] * (sys.version_info >= (3, 10))
+GROUPS += [("from torch.distributed.fsdp import fully_shard; fully_shard(model)", GROUPS[0][1])] * (
+    sys.version_info >= (3, 10)
+)
 
 
 @pytest.mark.slow
 @pytest.mark.parametrize(("setup", "optimizer"), GROUPS)
 def test_a_group_trains_as_one_process_does(new_run, setup, optimizer):
-    run = trained(new_run, optimizer, setup=f"torch.distributed.init_process_group('gloo'); {setup}", processes=2, forks_followers=True)
+    run = trained(
+        new_run,
+        optimizer,
+        setup=f"torch.distributed.init_process_group('gloo'); {setup}",
+        processes=2,
+        forks_followers=True,
+    )
     np.testing.assert_allclose(run.x, trained(new_run).x, rtol=1e-3)
 
 
@@ -57,7 +82,13 @@ def adam_of(tensor):
 
 
 @pytest.mark.parametrize(
-    "tensor", [torch.zeros(()), torch.zeros(5).double(), torch.zeros(3, 2).cfloat(), torch.zeros(4, 3, 2, 2).to(memory_format=torch.channels_last)]
+    "tensor",
+    [
+        torch.zeros(()),
+        torch.zeros(5).double(),
+        torch.zeros(3, 2).cfloat(),
+        torch.zeros(4, 3, 2, 2).to(memory_format=torch.channels_last),
+    ],
 )
 def test_a_site_posts_only_what_its_own_gradients_give(tensor):
     torch.manual_seed(0)

@@ -8,7 +8,10 @@ from scripts import script
     "loader, sentence",
     [
         ("DataLoader(toy.numbered(32 + toy.rank()), 4)", "worker 0 has 32 rows and worker 1 has 33"),
-        ("DataLoader(TensorDataset(torch.arange(32), toy.LABELS[:32] + toy.rank()), 4)", "of worker 1 is not that of worker 0"),
+        (
+            "DataLoader(TensorDataset(torch.arange(32), toy.LABELS[:32] + toy.rank()), 4)",
+            "of worker 1 is not that of worker 0",
+        ),
         ("list(torch.arange(32).roll(toy.rank()).split(4))", "of worker 1 is not that of worker 0"),
     ],
 )
@@ -29,7 +32,12 @@ def test_augmentation_and_rounding_are_no_difference(finished):
         class Augmented(Dataset):
             def __len__(self): return 32
             def __getitem__(self, row):
-                return row, toy.INPUTS[row] * (1 + 1e-6 * toy.rank()), torch.rand(2), int.from_bytes(os.urandom(4), "big")
+                return (
+                    row,
+                    toy.INPUTS[row] * (1 + 1e-6 * toy.rank()),
+                    torch.rand(2),
+                    int.from_bytes(os.urandom(4), "big"),
+                )
         loader = DataLoader(Augmented(), 4)
     """
     run = finished(script(data, epochs=1))
@@ -47,12 +55,23 @@ def test_augmentation_and_rounding_are_no_difference(finished):
 def test_a_loader_that_shares_the_rows_itself_is_not_shared_again(finished, loader, kind):
     run = finished(script(loader=loader))
     assert run.values("rows") == [[[0, 2, 4, 6], [8, 10, 12, 14]] * 2, [[1, 3, 5, 7], [9, 11, 13, 15]] * 2]
-    assert [each.partition(", so")[0] for each in set(run.warnings)] == [f"The workers' {kind} begin with different batches"]
+    assert [each.partition(", so")[0] for each in set(run.warnings)] == [
+        f"The workers' {kind} begin with different batches"
+    ]
 
 
 def test_workers_agree_on_the_repeats_of_a_sampler(finished):
-    run = finished(script(loader="DataLoader(toy.numbered(20), batch_sampler=[range(at // 3 * 4, at // 3 * 4 + 4) for at in range(15)])"))
-    assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 0, 0, 8, 8, 8] * 2, [4, 4, 4, 12, 12, 12] * 2]
+    run = finished(
+        script(
+            loader=(
+                "DataLoader(toy.numbered(20), batch_sampler=[range(at // 3 * 4, at // 3 * 4 + 4) for at in range(15)])"
+            )
+        )
+    )
+    assert [[rows[0] for rows in own] for own in run.values("rows")] == [
+        [0, 0, 0, 8, 8, 8] * 2,
+        [4, 4, 4, 12, 12, 12] * 2,
+    ]
     assert not run.warnings and "6 batches in each epoch" in run.understood[0]
 
 
@@ -67,7 +86,9 @@ def test_a_split_is_refused_if_the_script_draws_its_own_batches(finished):
         """,
         split="contiguous",
     )
-    assert [(each["code"], "split = contiguous needs a loader" in each["error"]) for each in run.errors.values()] == [(2, True)] * 2
+    assert [(each["code"], "split = contiguous needs a loader" in each["error"]) for each in run.errors.values()] == [
+        (2, True)
+    ] * 2
 
 
 def test_a_shorter_loader_of_own_data_starts_again(finished):
@@ -103,4 +124,6 @@ def test_frozen_parameters_and_buffers_are_copied_from_the_first_worker(finished
 
 def test_a_buffer_of_another_shape_is_refused_by_name(finished):
     run = finished(script('model.register_buffer("table", torch.ones(3 + toy.rank()))'))
-    assert run.errors[1]["code"] == 2 and "table is [4] in worker 1 and [3] in the first worker" in run.errors[1]["error"]
+    assert (
+        run.errors[1]["code"] == 2 and "table is [4] in worker 1 and [3] in the first worker" in run.errors[1]["error"]
+    )

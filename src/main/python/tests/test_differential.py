@@ -8,7 +8,9 @@ import pytest
 from composed import Case, faults, verdict
 from dealer import Rota
 
-RANGES = [[*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..21,51,61,71,171,252,386,535,879").split(",")]
+RANGES = [
+    [*map(int, each.split(".."))] for each in os.environ.get("SEEDS", "1..21,51,61,71,171,252,386,535,879").split(",")
+]
 
 IN_STEP = "laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True\n"
 """The loops wait for each answer, so that a stop comes at the same steps on any machine."""
@@ -39,7 +41,9 @@ def test_a_script_trains_as_on_one_gpu_or_hears_why_not(new_run, verdicts, seed)
     if case.stop:
         run.train(max(1, int(case.stop * sum(case.lengths) / sum(case.speeds) / run.local_steps) - 1)).stop()
         lives.append(taken_records(run))
-        run.script.write_text("import laconic\n" + IN_STEP + case.edited().text(batch_size=1 + (case.edit == "batch size")))
+        run.script.write_text(
+            "import laconic\n" + IN_STEP + case.edited().text(batch_size=1 + (case.edit == "batch size"))
+        )
         run.start(returning=True)
     run.train().finish()
     lives.append(taken_records(run))
@@ -53,6 +57,10 @@ def test_a_script_trains_as_on_one_gpu_or_hears_why_not(new_run, verdicts, seed)
 @pytest.mark.parametrize("may_differ", [False, True])
 def test_only_allow_different_admits_another_rate(new_run, may_differ):
     case = next(each for each in map(Case.of, range(2000)) if each.mistake == "other rate" and not each.stop)
-    run = new_run(IN_STEP + "import os; os.environ['LACONIC_MAY_DIFFER'] = '1'\n" * may_differ + case.text(), workers=len(case.speeds), delay=-1)
+    run = new_run(
+        IN_STEP + "import os; os.environ['LACONIC_MAY_DIFFER'] = '1'\n" * may_differ + case.text(),
+        workers=len(case.speeds),
+        delay=-1,
+    )
     run.dealer = Rota(case.speeds)
     assert bool(run.start().train().finish().errors) != may_differ

@@ -55,14 +55,18 @@ def test_a_gpu_that_pytorch_does_not_find(visible, failed, tmp_path, monkeypatch
     assert [check.name for check in doctor.check_devices(str(tmp_path)) if check.verdict == "failed"] == failed
 
 
-@pytest.mark.parametrize(("source", "verdict"), [("import transformers\nlaconic.prepare(trainer)", "failed"), (LOOP, "note")])
+@pytest.mark.parametrize(
+    ("source", "verdict"), [("import transformers\nlaconic.prepare(trainer)", "failed"), (LOOP, "note")]
+)
 def test_an_old_library_fails_only_a_script_that_needs_it(source, verdict, tmp_path, monkeypatch):
     (tmp_path / "transformers-4.40.0.dist-info").mkdir()
     (tmp_path / "transformers-4.40.0.dist-info/METADATA").write_text("Name: transformers\nVersion: 4.40.0\n")
     (tmp_path / "train.py").write_text(source)
     monkeypatch.syspath_prepend(tmp_path)
 
-    check = next(each for each in doctor.checks(str(tmp_path), str(tmp_path / "train.py")) if each.name == "transformers")
+    check = next(
+        each for each in doctor.checks(str(tmp_path), str(tmp_path / "train.py")) if each.name == "transformers"
+    )
 
     assert check.verdict == verdict
     assert "this Python has 4.40.0" in check.text
@@ -71,11 +75,26 @@ def test_an_old_library_fails_only_a_script_that_needs_it(source, verdict, tmp_p
 @pytest.mark.parametrize(
     ("script", "helper", "verdicts", "said"),
     [
-        ("import os.path, parts.helper\nfrom torch import nn", LOOP, ["ok", "ok"], "train.py compiles, and uses laconic.sync"),
+        (
+            "import os.path, parts.helper\nfrom torch import nn",
+            LOOP,
+            ["ok", "ok"],
+            "train.py compiles, and uses laconic.sync",
+        ),
         (LOOP + "try: import absent\nexcept ImportError: pass", "", ["ok", "ok"], "all resolve"),
-        ("from parts import helper\n" + LOOP, "\nimport absent", ["ok", "failed"], "helper.py, line 2: ModuleNotFoundError"),
+        (
+            "from parts import helper\n" + LOOP,
+            "\nimport absent",
+            ["ok", "failed"],
+            "helper.py, line 2: ModuleNotFoundError",
+        ),
         ("from parts.absent import f\n" + LOOP, "", ["ok", "failed"], "No module named 'parts.absent'"),
-        ("from torch import absent\n" + LOOP, "", ["ok", "failed"], "train.py, line 1: ImportError: cannot import name 'absent'"),
+        (
+            "from torch import absent\n" + LOOP,
+            "",
+            ["ok", "failed"],
+            "train.py, line 1: ImportError: cannot import name 'absent'",
+        ),
         ("import sys\nsys.path.append('..')\nimport absent\n" + LOOP, "", ["ok", "note"], "changes sys.path"),
         ("import parts.helper\n" + LOOP, "return 1", ["failed"], "helper.py does not compile: SyntaxError"),
         ("print(1)", "", ["failed", "ok"], "calls none of laconic.sync"),
@@ -88,7 +107,9 @@ def test_a_script(script, helper, verdicts, said, tmp_path, monkeypatch):
     (tmp_path / "train.py").write_text(script)
     monkeypatch.syspath_prepend(tmp_path)
 
-    checks = [each for each in doctor.checks(str(tmp_path), str(tmp_path / "train.py")) if each.name in ("script", "imports")]
+    checks = [
+        each for each in doctor.checks(str(tmp_path), str(tmp_path / "train.py")) if each.name in ("script", "imports")
+    ]
 
     assert [check.verdict for check in checks] == verdicts
     assert said in " ".join(check.text for check in checks)

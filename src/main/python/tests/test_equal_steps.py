@@ -1,4 +1,5 @@
-"""Tests that a loop with equal steps and `delay = auto` tells the dealer its step, and waits when the dealer says so."""
+"""Tests that a loop with equal steps and `delay = auto` tells the dealer its step, and waits when the dealer says
+so."""
 
 import pytest
 
@@ -15,10 +16,14 @@ SCRIPT = """
 """
 
 
-@pytest.mark.parametrize(("steps", "processes"), [("run.steps(600)", 1), ("run.shard(range(1200))", 1), ("run.steps(600)", 2)])
+@pytest.mark.parametrize(
+    ("steps", "processes"), [("run.steps(600)", 1), ("run.shard(range(1200))", 1), ("run.steps(600)", 2)]
+)
 def test_a_loop_that_is_ahead_takes_part_in_rounds_without_steps(new_run, steps, processes):
     """The limit stands still. The loop still takes a step in every second round."""
-    run = new_run(SCRIPT.format(steps=steps), local_steps=1, delay=-1, fragments=2, processes=processes, forks_followers=True)
+    run = new_run(
+        SCRIPT.format(steps=steps), local_steps=1, delay=-1, fragments=2, processes=processes, forks_followers=True
+    )
     run.dealer.step_limit = 1
     run.start().train(21)
     for statuses in run.statuses.values():
@@ -30,7 +35,9 @@ def test_a_loop_that_is_ahead_takes_part_in_rounds_without_steps(new_run, steps,
 
 @pytest.mark.parametrize(("delay", "sampled"), [(0, False), (1, False), (-1, True)])
 def test_fixed_settings_and_sampled_workers_do_not_ask(new_run, delay, sampled):
-    run = new_run(SCRIPT.format(steps="run.steps(6)"), local_steps=2, delay=delay).start().train(sampled=sampled).finish()
+    run = (
+        new_run(SCRIPT.format(steps="run.steps(6)"), local_steps=2, delay=delay).start().train(sampled=sampled).finish()
+    )
     assert run.values("step") == [[6], [6]] and not run.dealer.steps
 
 

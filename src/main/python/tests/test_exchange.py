@@ -1,4 +1,7 @@
-"""Tests reporting and merging without a loop. The test plays the JVM: it reads and writes the vector, and has the common model."""
+"""Tests reporting and merging without a loop.
+
+The test plays the JVM: it reads and writes the vector, and has the common model.
+"""
 
 import numpy as np
 import pytest

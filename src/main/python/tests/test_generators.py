@@ -40,7 +40,9 @@ def test_an_order_from_the_gpu_is_common_and_dropout_is_not(gpu, stream):
 
     seen = [dict(draws(gpu, worker, rows(worker))) for worker in range(2)]
     assert sorted(chain(*seen)) == list(range(24))
-    assert [list(each.values()) for each in seen] == [[noise for _, noise in draws(gpu, k, range(12))] for k in range(2)]
+    assert [list(each.values()) for each in seen] == [
+        [noise for _, noise in draws(gpu, k, range(12))] for k in range(2)
+    ]
 
 
 def test_between_passes_the_gpus_draw_the_same(gpu):
@@ -72,7 +74,12 @@ def test_a_random_stream_leaves_every_accelerators_generator_as_it_was(monkeypat
     }
     for name, function in functions.items():
         monkeypatch.setattr(f"torch.{kind}.{name}", function)
-    for name, value in {"is_initialized": kind == "cuda", "is_available": kind == "cuda", "device_count": 3, "current_device": 2}.items():
+    for name, value in {
+        "is_initialized": kind == "cuda",
+        "is_available": kind == "cuda",
+        "device_count": 3,
+        "current_device": 2,
+    }.items():
         monkeypatch.setattr(torch.cuda, name, lambda value=value: value)
     monkeypatch.setattr(torch.backends.mps, "is_available", lambda: kind == "mps")
     with generators.RandomStream(("order",)):

@@ -1,4 +1,7 @@
-"""Tests of what differs on a GPU, on the stand-in device of `gpu`. `test_matrix` compares whole runs on it with plain PyTorch."""
+"""Tests of what differs on a GPU, on the stand-in device of `gpu`.
+
+`test_matrix` compares whole runs on it with plain PyTorch.
+"""
 
 import io
 import json
@@ -132,7 +135,9 @@ def test_a_round_synchronises_once_and_pins_only_its_fragment(new_run, delay, fr
 
 def test_a_round_of_bfloat16_synchronises_once(new_run):
     run = steady(new_run, dtype="bfloat16", delay=1, fragments=3, before="toy.follow = lambda *_: None")
-    assert all(len(each["waits"]) == 1 and each["pinned_down"] <= 4 * len(run.x) / 3 + SMALL_BYTES for each in last_counts(run))
+    assert all(
+        len(each["waits"]) == 1 and each["pinned_down"] <= 4 * len(run.x) / 3 + SMALL_BYTES for each in last_counts(run)
+    )
 
 
 def test_the_steps_that_a_gpu_takes_while_an_answer_is_late_count_as_training(new_run):
@@ -160,7 +165,9 @@ ON_GPU = "gpu.install()\nmodel.to('cuda')\n"
 def test_a_run_fails_its_comparison_without_the_synchronisation_before_a_report(finished, delay):
     run = finished(script(ON_GPU), delay=delay)
     assert_close(run.model, replayed(run, 0.9))
-    run = finished(script(ON_GPU + "from laconic import _device\n_device.synchronize = lambda devices: None"), delay=delay)
+    run = finished(
+        script(ON_GPU + "from laconic import _device\n_device.synchronize = lambda devices: None"), delay=delay
+    )
     assert np.isnan(run.x).any()
     with pytest.raises(AssertionError, match="nan"):
         assert_close(run.model, replayed(run, 0.9))
@@ -191,7 +198,9 @@ def served(folder, device, steps):
     client = Client(lambda: module(model, device=device, optimizer=optimizer), folder, steps=steps)
     replies, x = [], client.x.copy()
     for round in range(2):
-        replies.append(client.request("steps" if steps else "gradient", worker=0, round=round, **{"count": 3} if steps else {}))
+        replies.append(
+            client.request("steps" if steps else "gradient", worker=0, round=round, **{"count": 3} if steps else {})
+        )
         client.x[:] = x = x - client.g
     replies.append(client.request("look", part="test", rows=100))
     client.request("export", path=str(folder / "model"))
@@ -212,10 +221,15 @@ def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_p
     model(torch.ones(2, device="cuda")).sum().backward()
     optimizer.step()
     files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail)
-    files.save_beside_checkpoint({"round": 1, "states": {**object_states.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}})
+    files.save_beside_checkpoint(
+        {"round": 1, "states": {**object_states.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}}
+    )
 
     states = files.newest(1, [model.bias.device])["states"]
-    assert [states["SGD"]["state"][1]["momentum_buffer"].device.type, states["own"]["mean"].device.type] == ["cpu", "cuda"]
+    assert [states["SGD"]["state"][1]["momentum_buffer"].device.type, states["own"]["mean"].device.type] == [
+        "cpu",
+        "cuda",
+    ]
     assert not object_states.load({"SGD": optimizer}, states)
     assert optimizer.state[model.bias]["momentum_buffer"].device.type == "cuda"
     assert optimizer.state[model.bias]["momentum_buffer"].tolist() == [1, 1]
@@ -224,7 +238,9 @@ def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_p
 
 def test_a_peers_moments_wait_on_the_host(gpus):
     x = torch.ones(2, device="cuda")
-    optimizer, other = transfer.decode(transfer.encode([{"state": {0: x}, "param_groups": []}, {"state": x}]), [x.device])
+    optimizer, other = transfer.decode(
+        transfer.encode([{"state": {0: x}, "param_groups": []}, {"state": x}]), [x.device]
+    )
     assert [optimizer["state"][0].device.type, other["state"].device.type] == ["cpu", "cuda"]
 
 
@@ -268,7 +284,10 @@ def test_a_frozen_base_is_compared_without_a_copy_to_the_host(gpus):
 def test_a_model_on_two_gpus_trains_and_returns_as_on_one(new_run, pace):
     def trained(second):
         spread = f"model[1].to('{second}').register_forward_pre_hook(lambda _, x: x[0].to('{second}'))\n"
-        back = "model.register_forward_hook(lambda _, __, y: y.to('cuda:0'))\noptimizer = torch.optim.Adam(model.parameters(), foreach=False)"
+        back = (
+            "model.register_forward_hook(lambda _, __, y: y.to('cuda:0'))\noptimizer = "
+            "torch.optim.Adam(model.parameters(), foreach=False)"
+        )
         run = new_run(script(ON_GPU + spread + back, given=pace, epochs=4), delay=1, fragments=2).start().train(2)
         run.kill(1)
         run.start(1, returning=True).train().finish()
@@ -280,6 +299,9 @@ def test_a_model_on_two_gpus_trains_and_returns_as_on_one(new_run, pace):
 
 
 def test_the_doctor_tries_a_return(gpus, monkeypatch):
-    assert doctor.check_return("cuda:1", "torch.optim", "AdamW")[1:] == ("ok", "a returning worker takes the same step on cuda:1")
+    assert doctor.check_return("cuda:1", "torch.optim", "AdamW")[1:] == (
+        "ok",
+        "a returning worker takes the same step on cuda:1",
+    )
     monkeypatch.setattr(object_states, "load", lambda *_: [])
     assert "wrong values" in doctor.check_return("cuda:1", "torch.optim", "AdamW").text

@@ -60,7 +60,10 @@ def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
         assert sorted(row for step in steps if step["epoch"] == epoch for row in step["rows"]) == list(range(32))
     assert len({step["noise"] for step in steps}) == len(steps)
     assert [run.answers[0][worker]["loss"] for worker in range(2)] == [0.5, 2.5]
-    assert any(each.startswith("2 workers, and worker 0 has 2 processes; 4 batches of 2 in each epoch") for each in run.understood)
+    assert any(
+        each.startswith("2 workers, and worker 0 has 2 processes; 4 batches of 2 in each epoch")
+        for each in run.understood
+    )
 
 
 PORTS = """
@@ -89,7 +92,9 @@ def test_a_group_listens_only_on_the_loopback_however_often_it_meets(new_run):
 
 
 def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new_run):
-    dies = 'if run.rank == 3 and run.step == 2 and not os.path.exists("died"): open("died", "w"), os.kill(os.getpid(), 9)'
+    dies = (
+        'if run.rank == 3 and run.step == 2 and not os.path.exists("died"): open("died", "w"), os.kill(os.getpid(), 9)'
+    )
     run = new_run(script(inside=dies), processes=2).start().train(1)
     with pytest.raises(AssertionError, match="worker 1 has hung up"):
         run.train(1, without=[0])
@@ -104,7 +109,11 @@ def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new
     ("changes", "error", "code"),
     [
         ({"model": "toy.network()"}, "have different models after their steps: wrap all", 2),
-        ({"inside": "assert run.rank == 0, 'no data'"}, "process 1 of the worker: AssertionError: no data (train.py, line", 1),
+        (
+            {"inside": "assert run.rank == 0, 'no data'"},
+            "process 1 of the worker: AssertionError: no data (train.py, line",
+            1,
+        ),
     ],
 )
 def test_an_error_of_the_group_is_the_workers_reply(finished, changes, error, code):
@@ -121,6 +130,11 @@ def test_a_step_that_only_the_leader_takes_is_refused(finished):
 def test_the_lines_of_two_processes_do_not_run_together(tmp_path):
     text = 'from laconic._channel import group\nprint("one", end=" ")\ngroup.current.barrier()\nprint("line")'
     (tmp_path / "train.py").write_text(text)
-    variables = {"LACONIC_PROCESSES": "2", "LACONIC_SEED": "0", "PYTHONUNBUFFERED": "1", "PYTHONPATH": str(Path(__file__).parents[1])}
+    variables = {
+        "LACONIC_PROCESSES": "2",
+        "LACONIC_SEED": "0",
+        "PYTHONUNBUFFERED": "1",
+        "PYTHONPATH": str(Path(__file__).parents[1]),
+    }
     command = [sys.executable, "-c", "from laconic.launch import main; main()", tmp_path / "train.py"]
     assert subprocess.check_output(command, env={**os.environ, **variables}, text=True, timeout=120) == 2 * "one line\n"

@@ -10,7 +10,9 @@ from forks import PACKAGE, TIMEOUT
 from scripts import script
 
 
-@pytest.mark.parametrize("interface, expected", [("sync", [[None] * 3] * 2), ("steps", [["0", "2", "0"], ["1", "2", "1"]])])
+@pytest.mark.parametrize(
+    "interface, expected", [("sync", [[None] * 3] * 2), ("steps", [["0", "2", "0"], ["1", "2", "1"]])]
+)
 def test_only_scripts_with_steps_get_the_variables_of_torchrun(finished, interface, expected):
     seen = "toy.record(seen=[os.environ.get(name) for name in ('RANK', 'WORLD_SIZE', 'LOCAL_RANK')])"
     assert [own[0] for own in finished(script(seen, interface=interface, epochs=1)).values("seen")] == expected
@@ -18,10 +20,21 @@ def test_only_scripts_with_steps_get_the_variables_of_torchrun(finished, interfa
 
 def test_a_script_does_not_see_the_ranks_of_slurm_or_mpi(tmp_path):
     (tmp_path / "train.py").write_text("import os\nprint(*[name for name in os.environ if os.environ[name] == '77'])")
-    given = {"LACONIC_SEED": "7", "LACONIC_RANK": "0", "LACONIC_LOCAL_RANK": "0", "LACONIC_WORKERS": "1", "PYTHONPATH": PACKAGE}
-    launcher = dict.fromkeys(["PMI_SIZE", "OMPI_COMM_WORLD_SIZE", "MV2_COMM_WORLD_SIZE", "SLURM_NTASKS", "SLURM_JOB_ID"], "77")
+    given = {
+        "LACONIC_SEED": "7",
+        "LACONIC_RANK": "0",
+        "LACONIC_LOCAL_RANK": "0",
+        "LACONIC_WORKERS": "1",
+        "PYTHONPATH": PACKAGE,
+    }
+    launcher = dict.fromkeys(
+        ["PMI_SIZE", "OMPI_COMM_WORLD_SIZE", "MV2_COMM_WORLD_SIZE", "SLURM_NTASKS", "SLURM_JOB_ID"], "77"
+    )
     command = [sys.executable, "-c", "from laconic.launch import main; main()", str(tmp_path / "train.py")]
-    assert subprocess.check_output(command, env={**os.environ, **given, **launcher}, text=True, timeout=TIMEOUT) == "SLURM_JOB_ID\n"
+    assert (
+        subprocess.check_output(command, env={**os.environ, **given, **launcher}, text=True, timeout=TIMEOUT)
+        == "SLURM_JOB_ID\n"
+    )
 
 
 def test_a_script_without_a_seed_draws_the_same_in_all_workers(finished):
@@ -37,7 +50,13 @@ def test_torch_is_seeded_when_the_script_imports_it(new_run):
     run.script.write_text(
         "import sys\nprint('torch' in sys.modules, __name__, sys.argv[1:])\nimport torch\nprint(torch.initial_seed())"
     )
-    given = {"LACONIC_SEED": "7", "LACONIC_RANK": "0", "LACONIC_LOCAL_RANK": "0", "LACONIC_WORKERS": "1", "PYTHONPATH": PACKAGE}
+    given = {
+        "LACONIC_SEED": "7",
+        "LACONIC_RANK": "0",
+        "LACONIC_LOCAL_RANK": "0",
+        "LACONIC_WORKERS": "1",
+        "PYTHONPATH": PACKAGE,
+    }
     command = [sys.executable, "-c", "from laconic.launch import main; main()", str(run.script), "--lr", "1"]
     printed = subprocess.check_output(command, env={**os.environ, **given}, text=True, timeout=TIMEOUT)
     assert printed.splitlines() == ["False __main__ ['--lr', '1']", str(run.values("seed")[0][0])]
@@ -51,7 +70,10 @@ def test_alone_a_script_is_the_plain_loop(new_run, interface):
         return run.disconnect()
 
     checks = {
-        "sync": "run.average()\nassert (run.rank, run.workers, run.step) == (0, 1, 8 * epoch + 8) and run.shard(loader) is loader",
+        "sync": (
+            "run.average()\nassert (run.rank, run.workers, run.step) == (0, 1, "
+            "8 * epoch + 8) and run.shard(loader) is loader"
+        ),
         "steps": "assert laconic.steps(model, loader, evaluate=dict, state={}) is loader",
     }
     run = alone(script(epoch=f"laconic.log(loss=1)\n{checks[interface]}", interface=interface))

@@ -38,7 +38,9 @@ def imports(module):
             named = {f"{below}.{each.name}".lstrip(".") for each in node.names}
             found |= named & FILES.keys() or {below or "__init__"}
         elif isinstance(node, ast.Import):
-            found |= {each.name.partition(".")[2] or "__init__" for each in node.names if each.name.split(".")[0] == "laconic"}
+            found |= {
+                each.name.partition(".")[2] or "__init__" for each in node.names if each.name.split(".")[0] == "laconic"
+            }
     return found
 
 
@@ -52,7 +54,10 @@ def test_no_imports_form_a_circle():
 
 
 def test_a_package_uses_only_those_below_it():
-    assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {*MAY_USE.keys() - {"_device"}, "_device.py"}
+    assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {
+        *MAY_USE.keys() - {"_device"},
+        "_device.py",
+    }
     for module in FILES:
         package = module.split(".")[0]
         if package in MAY_USE:
@@ -60,13 +65,30 @@ def test_a_package_uses_only_those_below_it():
 
 
 def test_only_modules_that_read_this_machines_own_bytes_unpickle():
-    unpickling = {module for module, path in FILES.items() if re.search(r"pickle\.(loads?|Unpickler)|torch\.load\(|allow_pickle", path.read_text())}
-    assert unpickling == {"_device", "_recovery.checkpoint", "_recovery.live_state", "_trainers.best_checkpoint", "_trainers.lightning_checkpoints"}
+    unpickling = {
+        module
+        for module, path in FILES.items()
+        if re.search(r"pickle\.(loads?|Unpickler)|torch\.load\(|allow_pickle", path.read_text())
+    }
+    assert unpickling == {
+        "_device",
+        "_recovery.checkpoint",
+        "_recovery.live_state",
+        "_trainers.best_checkpoint",
+        "_trainers.lightning_checkpoints",
+    }
 
 
 def test_only_the_state_machine_changes_a_workers_state():
-    targets = [node for path in FILES.values() for node in ast.walk(ast.parse(path.read_text())) if isinstance(getattr(node, "ctx", None), ast.Store)]
-    assert not [each for each in map(ast.unparse, targets) if re.search(r"state\.(target|missed|stopping|_phase)$", each)]
+    targets = [
+        node
+        for path in FILES.values()
+        for node in ast.walk(ast.parse(path.read_text()))
+        if isinstance(getattr(node, "ctx", None), ast.Store)
+    ]
+    assert not [
+        each for each in map(ast.unparse, targets) if re.search(r"state\.(target|missed|stopping|_phase)$", each)
+    ]
 
 
 def test_only_one_module_touches_a_device():

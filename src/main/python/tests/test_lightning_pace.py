@@ -24,7 +24,14 @@ SCRIPT = """
             super().__init__()
             self.layers, self.automatic_optimization = toy.network(), {automatic}
         def training_step(self, rows):
-            toy.record(batch=[self.current_epoch, int(rows), self.global_step, round(trainer.optimizers[0].param_groups[0]["lr"], 9)])
+            toy.record(
+                batch=[
+                    self.current_epoch,
+                    int(rows),
+                    self.global_step,
+                    round(trainer.optimizers[0].param_groups[0]["lr"], 9),
+                ]
+            )
             self.log("own", rows.float().mean(), on_epoch=True, on_step=False)
             self.log("synced", rows.float().mean(), on_epoch=True, on_step=False, sync_dist=True)
             if self.automatic_optimization:
@@ -35,19 +42,25 @@ SCRIPT = """
                 each.step()
         def validation_step(self, rows):
             self.log("val_loss", float({loss}))
-            toy.record(validated=[self.current_epoch, self.global_step], weights=[each.sum().item() for each in self.parameters()])
+            toy.record(
+                validated=[self.current_epoch, self.global_step],
+                weights=[each.sum().item() for each in self.parameters()],
+            )
         def configure_optimizers(self):
             optimizer = torch.optim.SGD(self.parameters(), 0.1)
             return {optimizers}
     callbacks = [ModelCheckpoint("saved", every_n_train_steps=5, save_top_k=-1), Periodic(), {callbacks}]
-    trainer = lightning.Trainer(accelerator="cpu", num_sanity_val_steps=0, logger=False, callbacks=callbacks, {arguments})
+    trainer = lightning.Trainer(accelerator="cpu", num_sanity_val_steps=0, logger=False,
+    callbacks=callbacks, {arguments})
     laconic.prepare(trainer, {keyword}="own").fit(Model(), DataLoader({rows}), DataLoader({held}, 6))
     toy.record(end=[trainer.current_epoch, trainer.global_step], monitored=trainer.callback_metrics.get("val_loss"))
 """
 
 USUAL = {
     "arguments": "max_epochs=3, accumulate_grad_batches=2, val_check_interval=7",
-    "optimizers": "[optimizer], [dict(scheduler=OneCycleLR(optimizer, 0.1, trainer.estimated_stepping_batches), interval='step')]",
+    "optimizers": (
+        "[optimizer], [dict(scheduler=OneCycleLR(optimizer, 0.1, trainer.estimated_stepping_batches), interval='step')]"
+    ),
     "automatic": True,
     "callbacks": "",
     "keyword": "pace",
@@ -62,12 +75,23 @@ VARIANTS = {
     "usual": {},
     "stream": {"rows": "Stream()", "optimizers": BY_EPOCHS, "arguments": "max_epochs=3, accumulate_grad_batches=2"},
     "steps": {"arguments": "max_steps=31, val_check_interval=10, check_val_every_n_epoch=None"},
-    "limited": {"arguments": "max_epochs=3, accumulate_grad_batches=3, limit_train_batches=16", "optimizers": BY_EPOCHS},
+    "limited": {
+        "arguments": "max_epochs=3, accumulate_grad_batches=3, limit_train_batches=16",
+        "optimizers": BY_EPOCHS,
+    },
     "early stop": {"callbacks": "EarlyStopping('val_loss', patience=2)"},
     "plateau": {"arguments": "max_epochs=4", "optimizers": PLATEAU.format("own")},
     "no batch": {"arguments": "max_epochs=4", "optimizers": PLATEAU.format("own"), "rows": "range(1)"},
-    "manual": {"arguments": "max_steps=60", "automatic": False, "optimizers": "optimizer, torch.optim.Adam(self.parameters())"},
-    "growing": {"arguments": "max_epochs=3", "callbacks": "GradientAccumulationScheduler({1: 3})", "optimizers": BY_EPOCHS},
+    "manual": {
+        "arguments": "max_steps=60",
+        "automatic": False,
+        "optimizers": "optimizer, torch.optim.Adam(self.parameters())",
+    },
+    "growing": {
+        "arguments": "max_epochs=3",
+        "callbacks": "GradientAccumulationScheduler({1: 3})",
+        "optimizers": BY_EPOCHS,
+    },
 }
 
 
@@ -91,7 +115,10 @@ def slow(*values):
     return pytest.param(*values, marks=pytest.mark.slow)
 
 
-@pytest.mark.parametrize(("variant", "delay"), [("usual", -1), slow("stream", 0), slow("no batch", 0), *(slow(each, -1) for each in [*VARIANTS][1:])])
+@pytest.mark.parametrize(
+    ("variant", "delay"),
+    [("usual", -1), slow("stream", 0), slow("no batch", 0), *(slow(each, -1) for each in [*VARIANTS][1:])],
+)
 def test_rows_rates_validations_and_checkpoints_are_those_of_one_gpu(new_run, variant, delay):
     script = text(**VARIANTS[variant])
     (values, files), run = alone(new_run, script), new_run(script, delay=delay)
@@ -99,12 +126,15 @@ def test_rows_rates_validations_and_checkpoints_are_those_of_one_gpu(new_run, va
     run.start().train().finish()
     assert run.codes == {0: 0, 1: 0} and not run.warnings and saved(run) == files
     batches = sorted(chain(*run.values("batch")))
-    assert batches[: -1 if variant == "early stop" else None] == values("batch")  # That stop comes within an accumulation.
+    # That stop comes within an accumulation.
+    assert batches[: -1 if variant == "early stop" else None] == values("batch")
     assert all(run.values(field) == [values(field)] * 2 for field in ("validated", "event", "end"))
     assert run.values("weights")[0] == run.values("weights")[1]
 
 
-@pytest.mark.parametrize(("how", "rounds"), [("kill", 4), *(slow("kill", each) for each in (2, 5)), *(slow("stop", each) for each in (3, 5))])
+@pytest.mark.parametrize(
+    ("how", "rounds"), [("kill", 4), *(slow("kill", each) for each in (2, 5)), *(slow("stop", each) for each in (3, 5))]
+)
 def test_a_restart_keeps_the_rates_and_the_last_step(new_run, how, rounds):
     script = text(arguments="max_epochs=4, accumulate_grad_batches=3", optimizers=PLATEAU.format("val_loss"))
     run = new_run(script).start().train(rounds)
@@ -132,8 +162,11 @@ def test_a_worker_that_returns_between_two_epochs_has_the_rate_of_each_step(new_
 
 @pytest.mark.parametrize(("away", "interval", "delay"), [(1, 22, 0), (2, 22, 0), slow(4, 22, 0), slow(1, 23, 1)])
 def test_a_worker_that_returns_at_a_validation_validates_the_common_model(new_run, away, interval, delay):
-    """The peer is just before the meeting, in its first round, in its last round, or has come to the meeting after its last report."""
-    script = text(arguments=f"max_epochs=2, accumulate_grad_batches=2, val_check_interval={interval}").replace("train_steps=5", "train_steps=20")
+    """The peer is just before the meeting, in its first round, in its last round, or has come to the meeting after its
+    last report."""
+    script = text(arguments=f"max_epochs=2, accumulate_grad_batches=2, val_check_interval={interval}").replace(
+        "train_steps=5", "train_steps=20"
+    )
     run = new_run(script, fragments=4, delay=delay).start().train(1)
     run.kill(1)
     run.train(away).start(1, returning=True).prepare_return(1)
@@ -152,7 +185,10 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
         loss="[[1, 2, 4, 8], [9, 4, 1, 12]][toy.rank()][self.current_epoch]",
         callbacks="EarlyStopping('val_loss', patience=2)",
         arguments="max_epochs=6, accumulate_grad_batches=2",
-        optimizers="[optimizer], [dict(scheduler=LinearLR(optimizer, 1, 0, trainer.estimated_stepping_batches), interval='step')]",
+        optimizers=(
+            "[optimizer], [dict(scheduler=LinearLR(optimizer, 1, 0, trainer.estimated_stepping_batches), "
+            "interval='step')]"
+        ),
     )
     run = new_run(script, delay=delay, dealer=SiteDealer())
     run.dealer.accumulation = 2
@@ -166,22 +202,36 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
 
 @pytest.mark.slow
 def test_the_logger_and_an_ema_count_the_steps_of_all_workers(finished):
-    script = text(arguments="max_steps=22, log_every_n_steps=4", callbacks="LearningRateMonitor(), ema := EMAWeightAveraging()")
+    script = text(
+        arguments="max_steps=22, log_every_n_steps=4", callbacks="LearningRateMonitor(), ema := EMAWeightAveraging()"
+    )
     script = script.replace("logger=False", "logger=lightning.pytorch.loggers.CSVLogger('.', 'logs', 0)")
     run = finished(script + "    toy.record(updates=ema._average_model.n_averaged)")
     logged = csv.DictReader((run.folder / "logs/version_0/metrics.csv").read_text().splitlines())
-    assert [int(each["step"]) for each in logged if each["lr-SGD"]] == [3, 7, 11, 15, 19] and run.values("updates") == [[22]] * 2
+    assert [int(each["step"]) for each in logged if each["lr-SGD"]] == [3, 7, 11, 15, 19] and run.values("updates") == [
+        [22]
+    ] * 2
 
 
 @pytest.mark.slow
 def test_groups_count_the_steps_of_one_group(finished):
-    run = finished(text(rows="range(46)", arguments=f"devices=2, {USUAL['arguments']}"), processes=2, forks_followers=True, delay=-1)
-    assert run.codes == {0: 0, 1: 0} and run.values("end") == [[[3, 36]]] * 2 and len([*chain(*run.values("batch"))]) == 69
+    run = finished(
+        text(rows="range(46)", arguments=f"devices=2, {USUAL['arguments']}"),
+        processes=2,
+        forks_followers=True,
+        delay=-1,
+    )
+    assert (
+        run.codes == {0: 0, 1: 0} and run.values("end") == [[[3, 36]]] * 2 and len([*chain(*run.values("batch"))]) == 69
+    )
 
 
 @pytest.mark.slow
 def test_one_workers_stop_ends_all(finished):
-    stop = "LambdaCallback(on_before_backward=lambda trainer, *_: toy.rank() and trainer.global_step > 12 and setattr(trainer, 'should_stop', True))"
+    stop = (
+        "LambdaCallback(on_before_backward=lambda trainer, *_: toy.rank() and trainer.global_step > 12 and "
+        "setattr(trainer, 'should_stop', True))"
+    )
     run = finished(text(callbacks=stop))
     assert run.codes == {0: 0, 1: 0} and all(13 < step < 24 for ((_, step),) in run.values("end"))
 

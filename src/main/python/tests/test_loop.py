@@ -22,12 +22,18 @@ def test_the_run_describes_the_loop(finished):
         " buffers are shared if they change; saved for a restart: SGD, StepLR"
     )
     assert run.values("seen") == [[[rank, 2, 4, 4], [rank, 2, 8, 4]] for rank in range(2)]
-    assert run.description[0]["dimension"] == 55 and run.description[0]["layers"][0] == {"name": "0.0.weight", "shape": [6, 4]}
+    assert run.description[0]["dimension"] == 55 and run.description[0]["layers"][0] == {
+        "name": "0.0.weight",
+        "shape": [6, 4],
+    }
 
 
 @pytest.mark.parametrize("interface, step", [("sync", "step of SGD"), ("steps", "batch")])
 def test_a_round_of_one_step_is_described_in_the_singular(finished, interface, step):
-    assert f"after every {step};" in finished(script(interface=interface), rounds=1, workers=1, local_steps=1).understood[0]
+    assert (
+        f"after every {step};"
+        in finished(script(interface=interface), rounds=1, workers=1, local_steps=1).understood[0]
+    )
 
 
 def test_evaluations_leave_no_trace(new_run):
@@ -68,7 +74,8 @@ def test_a_script_that_breaks_leaves_the_run_and_still_evaluates(new_run):
 @BOTH
 def test_a_pass_that_the_script_leaves_is_over(finished, interface):
     early = (
-        "import itertools\ntrain = toy.train\ntoy.train = lambda m, o, batches, e: train(m, o, itertools.islice(batches, 3), e)"
+        "import itertools\ntrain = toy.train\ntoy.train = lambda m, o, batches, e: train(m, o, "
+        "itertools.islice(batches, 3), e)"
     )
     run = finished(script(early, interface=interface, loader="range(0, 40, 4)"))
     assert [[rows[0] for rows in own] for own in run.values("rows")] == [[0, 4, 8] * 2, [20, 24, 28] * 2]
@@ -95,8 +102,16 @@ def test_an_error_after_the_training_leaves_the_trained_model(finished, interfac
         (script(), {"protocol": 9}, "this package speaks protocol 1, Laconic 9"),
         (script(loader="[]"), {}, "there is no batch for worker 0"),
         ("for _ in laconic.steps(toy.network(), []): pass", {}, "there is no batch for worker 0"),
-        (script(loader="[0, 4]", interface="steps"), {"split": "by-label", "workers": 2}, "by-label needs rows with numbers"),
-        (script(loader="DataLoader([{'x': 0}] * 8)"), {"split": "dirichlet", "alpha": 1, "workers": 2}, "a split by classes needs rows with labels"),
+        (
+            script(loader="[0, 4]", interface="steps"),
+            {"split": "by-label", "workers": 2},
+            "by-label needs rows with numbers",
+        ),
+        (
+            script(loader="DataLoader([{'x': 0}] * 8)"),
+            {"split": "dirichlet", "alpha": 1, "workers": 2},
+            "a split by classes needs rows with labels",
+        ),
         (script(given="state={'x': 1}"), {}, 'state["x"] is a int, which has no state_dict'),
         (script(models="[model, 3]"), {}, "the model is a int: it must be a torch.nn.Module"),
         (script("optimizer = None"), {}, "the optimizer is a NoneType"),
@@ -177,7 +192,9 @@ def test_a_caught_exception_trains_what_a_break_does(finished):
 
 def test_an_evaluation_must_return_a_dict(new_run):
     run = new_run(script(given="evaluate=lambda: 0.5"), workers=1).start().train(1)
-    assert run.request("look") == {0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}}
+    assert run.request("look") == {
+        0: {"error": "evaluate must return a dict of numbers, it returned a float", "code": 2}
+    }
     assert run.finish().codes == {0: 1} and "1.bias" in run.model
 
 
@@ -185,7 +202,9 @@ def test_weights_that_the_script_sets_after_its_last_step_stay(finished):
     run = finished(script(epoch="run.average()\nif epoch == 1: nn.init.ones_(model[1].weight)"))
     assert [final["1.weight"] for (final,) in run.values("final")] == [[[1.0] * 6] * 3] * 2
     assert (run.model["1.weight"] != 1).all()
-    assert {each.partition(". It")[0] for each in run.warnings} == {"The script has changed the model after its last step"}
+    assert {each.partition(". It")[0] for each in run.warnings} == {
+        "The script has changed the model after its last step"
+    }
 
 
 def test_epochs_may_count_from_one(finished):
@@ -198,13 +217,18 @@ def test_a_loader_without_shard_is_a_warning(finished):
     assert any(each.startswith("The script has the DataLoader loader and no run.shard") for each in run.warnings)
 
 
-@pytest.mark.parametrize("settings", [{"delay": 1}, {"delay": 1, "fragments": 3}, {"delay": -1, "fragments": 3}], ids=str)
+@pytest.mark.parametrize(
+    "settings", [{"delay": 1}, {"delay": 1, "fragments": 3}, {"delay": -1, "fragments": 3}], ids=str
+)
 def test_weights_that_the_script_loads_at_its_end_are_not_reported_as_steps(finished, settings):
-    load = "if epoch == 1: model.load_state_dict({name: torch.full_like(each, 50) for name, each in model.state_dict().items()})"
+    weights = "{name: torch.full_like(each, 50) for name, each in model.state_dict().items()}"
+    load = f"if epoch == 1: model.load_state_dict({weights})"
     run = finished(script(epoch=load), **settings)
     assert [final["1.bias"] for (final,) in run.values("final")] == [[50] * 3] * 2
     assert abs(run.x).max() < 2 and run.codes == {0: 0, 1: 0}
-    assert {each.partition(". It")[0] for each in run.warnings} == {"The script has changed the model after its last step"}
+    assert {each.partition(". It")[0] for each in run.warnings} == {
+        "The script has changed the model after its last step"
+    }
 
 
 @pytest.mark.parametrize(
@@ -220,7 +244,9 @@ def test_weights_that_the_script_loads_at_its_end_are_not_reported_as_steps(fini
 def test_other_changes_after_the_last_step_are_training(finished, parts):
     shrink = "shrink = lambda factor=0.9: [p.data.mul_(factor) for p in model.parameters()]\n"
     run = finished(shrink + script(**parts), delay=1, fragments=3)
-    assert [final["1.bias"] for (final,) in run.values("final")] == [run.model["1.bias"].tolist()] * 2 and not run.warnings
+    assert [final["1.bias"] for (final,) in run.values("final")] == [
+        run.model["1.bias"].tolist()
+    ] * 2 and not run.warnings
 
 
 def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(finished):
@@ -229,7 +255,10 @@ def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(fini
             graphs = []
             toy.step = torch.compile(toy.step, backend=lambda graph, _: (graphs.append(graph), graph)[1])
     """
-    plain, run = finished(script(epochs=4)), finished(script(compiled, "toy.record(graphs=len(vars().get('graphs', ())))", epochs=4))
+    plain, run = (
+        finished(script(epochs=4)),
+        finished(script(compiled, "toy.record(graphs=len(vars().get('graphs', ())))", epochs=4)),
+    )
     assert run.codes == {0: 0, 1: 0} and len(run.rounds) == len(plain.rounds)
     assert run.model["1.bias"] == pytest.approx(plain.model["1.bias"], abs=1e-6)
     assert [len(set(each)) for each in run.values("graphs")] == [1, 1]
@@ -254,7 +283,10 @@ def test_a_compiled_model_or_iteration_is_not_compiled_again_in_each_round(finis
                 toy.record(graphs=len(graphs))
     """
     run = finished(text, delay=1, fragments=2)
-    assert run.codes == {0: 0, 1: 0} and [sum(each["steps"] for each in own) for own in run.statuses.values()] == [16, 16]
+    assert run.codes == {0: 0, 1: 0} and [sum(each["steps"] for each in own) for own in run.statuses.values()] == [
+        16,
+        16,
+    ]
     assert [len(set(each[1:])) for each in run.values("graphs")] == [1, 1]
 
 

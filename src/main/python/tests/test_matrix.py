@@ -22,9 +22,12 @@ from plain import assert_close, replayed
 CASES = matrix.cases(int(os.environ.get("MATRIX_CASES", "32")), int(os.environ.get("MATRIX_SEED", "1")))
 
 FOUND = [
-    "sync average step shuffle shuffled 49 2 end resume cpu bfloat16 2 3 1 batch_norm torch 0",  # rounding errors in a checkpoint
-    "steps made_once step iterable shuffled 48 2 break restart cuda float32 0 0 1 ema_in_state torch 17",  # an EMA at a meeting
-    "sync epochs step shuffle shuffled 49 2 end resume cuda float32 0 0 2 codebook master 65",  # a follower's generators
+    # rounding errors in a checkpoint
+    "sync average step shuffle shuffled 49 2 end resume cpu bfloat16 2 3 1 batch_norm torch 0",
+    # an EMA at a meeting
+    "steps made_once step iterable shuffled 48 2 break restart cuda float32 0 0 1 ema_in_state torch 17",
+    # a follower's generators
+    "sync epochs step shuffle shuffled 49 2 end resume cuda float32 0 0 2 codebook master 65",
     "sync average step shuffle shuffled 24 2 end return cpu float32 0 0 1 batch_norm torch 15",  # an epoch of one round
 ]
 """Cases of other seeds that have shown a fault."""
@@ -35,7 +38,9 @@ CASES += [matrix.Case(*(int(each) if each.isdigit() else each for each in case.s
 @pytest.mark.parametrize("case", CASES, ids=str)
 def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
     def started():
-        settings = {name: getattr(case, name) for name in ("workers", "local_steps", "split", "delay", "fragments", "processes")}
+        settings = {
+            name: getattr(case, name) for name in ("workers", "local_steps", "split", "delay", "fragments", "processes")
+        }
         return new_run(matrix.script(case), forks_followers=True, **settings).start()
 
     whole = ended(case, started())
@@ -61,7 +66,9 @@ def test_a_script_trains_as_plain_local_sgd_would(case, new_run):
         assert run.codes == whole.codes and set(run.warnings) <= set(whole.warnings)
     else:
         check_clock(case, run, whole, victim)
-        check_ending(case, run, reference(case, run, buffers=False) if case.optimizer == "torch" else None, buffers=False)
+        check_ending(
+            case, run, reference(case, run, buffers=False) if case.optimizer == "torch" else None, buffers=False
+        )
 
 
 def reference(case, run, buffers=True):
@@ -111,7 +118,9 @@ def alone(case):
     """The batches of one pass over the script's loader."""
     names = {**vars(torch.utils.data), "torch": torch, "toy": toy, "n": case.rows, "data": toy.numbered(case.rows)}
     batches = eval(matrix.LOADERS[case.loader.replace("persistent", "shuffle")], names)
-    return [list(range(b, b + 4)) if isinstance(b, int) else (b if torch.is_tensor(b) else b[0]).tolist() for b in batches]
+    return [
+        list(range(b, b + 4)) if isinstance(b, int) else (b if torch.is_tensor(b) else b[0]).tolist() for b in batches
+    ]
 
 
 def shares(case):
@@ -167,11 +176,17 @@ def check_rounds(case, run):
     for _, steps in groupby(counted, lambda epoch: case.averages and epoch):
         full, rest = divmod(len(list(steps)), case.local_steps)
         expected += [case.local_steps] * full + [rest] * (rest > 0)
-    taken = [sum("rows" in each and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
-    ahead = [sum(each.get("ahead", 0) and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds]
+    taken = [
+        sum("rows" in each and (each["steps"] or case.interface == "steps") for each in own[0]) for own in run.rounds
+    ]
+    ahead = [
+        sum(each.get("ahead", 0) and (each["steps"] or case.interface == "steps") for each in own[0])
+        for own in run.rounds
+    ]
     begins_anew = [not number or any("common" in each for each in own[0]) for number, own in enumerate(run.rounds)]
     assert ahead == [0 if anew else min(steps, case.delay) for steps, anew in zip(taken, begins_anew)]
-    taken = list(filter(None, taken)) if run.merges else taken  # Rounds without steps complete a turn, or report buffers.
+    # Rounds without steps complete a turn, or report buffers.
+    taken = list(filter(None, taken)) if run.merges else taken
     assert taken == expected or case.ending == "error" and taken == expected[:-1]
 
 
@@ -183,23 +198,29 @@ def check_learning_rates(case, run):
 
 
 def check_ending(case, run, expected, buffers=True):
-    """expected: None if the reference cannot know the model, as when a worker has copied a peer's copy of the weights."""
+    """expected: None if the reference cannot know the model, as when a worker has copied a peer's copy of the
+    weights."""
     model = {name.removeprefix("net."): values for name, values in run.model.items()}
     if case.optimizer != "torch" and (case.ending == "error" or case.delay and case.ending in ("stop", "hang_up")):
-        buffers = False  # The file has the buffers that the scripts hold by then, with steps that no round has reported.
+        # The file has the buffers that the scripts hold by then, with steps that no round has reported.
+        buffers = False
     if expected:
         assert_close(model, {name: each for name, each in expected.items() if in_file(case, name)}, buffers)
     assert run.codes == dict.fromkeys(range(case.workers), {"exit": 3, "error": 1, "hang_up": 1}.get(case.ending, 0))
     assert bool(run.errors) == (case.ending == "error")
     for error in run.errors.values():
-        assert error["code"] == 1 and re.match(r"(.*process 1 of the worker: )?ValueError: bad row \(train.py, line ", error["error"])
+        assert error["code"] == 1 and re.match(
+            r"(.*process 1 of the worker: )?ValueError: bad row \(train.py, line ", error["error"]
+        )
     for process, used in enumerate(last_records(case, run, "gpus")):
         assert used == [[process]] * (case.device == "cuda" and case.ending in ("end", "stop", "break"))
     for finals in last_records(case, run, "final"):
         assert len(finals) == (case.ending in ("end", "stop", "break"))
         for final in finals:
             assert all(np.array_equal(final[name], model[name]) for name in model if "num_batches" not in name)
-            assert all(final[name] == values for name, values in run.values("final")[0][0].items() if "num_batches" not in name)
+            assert all(
+                final[name] == values for name, values in run.values("final")[0][0].items() if "num_batches" not in name
+            )
             if expected:
                 assert_close(final, expected, buffers)
 
@@ -212,7 +233,11 @@ def check_clock(case, run, whole, victim):
     """The victim leaves out steps, but takes none that it would not have taken, and none after the others' end."""
 
     def steps(records):
-        return [(each["epoch"], round(each["lr"], 9), case.has_loader and each["rows"]) for each in records if "rows" in each]
+        return [
+            (each["epoch"], round(each["lr"], 9), case.has_loader and each["rows"])
+            for each in records
+            if "rows" in each
+        ]
 
     assert len(run.rounds) <= len(whole.rounds) + case.fragments
     for rank in range(case.workers):
@@ -220,6 +245,8 @@ def check_clock(case, run, whole, victim):
         assert all(step in remaining for step in steps(run.records(rank, "rows")))
     if case.fault != "missed" and not run.merges:
         for now, undisturbed in zip(run.rounds, whole.rounds):
-            assert all(steps(now[rank]) == steps(undisturbed[rank]) for rank in now if rank != victim or steps(now[rank]))
+            assert all(
+                steps(now[rank]) == steps(undisturbed[rank]) for rank in now if rank != victim or steps(now[rank])
+            )
         absent = [number for number, now in enumerate(run.rounds) if not steps(now.get(victim, ()))]
         assert 1 <= len(absent) <= 2 and any(f"Worker {victim} has missed" in each for each in run.warnings)

@@ -44,12 +44,16 @@ BY_HAND = "model.bias.data.sub_(0.01)"
 
 def test_many_batches_that_change_the_weights_without_a_step_are_refused(finished):
     run = finished(script(200, f"toy.step(optimizer) if index % 200 < 3 else {BY_HAND}"))
-    assert run.errors[0]["code"] == 2 and run.errors[0]["error"].startswith("the weights have changed for 128 batches without a step")
+    assert run.errors[0]["code"] == 2 and run.errors[0]["error"].startswith(
+        "the weights have changed for 128 batches without a step"
+    )
 
 
 def test_a_short_training_without_any_counted_step_is_refused(finished):
     run = finished(script(4, BY_HAND).replace("run.average()", ""))
-    assert run.errors[0]["error"].startswith("the weights have changed, but the SGD that laconic.sync got has taken no step")
+    assert run.errors[0]["error"].startswith(
+        "the weights have changed, but the SGD that laconic.sync got has taken no step"
+    )
 
 
 def test_a_long_accumulation_is_not_refused(finished):
@@ -85,11 +89,19 @@ def test_a_logged_tensor_may_be_overwritten(finished):
 
 @pytest.mark.parametrize(
     ("peer", "third", "round", "waits"),
-    [({}, {}, 5, True), ({}, {}, 6, False), ({"since": 5}, {}, 5, True), ({"since": 5}, {"since": 5}, 5, False), ({"since": 7, "step": 16}, {}, 6, False)],
+    [
+        ({}, {}, 5, True),
+        ({}, {}, 6, False),
+        ({"since": 5}, {}, 5, True),
+        ({"since": 5}, {"since": 5}, 5, False),
+        ({"since": 7, "step": 16}, {}, 6, False),
+    ],
     ids=["arrived after its report", "has left", "a third is missing", "all are there", "at the next meeting"],
 )
 def test_a_returning_worker_knows_whether_the_copied_meeting_goes_on(peer, third, round, waits):
     """The stand-in lets a peer report before anybody gathers, so no run has the first order."""
-    peers = Mock(gathered=Mock(return_value=[{"round": round, "step": 8, **each} for each in (peer, {"restored": 8}, third)]))
+    peers = Mock(
+        gathered=Mock(return_value=[{"round": round, "step": 8, **each} for each in (peer, {"restored": 8}, third)])
+    )
     meetings = Meetings(Mock(round=round), peers, Mock(delay=-1), Mock(), Mock(step=8, epoch=None))
     assert meetings.keeps_waiting(0, {"round": 5, "taken": 0, "unsent": 0}) == waits

@@ -25,7 +25,8 @@ def exported(model: nn.Module, tmp_path) -> str:
 
 
 def compiled(model: nn.Module) -> nn.Module:
-    with mock.patch("torch._dynamo.eval_frame.TorchPatcher.patch"):  # PyTorch 2.0 would disable the optimizers' hooks for all later tests.
+    # PyTorch 2.0 would disable the optimizers' hooks for all later tests.
+    with mock.patch("torch._dynamo.eval_frame.TorchPatcher.patch"):
         return torch.compile(model, backend="eager")
 
 

@@ -19,7 +19,9 @@ def test_a_gradient_is_that_of_plain_pytorch(tmp_path):
     plain, client = net(), Client(lambda: module(net()), tmp_path)
     assert np.array_equal(client.x, vector(plain))
     assert [layer["name"] for layer in client.description["layers"]] == ["0.weight", "0.bias", "2.weight", "2.bias"]
-    assert client.description["rows"] == [20, 20] and client.description["test"] == 20 and client.description["state"] == 0
+    assert (
+        client.description["rows"] == [20, 20] and client.description["test"] == 20 and client.description["state"] == 0
+    )
     assert client.description["device"] == "cpu"
 
     inputs, targets = data(40)[rows(1, 7)]

@@ -1,4 +1,7 @@
-"""Tests the moments that a returning worker copies: their bytes, their errors, and the loss afterwards. `-s` prints the losses."""
+"""Tests the moments that a returning worker copies: their bytes, their errors, and the loss afterwards.
+
+`-s` prints the losses.
+"""
 
 import copy
 import itertools
@@ -32,7 +35,9 @@ def copied(optimizer, old=None, tell=print):
     return moments.copy(call, {}, old or {}, tell)["it"]["state"], sum(map(len, replies))
 
 
-@pytest.mark.parametrize("kind, key, most", [("AdamW", "exp_avg_sq", 1.04), ("RAdam", "exp_avg_sq", 1.04), ("RMSprop", "square_avg", 2.01)])
+@pytest.mark.parametrize(
+    "kind, key, most", [("AdamW", "exp_avg_sq", 1.04), ("RAdam", "exp_avg_sq", 1.04), ("RMSprop", "square_avg", 2.01)]
+)
 def test_the_bytes_of_a_parameter(kind, key, most):
     optimizer = stepped(getattr(torch.optim, kind))
     state, size = copied(optimizer)
@@ -63,7 +68,10 @@ def test_a_copy_overwrites_the_old_moments_and_tells_the_time_left(monkeypatch):
 
 
 def losses_after_a_return(seed):
-    """A model predicts a letter of Python's manual from eight. For each kind of moments at step 300: the mean test loss of the next 50 steps."""
+    """A model predicts a letter of Python's manual from eight.
+
+    For each kind of moments at step 300: the mean test loss of the next 50 steps.
+    """
     torch.manual_seed(seed)
     rows = torch.tensor(list("".join(topics.values()).encode("ascii", "ignore"))).unfold(0, 9, 9)
     rows = rows[torch.randperm(len(rows))]
@@ -85,7 +93,12 @@ def losses_after_a_return(seed):
     old = copy.deepcopy(peer.state_dict()["state"])
     train(first, peer, batches[150:300])
     losses = {}
-    for name, state in {"exact": peer.state_dict()["state"], "coded": copied(peer)[0], "of step 150": old, "none": {}}.items():
+    for name, state in {
+        "exact": peer.state_dict()["state"],
+        "coded": copied(peer)[0],
+        "of step 150": old,
+        "none": {},
+    }.items():
         model = copy.deepcopy(first)
         optimizer = torch.optim.AdamW(model.parameters())
         optimizer.load_state_dict({**peer.state_dict(), "state": state})

@@ -27,13 +27,20 @@ ACCIDENT = """
 """
 
 
-def accident(when="own == 4 and run.rank", factor="torch.nan", optimizer="torch.optim.Adam(model.parameters())", pace="own"):
+def accident(
+    when="own == 4 and run.rank", factor="torch.nan", optimizer="torch.optim.Adam(model.parameters())", pace="own"
+):
     return ACCIDENT.format(when=when, factor=factor, optimizer=optimizer, pace=pace)
 
 
 @pytest.mark.parametrize(
     "changes",
-    [{}, {"factor": "1e30"}, {"optimizer": "torch.optim.Adagrad(model.parameters())"}, {"optimizer": "toy.MasterWeights(model.parameters(), 0.1, 0.9)"}],
+    [
+        {},
+        {"factor": "1e30"},
+        {"optimizer": "torch.optim.Adagrad(model.parameters())"},
+        {"optimizer": "toy.MasterWeights(model.parameters(), 0.1, 0.9)"},
+    ],
 )
 def test_a_worker_gets_a_sound_state_again_and_its_steps_are_dealt_again(finished, changes):
     run = finished(accident(**changes), **AUTO)
@@ -49,11 +56,20 @@ def test_a_worker_whose_accidents_recur_is_named_and_gets_no_more_steps(finished
     assert [run.tallies[rank]["isRetired"] for rank in (0, 1)] == [False, True]
 
 
-@pytest.mark.parametrize(("bad", "factor"), [([0], "torch.nan"), ([9], "1e30"), ([5, 6, 7, 30, 41, 52, 79], "torch.nan")])
+@pytest.mark.parametrize(
+    ("bad", "factor"), [([0], "torch.nan"), ([9], "1e30"), ([5, 6, 7, 30, 41, 52, 79], "torch.nan")]
+)
 def test_a_batch_that_spoils_twice_is_left_out_and_named(finished, bad, factor):
     run = finished(accident(f"step in {bad}", factor), **AUTO)
     assert sorted(run.dealer.done) == sorted({*range(80)} - {*bad}) and run.values("finite") == [[True]] * 2
-    assert sorted(int(each.split()[8][:-1]) for each in run.warnings if each.startswith("The run leaves out the batch of step")) == bad
+    assert (
+        sorted(
+            int(each.split()[8][:-1])
+            for each in run.warnings
+            if each.startswith("The run leaves out the batch of step")
+        )
+        == bad
+    )
     assert not any(each["isRetired"] for each in run.tallies.values())
 
 
@@ -80,10 +96,19 @@ LAST_TURN = """
 
 @pytest.mark.parametrize("rounds", [4, 8])
 @pytest.mark.parametrize(
-    ("epochs", "numbers", "after"), [("[0]", "run.steps(24)", ""), *(("run.epochs(2)", "run.shard(range(12))", each) for each in ("", "run.average()"))]
+    ("epochs", "numbers", "after"),
+    [
+        ("[0]", "run.steps(24)", ""),
+        *(("run.epochs(2)", "run.shard(range(12))", each) for each in ("", "run.average()")),
+    ],
 )
 def test_steps_that_travel_at_a_stop_come_again_also_after_their_loop(new_run, epochs, numbers, after, rounds):
-    run = new_run(LAST_TURN.format(epochs=epochs, numbers=numbers, after=after), delay=-1, fragments=12).start().train(rounds).stop()
+    run = (
+        new_run(LAST_TURN.format(epochs=epochs, numbers=numbers, after=after), delay=-1, fragments=12)
+        .start()
+        .train(rounds)
+        .stop()
+    )
     run.dealer, run.rounds = Dealer(), [{}] * rounds
     run.start(returning=True).train().finish()
     assert run.codes == {0: 0, 1: 0} and sorted(chain(*run.values("number"))) == [*range(24)]
@@ -97,7 +122,10 @@ def test_without_a_dealer_the_lost_steps_are_counted(finished):
 
 def test_a_failed_save_leaves_no_file_and_the_next_one_works(tmp_path):
     warnings, state = [], {"round": 3, "states": {"large": torch.zeros(10_000)}}
-    files, limits = StateFiles(str(tmp_path / "worker-0.state"), warnings.append), resource.getrlimit(resource.RLIMIT_FSIZE)
+    files, limits = (
+        StateFiles(str(tmp_path / "worker-0.state"), warnings.append),
+        resource.getrlimit(resource.RLIMIT_FSIZE),
+    )
     resource.setrlimit(resource.RLIMIT_FSIZE, (1000, limits[1]))
     try:
         for _ in range(2):
@@ -124,7 +152,11 @@ LATE = """
 @pytest.mark.parametrize(("pace", "rounds"), [("own", 0), ("own", 2), ("own", 3), ("common", 2)])
 @pytest.mark.parametrize(
     ("late", "difference"),
-    [("DataLoader(range(16), 4)", "a batch size of 2 and worker 1 has 4"), ("DataLoader(range(18), 2)", "16 rows"), ("DataLoader(range(1, 17), 2)", "row ")],
+    [
+        ("DataLoader(range(16), 4)", "a batch size of 2 and worker 1 has 4"),
+        ("DataLoader(range(18), 2)", "16 rows"),
+        ("DataLoader(range(1, 17), 2)", "row "),
+    ],
 )
 def test_a_machine_with_other_data_is_refused_whenever_it_comes(new_run, pace, rounds, late, difference):
     run = new_run(LATE.format(late=late, pace=pace), **AUTO)

@@ -1,4 +1,5 @@
-"""Tests what else follows the position under `pace="own"`, and what Laconic says where it cannot know. test_differential.py has the schedules."""
+"""Tests what else follows the position under `pace="own"`, and what Laconic says where it cannot know.
+test_differential.py has the schedules."""
 
 from itertools import chain
 from textwrap import dedent, indent
@@ -15,11 +16,18 @@ AUTO = {"delay": -1, "fragments": 2}
 
 def script(block, before=""):
     start = "model = nn.Linear(4, 3)\noptimizer = torch.optim.SGD(model.parameters(), 0.1)\n"
-    return f'{start}{dedent(before)}\nwith laconic.sync(model, optimizer, pace="own") as run:\n{indent(dedent(block), "    ")}'
+    return (
+        f'{start}{dedent(before)}\nwith laconic.sync(model, optimizer, pace="own") as '
+        f"run:\n{indent(dedent(block), '    ')}"
+    )
 
 
 EMAS = {
-    "module": ("ema = toy.ema_of(model)", "ema.bias.lerp_(model.bias, 0.02), ema.weight.lerp_(model.weight, 0.02)", "ema.bias"),
+    "module": (
+        "ema = toy.ema_of(model)",
+        "ema.bias.lerp_(model.bias, 0.02), ema.weight.lerp_(model.weight, 0.02)",
+        "ema.bias",
+    ),
     "dict": (
         "ema = {key: 0 * each for key, each in model.state_dict().items()}",
         "ema.update({key: 0.98 * ema[key] + 0.02 * each for key, each in model.state_dict().items()})",
@@ -58,12 +66,21 @@ def test_a_schedule_that_the_script_steps_at_a_periodic_event_is_left_alone(fini
                 schedule.step()
         toy.record(end=schedule.last_epoch)
     """
-    assert finished(script(block, "schedule = torch.optim.lr_scheduler.StepLR(optimizer, 1)"), workers=3).values("end") == [[8]] * 3
+    assert (
+        finished(script(block, "schedule = torch.optim.lr_scheduler.StepLR(optimizer, 1)"), workers=3).values("end")
+        == [[8]] * 3
+    )
 
 
 @pytest.mark.parametrize(("word", "events", "warnings"), [("while", [20, 20], 0), ("if", [20, 5], 1)])
 def test_a_slow_worker_sees_each_multiple_or_hears_how(new_run, word, events, warnings):
-    run = new_run(script(f"for step in run.steps(40):\n    optimizer.step()\n    {word} run.every(2):\n        toy.record(event=step)"), **AUTO)
+    run = new_run(
+        script(
+            f"for step in run.steps(40):\n    optimizer.step()\n    {word} run.every(2):\n        "
+            "toy.record(event=step)"
+        ),
+        **AUTO,
+    )
     run.dealer = Rota((7, 1))
     run.start().train().finish()
     assert list(map(len, run.values("event"))) == events
@@ -108,14 +125,19 @@ def test_equal_batches_are_named_in_spite_of_dropout_and_a_warm_up(finished):
 
 
 def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_named(finished):
-    run = finished(script("for step in run.steps(20):\n    optimizer.step()\n    optimizer.param_groups[0]['lr'] *= 0.9"))
+    run = finished(
+        script("for step in run.steps(20):\n    optimizer.step()\n    optimizer.param_groups[0]['lr'] *= 0.9")
+    )
     assert run.warnings and all("Compute it from run.step" in each for each in run.warnings)
 
 
 @pytest.mark.parametrize(
     ("text", "advice"),
     [
-        ("for step in run.steps(9):\n if step % 5 == 0 and run.rank == 0: save()", 'line 2: with pace="own", `step % 5` has each value in only one'),
+        (
+            "for step in run.steps(9):\n if step % 5 == 0 and run.rank == 0: save()",
+            'line 2: with pace="own", `step % 5` has each value in only one',
+        ),
         ("bar = tqdm(r.shard(x))\nfor batch in bar:\n if not r.step % 5: save()", "run.every(k)"),
         ("def log(at):\n if at % 5 == 0: save()\nfor step in run.steps(9):\n log(step + 1)", "`at % 5`"),
         ("for step in run.steps(9):\n if (step + 1) % 4 == 0: o.step(); o.zero_grad()", "enumerate(run.steps"),

@@ -31,10 +31,14 @@ def test_sites_learn_all_classes_and_spend_the_budget_that_each_would_alone(new_
     run = new_run(SCRIPT).start().train(11)
     (run.resume() if resumes else run).train().finish()
     assert run.values("spent") == [[[[1.0, 1 / 16, 96]]], [[[1.0, 1 / 8, 48]]]]
-    assert run.values("accuracy")[0][0] > 0.9 and set(run.model) == {"weight", "bias"} and run.posts and not run.warnings
+    assert (
+        run.values("accuracy")[0][0] > 0.9 and set(run.model) == {"weight", "bias"} and run.posts and not run.warnings
+    )
 
 
 @pytest.mark.slow
 def test_the_batch_memory_manager_is_refused(new_run):
-    script = SCRIPT.replace("shard(loader)", "shard(wrap_data_loader(data_loader=loader, max_batch_size=16, optimizer=optimizer))")
+    script = SCRIPT.replace(
+        "shard(loader)", "shard(wrap_data_loader(data_loader=loader, max_batch_size=16, optimizer=optimizer))"
+    )
     assert "BatchMemoryManager" in new_run(script).start().train().errors[0]["error"]

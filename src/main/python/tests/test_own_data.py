@@ -30,15 +30,22 @@ SCRIPT = """
 
 
 def sites(new_run, options="", size="2", loop="run.shard(loader)", **settings):
-    return new_run(SCRIPT.format(options=options, size=size, loop=loop), workers=3, dealer=SiteDealer(), **settings).start()
+    return new_run(
+        SCRIPT.format(options=options, size=size, loop=loop), workers=3, dealer=SiteDealer(), **settings
+    ).start()
 
 
 @pytest.mark.parametrize("seed", range(20))
 def test_the_order_is_that_of_the_batches_times(seed):
     counts = random.Random(seed).choices([1, 2, 3, 6, 7, 50], k=2 + seed % 5)
-    order = [site for _, site in sorted((Fraction(2 * j + 1, n), site) for site, n in enumerate(counts) for j in range(2 * n))]
+    order = [
+        site
+        for _, site in sorted((Fraction(2 * j + 1, n), site) for site, n in enumerate(counts) for j in range(2 * n))
+    ]
     for site in range(len(counts)):
-        assert [Shares(site, counts).following(k) for k in range(sum(counts))] == [order.index(site, k) for k in range(sum(counts))]
+        assert [Shares(site, counts).following(k) for k in range(sum(counts))] == [
+            order.index(site, k) for k in range(sum(counts))
+        ]
 
 
 @pytest.mark.parametrize("settings", [{}, {"delay": -1, "fragments": 2}])
@@ -50,7 +57,9 @@ def test_an_epoch_has_every_row_of_every_site_once(new_run, settings):
 
 
 def test_an_error_gives_up_no_rows_of_its_site(new_run):
-    script = SCRIPT.format(options="", size=2, loop="run.shard(loader)").replace("rows=rows", "fails=run.step > 8 and 1 / (toy.rank() - 1)")
+    script = SCRIPT.format(options="", size=2, loop="run.shard(loader)").replace(
+        "rows=rows", "fails=run.step > 8 and 1 / (toy.rank() - 1)"
+    )
     run = new_run(script, workers=3, dealer=SiteDealer(), delay=-1).start().train().finish()
     assert "ZeroDivisionError" in str(run.errors[1]) and 1 not in run.dealer.closed
 
@@ -77,14 +86,22 @@ def test_the_sites_take_steps_by_their_weights(new_run, options, loop, steps):
     assert list(map(len, sites(new_run, options, loop=loop).train().finish().values("at"))) == steps
 
 
-@pytest.mark.parametrize(("changes", "why"), [({"size": "2 + toy.rank()"}, "2 to 4 rows"), ({"options": 'site="a"'}, "two sites have the name a")])
+@pytest.mark.parametrize(
+    ("changes", "why"),
+    [({"size": "2 + toy.rank()"}, "2 to 4 rows"), ({"options": 'site="a"'}, "two sites have the name a")],
+)
 def test_sites_that_do_not_fit_are_refused(new_run, changes, why):
     assert why in sites(new_run, **changes).train().errors[0]["error"]
 
 
 @pytest.mark.parametrize(
     ("options", "data", "why"),
-    [({}, "mine", "data is 'mine'"), ({"local": "head"}, "own", "a list"), ({"weights": 0}, "own", "positive"), ({"site": "a"}, "common", "needs data")],
+    [
+        ({}, "mine", "data is 'mine'"),
+        ({"local": "head"}, "own", "a list"),
+        ({"weights": 0}, "own", "positive"),
+        ({"site": "a"}, "common", "needs data"),
+    ],
 )
 def test_bad_options_are_refused(options, data, why):
     with pytest.raises(UsageError, match=why):

@@ -1,4 +1,7 @@
-"""Tests of `pace="own"`. With fixed settings the numbers are dealt in turn, and with `delay = auto` by a fake dealer."""
+"""Tests of `pace="own"`.
+
+With fixed settings the numbers are dealt in turn, and with `delay = auto` by a fake dealer.
+"""
 
 import json
 from itertools import chain
@@ -81,14 +84,18 @@ def test_every_row_comes_once_and_the_schedule_follows_the_position(finished, lo
     run = finished(epochs(loader, by_epochs=True), **settings)
     assert run.codes == {0: 0, 1: 0} and not run.warnings and rows_of(run) == ONCE
     assert run.values("end") == [[[50, 50, 2]]] * 2 and run.values("final")[0] == run.values("final")[1]
-    later = [place for own in run.values("place") for place in own[1:]]  # A worker's first step shows how it uses the schedule.
+    # A worker's first step shows how it uses the schedule.
+    later = [place for own in run.values("place") for place in own[1:]]
     assert all(step == scheduled for step, scheduled in later) and len({step for step, _ in later}) == len(later)
     assert not settings or sorted(run.dealer.done) == sorted([*range(25)] * 2)
     assert max(own[-1]["epoch"] for own in run.statuses.values()) == 2
 
 
 def test_fixed_settings_deal_in_turn_and_repeat_after_a_resume(new_run):
-    calm, run = new_run(epochs(), workers=3).start().train().finish(), new_run(epochs(), workers=3).start().train(2).resume().train().finish()
+    calm, run = (
+        new_run(epochs(), workers=3).start().train().finish(),
+        new_run(epochs(), workers=3).start().train(2).resume().train().finish(),
+    )
     assert [step for step, _ in calm.values("place")[1][1:4]] == [4, 7, 10] and rows_of(calm) == rows_of(run) == ONCE
     assert calm.values("final") == run.values("final")
 
@@ -125,10 +132,14 @@ def test_a_late_worker_takes_up_the_position_and_no_row_is_lost(new_run):
 
 
 def test_a_groups_processes_split_what_is_dealt_to_their_worker(finished):
-    run = finished(epochs("DataLoader(range(48), 2, shuffle=True)", steps=12), processes=2, forks_followers=True, **AUTO)
+    run = finished(
+        epochs("DataLoader(range(48), 2, shuffle=True)", steps=12), processes=2, forks_followers=True, **AUTO
+    )
     records = [json.loads(line) for each in run.folder.glob("follower-*") for line in each.read_text().splitlines()]
     assert run.codes == {0: 0, 1: 0} and run.values("end") == [[[24, 24, None]]] * 2
-    assert sorted([*rows_of(run), *(tuple(row) for each in records for row in each.get("rows", ()))]) == [each for each in ONCE if each[1] < 48]
+    assert sorted([*rows_of(run), *(tuple(row) for each in records for row in each.get("rows", ()))]) == [
+        each for each in ONCE if each[1] < 48
+    ]
 
 
 STEPS = """
@@ -161,17 +172,24 @@ def test_all_workers_meet_at_every_multiple_of_run_steps(finished, settings):
 def test_each_line_of_a_script_hears_of_each_multiple_once():
     multiples = Multiples()
     positions = [(0, 3), (3, 27), (27, 28), (28, 29), (29, 30)]
-    assert [[multiples.is_due(10, line, *each) for each in positions] for line in "ab"] == [[False, True, True, False, True]] * 2
+    assert [[multiples.is_due(10, line, *each) for each in positions] for line in "ab"] == [
+        [False, True, True, False, True]
+    ] * 2
 
 
 def test_a_stream_keeps_only_its_latest_batches(monkeypatch):
     monkeypatch.setattr(deal, "KEPT_BYTES", 100)
     floors, numbers = [], iter([7, 6, None])
-    picked = deal.Deal(lambda floor, *_: floors.append(floor) or next(numbers), None).pick((torch.full([5], k) for k in range(9)), 1)
+    picked = deal.Deal(lambda floor, *_: floors.append(floor) or next(numbers), None).pick(
+        (torch.full([5], k) for k in range(9)), 1
+    )
     assert [int(batch[0]) for batch in picked] == [7, 6] and floors == [0, 6, 6]
 
 
-@pytest.mark.parametrize(("batches", "stop", "found", "end"), [(21, 400, 11, 21), (22, None, 11, 22), (10**9, 400, 200, 400), (10**9, None, 0, None)])
+@pytest.mark.parametrize(
+    ("batches", "stop", "found", "end"),
+    [(21, 400, 11, 21), (22, None, 11, 22), (10**9, 400, 200, 400), (10**9, None, 0, None)],
+)
 def test_a_worker_learns_where_a_stream_ends_that_another_has_finished(batches, stop, found, end):
     numbers = iter([3, None])
     dealt = deal.Deal(lambda *_: next(numbers), None, 2, stop, lambda: found)
@@ -191,7 +209,9 @@ def test_what_cannot_be_dealt_is_refused(finished, text, settings, refusal):
 
 @pytest.mark.parametrize(("batches", "kept"), [(100, [5]), (22, [])])
 def test_a_stop_saves_the_state_unless_the_script_has_left_the_pass_of_the_model(new_run, batches, kept):
-    run = new_run(epochs(f"DataLoader([0] * {batches})", steps=batches).replace("run.average()", "pass")).start().train(6)
+    run = (
+        new_run(epochs(f"DataLoader([0] * {batches})", steps=batches).replace("run.average()", "pass")).start().train(6)
+    )
     run.request("stop", round=5)
     assert [each.kept for each in run.workers.values()] == [kept] * 2
 
@@ -213,5 +233,12 @@ def test_a_step_that_a_break_leaves_untaken_is_not_counted(finished):
 
 
 def test_a_rhythm_of_an_earlier_release_is_restored():
-    saved = {"base": 0, "origin": 0, "calls": 0, "rhythms": {"": {"calls": 6, "opening": 4, "carries": True, "bursts": 3}}}
-    assert Counter.restored(saved).rhythms == {"": Rhythm(calls=6, first_gap=4, gaps_span_passes=True, batches_with_call=3)}
+    saved = {
+        "base": 0,
+        "origin": 0,
+        "calls": 0,
+        "rhythms": {"": {"calls": 6, "opening": 4, "carries": True, "bursts": 3}},
+    }
+    assert Counter.restored(saved).rhythms == {
+        "": Rhythm(calls=6, first_gap=4, gaps_span_passes=True, batches_with_call=3)
+    }

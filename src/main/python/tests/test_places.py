@@ -31,5 +31,7 @@ LOADERS = {"stream": "DataLoader(source, 4)", "sampler": "DataLoader(range(48), 
 def test_a_restart_trains_each_batch_once(new_run, kind, has_place, rounds):
     """After three rounds the first epoch is over."""
     before = f"{SOURCE.replace('HAS_PLACE', str(has_place))}    loader = {LOADERS[kind]}"
-    run = new_run(script(before, given="state={'source': source}")).start().train(rounds).resume(lost=1).train().finish()
+    run = (
+        new_run(script(before, given="state={'source': source}")).start().train(rounds).resume(lost=1).train().finish()
+    )
     assert run.values("rows") == [[list(range(at, at + 4)) for at in range(4 * rank, 48, 8)] * 2 for rank in (0, 1)]

@@ -32,24 +32,46 @@ SCRIPT = """
             model.train()(torch.randn(4, 64)).square().mean().backward()
             toy.step(optimizer)
             schedule.step()
-            toy.record(forms=sorted(f"{{key}} {{type(each)}} {{getattr(each, 'dtype', '')}}" for key, each in optimizer.state[model[1].weight].items()))
+            toy.record(
+                forms=sorted(
+                    f"{{key}} {{type(each)}} {{getattr(each, 'dtype', '')}}"
+                    for key, each in optimizer.state[model[1].weight].items()
+                )
+            )
 """
 
 BNB = "import bitsandbytes as bnb; base = bnb.nn."
 NF4 = BNB + "LinearNF4(64, 64, compute_dtype=torch.bfloat16).to('cpu')", "bnb.optim.PagedAdamW8bit"
 INT8 = BNB + "Linear8bitLt(64, 64, has_fp16_weights=False).to('cpu')", "bnb.optim.AdamW8bit"
-AO = "from torchao import optim, quantization as q; q.quantize_(base := nn.Sequential(nn.Linear(64, 64)), q.Int8WeightOnlyConfig())"
-SLOW = [pytest.param(*each, marks=pytest.mark.slow) for each in [(AO, "optim.AdamW8bit"), (AO, "optim.AdamW4bit"), INT8]]
+AO = (
+    "from torchao import optim, quantization as q; q.quantize_(base := nn.Sequential(nn.Linear(64, 64)), "
+    "q.Int8WeightOnlyConfig())"
+)
+SLOW = [
+    pytest.param(*each, marks=pytest.mark.slow) for each in [(AO, "optim.AdamW8bit"), (AO, "optim.AdamW4bit"), INT8]
+]
 
 
 @pytest.mark.parametrize(("base", "optimizer"), [NF4, *SLOW], ids=["nf4", "ao8", "ao4", "int8"])
 def test_the_base_never_travels_and_a_worker_returns_with_a_peers_moments_and_with_its_own(new_run, base, optimizer):
-    run = new_run(SCRIPT.format(seed=0, base=base, optimizer=optimizer)).start(0).train(2).start(1, returning=True).train(3)
+    run = (
+        new_run(SCRIPT.format(seed=0, base=base, optimizer=optimizer))
+        .start(0)
+        .train(2)
+        .start(1, returning=True)
+        .train(3)
+    )
     run.request("keep")
     run.train(1).kill(1)
     run.start(1, returning=True).train().finish()
-    assert run.codes == {0: 0, 1: 0} and {"1.weight", "1.bias"} <= set(run.model) and not {"0.weight", "0.bias"} & set(run.model)
-    assert [each.partition("with ")[2] for each in run.warnings] == [f"{whose} moments of the optimizer." for whose in ("that worker's", "its own")]
+    assert (
+        run.codes == {0: 0, 1: 0}
+        and {"1.weight", "1.bias"} <= set(run.model)
+        and not {"0.weight", "0.bias"} & set(run.model)
+    )
+    assert [each.partition("with ")[2] for each in run.warnings] == [
+        f"{whose} moments of the optimizer." for whose in ("that worker's", "its own")
+    ]
     first, second = run.values("forms")
     assert second[0] == second[-1] == first[0] and list(run.rounds[-2]) == [0, 1]
 
@@ -75,5 +97,8 @@ def test_paged_moments_are_loaded_into_their_old_memory():
 
 @pytest.mark.filterwarnings("ignore:Paged optimizers")
 def test_the_doctors_optimizers_return():
-    for check in doctor.check_return("cpu", "torch.optim", "AdamW", fused=True), doctor.check_return("cpu", "bitsandbytes.optim", "PagedAdamW8bit"):
+    for check in (
+        doctor.check_return("cpu", "torch.optim", "AdamW", fused=True),
+        doctor.check_return("cpu", "bitsandbytes.optim", "PagedAdamW8bit"),
+    ):
         assert check.verdict == "ok", check

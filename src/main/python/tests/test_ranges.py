@@ -1,4 +1,7 @@
-"""Tests that parameters of any type and layout are copied range by range. The fake JVM's ranges have five coordinates."""
+"""Tests that parameters of any type and layout are copied range by range.
+
+The fake JVM's ranges have five coordinates.
+"""
 
 import numpy as np
 import pytest

@@ -25,7 +25,8 @@ def moments(round, rank):
 
 
 @pytest.mark.parametrize(
-    "saved, whose, chunk", [(False, "that worker's", 1 << 20), (False, "that worker's", 100), (True, "its own", 1 << 20)]
+    "saved, whose, chunk",
+    [(False, "that worker's", 1 << 20), (False, "that worker's", 100), (True, "its own", 1 << 20)],
 )
 def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, saved, whose, chunk):
     chunks = f"    import laconic._rounds.peers\n    laconic._rounds.peers.CHUNK_BYTES = {chunk}\n"
@@ -37,7 +38,10 @@ def test_a_returning_worker_takes_its_own_recent_moments_or_a_peers(new_run, sav
     expected = moments(run.rounds[1], 1) if saved else moments(run.rounds[3], 0)
     assert moments(run.rounds[2], 1) == [] and moments(run.rounds[3], 1)[0] == expected[0]
     assert run.warnings == [
-        f"Worker 1 has missed steps. It continues in round 3 at step 6, as worker 0 does, with {whose} moments of the optimizer."
+        (
+            "Worker 1 has missed steps. It continues in round 3 at step 6, as worker 0 does, "
+            f"with {whose} moments of the optimizer."
+        )
     ]
 
 
@@ -77,7 +81,14 @@ def test_a_worker_that_misses_a_round_catches_up_in_the_others_epoch(new_run):
 
 
 def test_a_worker_that_is_not_sampled_misses_nothing(new_run):
-    run = new_run(script()).start().train(1, sampled=True).train(2, without=[1], sampled=True).train(sampled=True).finish()
+    run = (
+        new_run(script())
+        .start()
+        .train(1, sampled=True)
+        .train(2, without=[1], sampled=True)
+        .train(sampled=True)
+        .finish()
+    )
     assert run.values("epoch") == [[0] * 4 + [1] * 4] * 2 and not run.warnings
 
 
@@ -89,7 +100,10 @@ def test_a_worker_without_any_state_warns(new_run):
 
 
 def test_a_lone_worker_continues_from_its_periodic_state(new_run):
-    often = "saving = laconic._recovery.checkpoint; saving.EVERY_SECONDS = saving.COST = 0; save = saving.StateFiles.save_periodically"
+    often = (
+        "saving = laconic._recovery.checkpoint; saving.EVERY_SECONDS = saving.COST = 0; "
+        "save = saving.StateFiles.save_periodically"
+    )
     often += "; saving.StateFiles.save_periodically = lambda files, saved: (save(files, saved), files.wait())"
     run = new_run(script(often, loader="range(0, 20, 4)", interface="steps"), workers=1).start().train(4)
     run.request("look")  # The worker saves after it has answered the round.
@@ -110,13 +124,17 @@ def test_a_resumed_script_ends_each_epoch_once(new_run, interface, round):
     """
     averaged = "        run.average()" * (interface == "sync") + validation
     given = "state={'progress': progress}"
-    text = script("progress = {'epoch': 0}", averaged, "toy.record(**progress)", interface=interface, given=given, epochs=3)
+    text = script(
+        "progress = {'epoch': 0}", averaged, "toy.record(**progress)", interface=interface, given=given, epochs=3
+    )
     run = new_run(text).start()
     for _ in range(round - 1):
         run.train(1).request("keep")
     run.train(1).resume(lost=interface == "sync").train().finish()  # run.epochs gives no epoch without batches.
     assert run.values("validated") == [[[0, 1, 2]]] * 2 and not run.warnings
-    assert sorted(each.name for each in run.folder.glob("worker-0.state-*")) == [f"worker-0.state-{round - k}" for k in (1, 0)]
+    assert sorted(each.name for each in run.folder.glob("worker-0.state-*")) == [
+        f"worker-0.state-{round - k}" for k in (1, 0)
+    ]
 
 
 def test_a_state_that_cannot_be_saved_is_one_warning(new_run):
@@ -159,7 +177,9 @@ def test_a_state_of_release_467f363_is_continued(new_run, batches):
 
 
 def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processes(new_run, finished):
-    text = script(interface="steps", loader="DataLoader(toy.numbered(8), 4, num_workers=1, persistent_workers=True, timeout=60)")
+    text = script(
+        interface="steps", loader="DataLoader(toy.numbered(8), 4, num_workers=1, persistent_workers=True, timeout=60)"
+    )
     run = new_run(text, workers=1).start().train(1).resume().train().finish()
     assert run.values("noise") == finished(text, workers=1).values("noise")
 

@@ -48,7 +48,10 @@ def test_a_late_worker_copies_the_moments_in_pieces_and_causes_no_warning(new_ru
     assert len(sizes) > 2 and max(sizes) <= 40 + 8
     assert not run.warnings and run.codes == {0: 0, 1: 0} and len(run.rounds) == 8
     assert [each for each in run.understood if each.startswith("Worker")] == [
-        "Worker 1 takes part from now on. It begins in round 3 at step 6, as worker 0 does, with worker 0's moments of the optimizer."
+        (
+            "Worker 1 takes part from now on. It begins in round 3 at step 6, as worker 0 does, "
+            "with worker 0's moments of the optimizer."
+        )
     ]
 
 
@@ -96,7 +99,9 @@ def test_run_steps_of_a_live_worker_goes_on_at_the_others_step_and_schedule(new_
                 schedule.step()
     """
     run = new_run(text).start().train(1).train(2, without=[1]).train().finish()
-    assert [(each["epoch"], each["lr"]) for each in run.records(1, "lr")] == [(step, 0.5**step) for step in (0, 1, 8, 9, 10, 11, 12, 13)]
+    assert [(each["epoch"], each["lr"]) for each in run.records(1, "lr")] == [
+        (step, 0.5**step) for step in (0, 1, 8, 9, 10, 11, 12, 13)
+    ]
     assert len(run.rounds) == 7 and run.codes == {0: 0, 1: 0}
 
 
@@ -126,13 +131,21 @@ def test_a_departing_worker_reports_a_turn_and_nobody_waits_for_it(new_run, inte
     assert [sum(each["steps"] for each in run.statuses[rank]) for rank in (0, 1)] == [8, 2 + settings.get("delay", 0)]
     assert not any("left" in answers[1] for answers in run.answers)
     assert run.workers.pop(1).end() == 0 and run.output(1) == "" and not run.new_records(1)
-    assert torch.load(run.folder / "worker-1.state", weights_only=False)["position"]["step"] == 2 + settings.get("delay", 0)
+    assert torch.load(run.folder / "worker-1.state", weights_only=False)["position"]["step"] == 2 + settings.get(
+        "delay", 0
+    )
     assert run.train().finish().codes == {0: 0}
 
 
 @pytest.mark.parametrize("keep", [False, True])
 def test_a_checkpoint_after_sigterm_gets_more_time(new_run, keep):
-    run = new_run(script("from laconic._channel import sigterm; os.kill(os.getpid(), 15)", "toy.record(needed=sigterm.is_needed); sigterm.received = False"), workers=1)
+    run = new_run(
+        script(
+            "from laconic._channel import sigterm; os.kill(os.getpid(), 15)",
+            "toy.record(needed=sigterm.is_needed); sigterm.received = False",
+        ),
+        workers=1,
+    )
     assert run.start().train(1).train(2, keep=keep).train().finish().values("needed") == [[keep, keep]]
 
 
@@ -148,7 +161,14 @@ def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run)
 def test_a_group_comes_late_and_departs(new_run):
     ddp = "    torch.distributed.init_process_group('gloo')\n    model = nn.parallel.DistributedDataParallel(model)\n"
     text = script("\n    import laconic._recovery.moments" + ADAM + ddp, loader="DataLoader(toy.numbered(64), 2)")
-    run = new_run(text, processes=2, forks_followers=True).start(0).train(2).start(1, returning=True).prepare_return(1).train(2)
+    run = (
+        new_run(text, processes=2, forks_followers=True)
+        .start(0)
+        .train(2)
+        .start(1, returning=True)
+        .prepare_return(1)
+        .train(2)
+    )
     assert_copied(run, 3, 2)
     assert run.train(1, departing=[1]).departed == {1}
     assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
@@ -157,7 +177,10 @@ def test_a_group_comes_late_and_departs(new_run):
 
 @pytest.mark.parametrize("restarts", [True, False], ids=["new process", "live"])
 def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_returns(new_run, restarts):
-    """Worker 0 has taken 8 steps when worker 1 copies its position. Worker 1 then has the only state, and goes on there."""
+    """Worker 0 has taken 8 steps when worker 1 copies its position.
+
+    Worker 1 then has the only state, and goes on there.
+    """
     run = new_run(adam()).start().train(1)
     run.kill(1) if restarts else None
     run.train(2, without=[1])
@@ -172,14 +195,19 @@ def test_a_worker_saves_its_state_beside_a_checkpoint_of_the_round_in_which_it_r
 
 
 def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
-    run = new_run(script(ADAM.replace("laconic._recovery.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")), workers=1)
+    run = new_run(
+        script(ADAM.replace("laconic._recovery.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")),
+        workers=1,
+    )
     os.mkfifo(run.folder / "disk")
     run.start().train(1).train(1, keep=True).train(2)
     assert not run.workers[0].kept and not (run.folder / "worker-0.state-1").exists()
     (run.folder / "disk").write_text("")
     run.await_kept(1)
     saved = torch.load(run.folder / "worker-0.state-1", weights_only=False)["states"]["Adam"]["state"]
-    assert [{key: value.tolist() for key, value in each.items()} for each in saved.values()] == first(run.rounds[1], 0, "before")
+    assert [{key: value.tolist() for key, value in each.items()} for each in saved.values()] == first(
+        run.rounds[1], 0, "before"
+    )
 
 
 def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_one_step(tmp_path, monkeypatch):
@@ -201,8 +229,17 @@ def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_on
 
 
 def test_a_folder_that_cannot_be_written_is_a_warning_and_a_restarted_script_still_finds_its_state(new_run, tmp_path):
-    run = new_run(adam(), workers=1).start().train(2, folder=str(tmp_path / "missing")).resume().train(folder=str(tmp_path / "missing")).finish()
-    assert {each.partition(",")[0] for each in run.warnings} == {f"Worker 0 cannot write to {tmp_path / 'missing'}"} and len(run.rounds) == 16
+    run = (
+        new_run(adam(), workers=1)
+        .start()
+        .train(2, folder=str(tmp_path / "missing"))
+        .resume()
+        .train(folder=str(tmp_path / "missing"))
+        .finish()
+    )
+    assert {each.partition(",")[0] for each in run.warnings} == {
+        f"Worker 0 cannot write to {tmp_path / 'missing'}"
+    } and len(run.rounds) == 16
 
 
 def test_a_follower_does_not_unpickle_what_a_peer_sends(new_run):

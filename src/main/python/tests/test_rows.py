@@ -65,5 +65,7 @@ def test_dirichlet_splits_each_class_by_its_own_shares():
         assert all(len(share) for share in shares(alpha))
     mixes = [np.bincount(labels[share], minlength=3) for share in shares(1e6)]
     assert np.abs(np.array(mixes) - 500).max() < 10  # all alike
-    owners = [sum(np.isin(np.flatnonzero(labels == name), share).mean() > 0.99 for share in shares(1e-4)) for name in range(3)]
+    owners = [
+        sum(np.isin(np.flatnonzero(labels == name), share).mean() > 0.99 for share in shares(1e-4)) for name in range(3)
+    ]
     assert owners == [1, 1, 1]  # One worker has a whole class, except for rows that keep other shares from being empty.

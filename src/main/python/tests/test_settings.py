@@ -53,8 +53,16 @@ def edited_at_step_6(new_run, before, edit, convert=None):
         ({"first": 'group()["lr"] = 0.1'}, {"first": ""}, lambda _: 0.01),
         (HALVED, {"made": "0.001"}, lambda step: 0.0005 / 2 ** (step // 5)),
         (HALVED, {"first": 'group()["lr"] = 0.001'}, lambda step: 0.002 / 2 ** (step // 5)),
-        ({"schedule": "CosineAnnealingLR(optimizer, 20, 1e-4)"}, {"made": "0.001"}, lambda step: 1e-4 + 4.5e-4 * (1 + math.cos(math.pi * step / 20))),
-        ({"schedule": "LambdaLR(optimizer, lambda k: 1 - k / 20)"}, {"first": 'group()["lr"] = 0.001'}, lambda step: 0.001 - step / 20_000),
+        (
+            {"schedule": "CosineAnnealingLR(optimizer, 20, 1e-4)"},
+            {"made": "0.001"},
+            lambda step: 1e-4 + 4.5e-4 * (1 + math.cos(math.pi * step / 20)),
+        ),
+        (
+            {"schedule": "LambdaLR(optimizer, lambda k: 1 - k / 20)"},
+            {"first": 'group()["lr"] = 0.001'},
+            lambda step: 0.001 - step / 20_000,
+        ),
         ({"first": "schedule = LambdaLR(optimizer, lambda k: k / 20)"}, {"made": "0.001"}, lambda step: step / 20_000),
         (
             {"schedule": "CosineAnnealingLR(optimizer, 20)"},
@@ -83,8 +91,16 @@ def test_another_setting_holds(new_run, edit):
     ("edit", "convert", "why"),
     [
         ({"made": "0.01, amsgrad=True"}, None, "keeps amsgrad = False, because its saved state lacks the moments"),
-        ({"in_epoch": 'group()["lr"] = 0.001'}, None, "keeps its saved lr = 0.01, because the script sets 0.001 in lines"),
-        ({"made": "0.001"}, lambda saved: {**saved, "settings": {}}, "keeps its saved lr = 0.01, because an earlier release"),
+        (
+            {"in_epoch": 'group()["lr"] = 0.001'},
+            None,
+            "keeps its saved lr = 0.01, because the script sets 0.001 in lines",
+        ),
+        (
+            {"made": "0.001"},
+            lambda saved: {**saved, "settings": {}},
+            "keeps its saved lr = 0.01, because an earlier release",
+        ),
     ],
 )
 def test_the_run_says_why_a_change_does_not_hold(new_run, edit, convert, why):
@@ -95,6 +111,8 @@ def test_the_run_says_why_a_change_does_not_hold(new_run, edit, convert, why):
 def test_loaded_moments_have_the_layout_of_their_weights():
     weight = torch.nn.Parameter(torch.zeros(2, 3, 4, 5).to(memory_format=torch.channels_last))
     optimizer, moment = torch.optim.SGD([weight], 0.1, 0.9), torch.arange(120.0).view(2, 3, 4, 5)
-    object_states.load({"SGD": optimizer}, {"SGD": {**optimizer.state_dict(), "state": {0: {"momentum_buffer": moment}}}})
+    object_states.load(
+        {"SGD": optimizer}, {"SGD": {**optimizer.state_dict(), "state": {0: {"momentum_buffer": moment}}}}
+    )
     loaded = optimizer.state[weight]["momentum_buffer"]
     assert loaded.stride() == (60, 1, 15, 3) and loaded.equal(moment)

@@ -43,7 +43,9 @@ def test_workers_share_the_rows_of_a_loader(split, shuffle):
 
 
 def test_a_fixed_share_is_loaded_with_the_loaders_settings():
-    loader = DataLoader(ROWS, 8, shuffle=True, drop_last=True, collate_fn=lambda rows: [-torch.stack([a for a, _ in rows])])
+    loader = DataLoader(
+        ROWS, 8, shuffle=True, drop_last=True, collate_fn=lambda rows: [-torch.stack([a for a, _ in rows])]
+    )
     rows = seen(loader, "contiguous")[0]
     assert len(set(rows)) == len(rows) == 32 and set(rows) <= set(range(-33, 1))
 
@@ -95,7 +97,12 @@ def test_a_split_that_cannot_be_applied_is_refused(split):
     for loader in iter([]), Twice(DataLoader(ROWS, 4)):
         with pytest.raises(UsageError, match=f"split = {split} needs rows with numbers"):
             seen(loader, split)
-    for sampler in range(100), RandomSampler(ROWS, replacement=True), Augmenting(3, 0), DistributedSampler(range(50), 1, 0):
+    for sampler in (
+        range(100),
+        RandomSampler(ROWS, replacement=True),
+        Augmenting(3, 0),
+        DistributedSampler(range(50), 1, 0),
+    ):
         with pytest.raises(UsageError, match=f"split = {split} contradicts the DataLoader's own sampler"):
             seen(DataLoader(ROWS, 4, sampler=sampler), split)
 
@@ -174,9 +181,16 @@ def test_repeated_augmentation_has_the_rows_and_steps_of_torchrun():
 
 def agreed(loader, worker, verdicts=None, others=(), skip=0):
     """A worker's batches after the comparison. others: what further workers tell."""
-    comparison = DataComparison(lambda _, mine: [mine, *[other(mine) for other in others]], pytest.fail, lambda call: call())
-    shard = comparison.agreed_shard(shard_of(loader, Sharing(worker, 3, "shuffled", None, 1)), [] if verdicts is None else verdicts)
-    count, found = shard.count(), [each.tolist() if torch.is_tensor(each) else each for each in shard.batches((1, 0), skip)]
+    comparison = DataComparison(
+        lambda _, mine: [mine, *[other(mine) for other in others]], pytest.fail, lambda call: call()
+    )
+    shard = comparison.agreed_shard(
+        shard_of(loader, Sharing(worker, 3, "shuffled", None, 1)), [] if verdicts is None else verdicts
+    )
+    count, found = (
+        shard.count(),
+        [each.tolist() if torch.is_tensor(each) else each for each in shard.batches((1, 0), skip)],
+    )
     assert count in (None, len(found) + skip)
     return found
 

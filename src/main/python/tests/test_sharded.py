@@ -1,4 +1,7 @@
-"""Tests of groups with FSDP2, on a CPU mesh with gloo. The reference is the same run with one unsharded process for each worker."""
+"""Tests of groups with FSDP2, on a CPU mesh with gloo.
+
+The reference is the same run with one unsharded process for each worker.
+"""
 
 import json
 
@@ -15,9 +18,11 @@ SCRIPT = """
     from torch.distributed.fsdp import fully_shard
     from torch.distributed.tensor import Shard
     laconic._recovery.moments.PIECE_BYTES = 40
-    laconic._exchange.buffers.HASHED_MAX, laconic._checks.start_comparison.SILENT_BYTES = 4, 0  # A warning names each copied tensor.
+    # A warning names each copied tensor.
+    laconic._exchange.buffers.HASHED_MAX, laconic._checks.start_comparison.SILENT_BYTES = 4, 0
     torch.manual_seed(1)
-    model = nn.Sequential(nn.Linear(4, 7), nn.Tanh(), nn.Linear(7, 4), nn.Tanh(), nn.Linear(4, 2))  # uneven and empty shards
+    # uneven and empty shards
+    model = nn.Sequential(nn.Linear(4, 7), nn.Tanh(), nn.Linear(7, 4), nn.Tanh(), nn.Linear(4, 2))
     size = int(os.environ.get("WORLD_SIZE", 1))
     shape, options, Adam = dict(all=size), dict(), torch.optim.Adam
     {before}
@@ -67,23 +72,37 @@ def assert_alike(run, reference, tolerance=1e-5):
     assert run.model.keys() == reference.model.keys()
     for name, values in reference.model.items():
         np.testing.assert_allclose(run.model[name], values, rtol=0, atol=tolerance)
-    finals, expected = ([json.loads(file.read_text()) for file in each.folder.glob("final-*")] for each in (run, reference))
+    finals, expected = (
+        [json.loads(file.read_text()) for file in each.folder.glob("final-*")] for each in (run, reference)
+    )
     assert finals == pytest.approx(expected[:1] * (2 + run.groups[1]), abs=tolerance)
 
 
 SAMPLER = "sampler=DistributedSampler(data, size, toy.process())"
-FROZEN = "model[0].requires_grad_(False).weight.add_(toy.rank()), model[4].bias.requires_grad_(False).add_(toy.rank()), model[2].weight.requires_grad_(False)"
+FROZEN = (
+    "model[0].requires_grad_(False).weight.add_(toy.rank()), model[4].bias.requires_grad_(False).add_(toy.rank()), "
+    "model[2].weight.requires_grad_(False)"
+)
 HYBRID = "shape = dict(copies=2, shards=2) if size == 4 else shape"
 MERGING = {"fragments": 3, "delay": 1}
 
 
 @pytest.mark.parametrize(
     "changes, second, settings",
-    [({"order": SAMPLER, "after": "if epoch == 3: run.average()"}, 3, MERGING), ({"before": FROZEN}, 3, MERGING), ({"before": HYBRID}, 4, {})],
+    [
+        ({"order": SAMPLER, "after": "if epoch == 3: run.average()"}, 3, MERGING),
+        ({"before": FROZEN}, 3, MERGING),
+        ({"before": HYBRID}, 4, {}),
+    ],
     ids=["all parameters", "a frozen base that differs", "replicated shards"],
 )
-def test_groups_of_different_sizes_train_evaluate_and_resume_as_single_processes(new_run, groups, changes, second, settings):
-    reference, run = new_run(script(**changes), **settings).start().train(2), groups(script(**changes), second, **settings).start().train(2)
+def test_groups_of_different_sizes_train_evaluate_and_resume_as_single_processes(
+    new_run, groups, changes, second, settings
+):
+    reference, run = (
+        new_run(script(**changes), **settings).start().train(2),
+        groups(script(**changes), second, **settings).start().train(2),
+    )
     assert run.request("look", 1)[1] == pytest.approx(reference.request("look", 1)[1])
     assert_alike(run.resume().train().finish(), reference.resume().train().finish())
 
@@ -108,7 +127,12 @@ def test_a_group_returns_with_another_size(new_run, groups, how):
 
 
 def test_a_nan_in_one_shard_heals_the_whole_group(groups):
-    run = groups(script(inside="if run.rank == 1 and epoch == 1: model[0].weight.grad.to_local().fill_(torch.nan)")).start().train().finish()
+    run = (
+        groups(script(inside="if run.rank == 1 and epoch == 1: model[0].weight.grad.to_local().fill_(torch.nan)"))
+        .start()
+        .train()
+        .finish()
+    )
     assert len(run.warnings) == 1 and "It has returned to the common model" in run.warnings[0]
     assert run.codes == {0: 0, 1: 0} and np.isfinite(run.x).all()
 
@@ -129,9 +153,15 @@ def test_the_leader_writes_the_model_after_an_error_of_a_follower(groups):
 @pytest.mark.parametrize(
     "text, error",
     [
-        (script("options = dict(shard_placement_fn=lambda p: Shard(p.dim() - 1))"), "0.weight has a placement that Laconic cannot exchange"),
+        (
+            script("options = dict(shard_placement_fn=lambda p: Shard(p.dim() - 1))"),
+            "0.weight has a placement that Laconic cannot exchange",
+        ),
         (script(FROZEN, "model[0].weight.add_(1)"), "the sharded tensor 0.weight changes"),
-        (script().replace("12 // size", "4"), "worker 0 has batches of 8 rows in all its processes together and worker 1 has 4"),
+        (
+            script().replace("12 // size", "4"),
+            "worker 0 has batches of 8 rows in all its processes together and worker 1 has 4",
+        ),
         (script().replace(', pace="own"', ""), 'without pace="own" each machine needs --processes-per-worker 2'),
     ],
     ids=["columns", "a frozen shard changes", "unequal steps", "equal steps"],
@@ -158,10 +188,19 @@ def test_a_sharded_trainer_ends_with_its_best_model(groups, backend):
                 return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
         arguments = TrainingArguments(
             "out", num_train_epochs=2, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
-            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True, torch_compile_backend=BACKEND
+            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True,
+            use_cpu=True, torch_compile_backend=BACKEND
         )
-        trainer = Trainer(Model(nn.Linear(4, 3)), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(32)), list(range(4)))
-        trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(fsdp_version=2, state_dict_type="FULL_STATE_DICT")
+        trainer = Trainer(
+            Model(nn.Linear(4, 3)),
+            arguments,
+            lambda rows: {"labels": torch.tensor(rows)},
+            list(range(32)),
+            list(range(4)),
+        )
+        trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(
+            fsdp_version=2, state_dict_type="FULL_STATE_DICT"
+        )
         trainer.accelerator.state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
         trainer.is_fsdp_enabled = True
         laconic.prepare(trainer).train()
@@ -169,5 +208,8 @@ def test_a_sharded_trainer_ends_with_its_best_model(groups, backend):
     """
     run = groups(text.replace("BACKEND", repr(backend)), workers=1).start().train().finish()
     assert not run.warnings
-    best, last = (max(tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors").values(), key=np.size).tolist() for step in (4, 8))
+    best, last = (
+        max(tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors").values(), key=np.size).tolist()
+        for step in (4, 8)
+    )
     assert run.codes == {0: 0} and run.values("final") == [[best]] and run.model["0.weight"].tolist() == best != last

@@ -26,4 +26,11 @@ def test_sites_get_one_mean_by_rows_and_each_scores_the_final_model(new_run, set
     run.start().train().finish()
     assert run.values("mean") == [[0.25, 1.25]] * 2
     for site, (score,) in enumerate(run.values("score")):
-        assert run.sites[site] == {"names": ["A", "B"], "rows": [12, 4], "index": site, "needsAll": True, "steps": [12, 4][site], "score": score}
+        assert run.sites[site] == {
+            "names": ["A", "B"],
+            "rows": [12, 4],
+            "index": site,
+            "needsAll": True,
+            "steps": [12, 4][site],
+            "score": score,
+        }

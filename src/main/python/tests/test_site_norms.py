@@ -47,7 +47,9 @@ def test_frozen_statistics_are_pooled_and_survive_a_stop(new_run, settings):
     run.start().train().finish()
     for rank in range(2):
         used = {each["at"]: each["used"] for each in run.records(rank, "used")}
-        assert max(used) > 40 and all(each == (OWN[rank] if at < 8 else POOLED) for at, each in used.items() if not 8 <= at < 16)
+        assert max(used) > 40 and all(
+            each == (OWN[rank] if at < 8 else POOLED) for at, each in used.items() if not 8 <= at < 16
+        )
     assert run.values("final") == [[POOLED]] * 2
 
 

@@ -23,12 +23,21 @@ SCRIPT = """
                 {after_step}
             {after_epoch}
 """
-DEFAULTS = {"sizes": [30, 10], "before": "", "options": "", "epochs": "run.epochs", "after_step": "schedule.step()", "after_epoch": ""}
+DEFAULTS = {
+    "sizes": [30, 10],
+    "before": "",
+    "options": "",
+    "epochs": "run.epochs",
+    "after_step": "schedule.step()",
+    "after_epoch": "",
+}
 COSINE, LINEAR = "CosineAnnealingLR(optimizer, own)", "LambdaLR(optimizer, lambda step: max(0, 1 - step / own))"
 
 
 def started(new_run, schedule, delay=0, **changes):
-    return new_run(SCRIPT.format(**{**DEFAULTS, **changes}, schedule=schedule), local_steps=4, delay=delay, dealer=SiteDealer()).start()
+    return new_run(
+        SCRIPT.format(**{**DEFAULTS, **changes}, schedule=schedule), local_steps=4, delay=delay, dealer=SiteDealer()
+    ).start()
 
 
 def error_of(run, schedule, steps=120):
@@ -49,17 +58,31 @@ def error_of(run, schedule, steps=120):
 )
 def test_a_schedule_of_a_sites_own_length_is_stretched(new_run, schedule, changes):
     run = started(new_run, schedule, **changes).train().finish()
-    assert error_of(run, schedule) < 0.03 and not run.warnings and sum("stretches" in each for each in run.understood) == 1
+    assert (
+        error_of(run, schedule) < 0.03 and not run.warnings and sum("stretches" in each for each in run.understood) == 1
+    )
 
 
-@pytest.mark.parametrize("schedule", [COSINE.replace("own", "3 * len(run.shard(loader))"), LINEAR.replace("own", "120")])
+@pytest.mark.parametrize(
+    "schedule", [COSINE.replace("own", "3 * len(run.shard(loader))"), LINEAR.replace("own", "120")]
+)
 def test_a_schedule_of_the_pooled_length_follows_the_position(new_run, schedule):
     run = started(new_run, schedule, sizes=[20, 20]).train().finish()
-    assert error_of(run, schedule) < 0.01 and not run.warnings and any("counts the steps of all sites" in each for each in run.understood)
+    assert (
+        error_of(run, schedule) < 0.01
+        and not run.warnings
+        and any("counts the steps of all sites" in each for each in run.understood)
+    )
 
 
 def test_a_schedule_of_epochs_stays_as_it_is(new_run):
-    run = started(new_run, "MultiStepLR(optimizer, [1, 2], 0.5)", sizes=[20, 20], after_step="", after_epoch="schedule.step()").train().finish()
+    run = (
+        started(
+            new_run, "MultiStepLR(optimizer, [1, 2], 0.5)", sizes=[20, 20], after_step="", after_epoch="schedule.step()"
+        )
+        .train()
+        .finish()
+    )
     assert all(rate == 0.5 ** (step // 40) for site in run.values("rate") for step, rate in site) and not run.warnings
 
 
@@ -92,7 +115,13 @@ def test_the_run_warns_of_what_it_cannot_know_at_its_start(new_run, schedule, ch
     assert any(warning in each for each in started(new_run, schedule, **changes).train().finish().warnings)
 
 
-@pytest.mark.parametrize(("more", "remedy"), [("counted.base = optimizer", "optimizer.base)"), ("", "that changes the weights")])
+@pytest.mark.parametrize(
+    ("more", "remedy"), [("counted.base = optimizer", "optimizer.base)"), ("", "that changes the weights")]
+)
 def test_an_optimizer_without_visible_steps_is_refused_within_eight_batches(new_run, more, remedy):
-    run = started(new_run, None, before=f"counted = torch.optim.Adam(model.parameters()); {more}", after_step="").train().finish()
+    run = (
+        started(new_run, None, before=f"counted = torch.optim.Adam(model.parameters()); {more}", after_step="")
+        .train()
+        .finish()
+    )
     assert remedy in run.errors[0]["error"] and len(run.values("rate")[0]) == 8

@@ -8,7 +8,8 @@ from dealer import SiteDealer
 import laconic
 from laconic.errors import UsageError
 
-# An epoch has 6 + 2 steps. Alone, each site would choose another epoch than the second, and so would the plain mean of their losses.
+# An epoch has 6 + 2 steps. Alone, each site would choose another epoch than the second, and so would the plain mean of
+# their losses.
 SCRIPT = """
     from transformers import EarlyStoppingCallback, Trainer, TrainingArguments
     laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
@@ -25,13 +26,25 @@ SCRIPT = """
             toy.record(evaluated=self.state_dict())
             return dict(loss=torch.tensor(LOSSES[trainer.state.global_step // 8 - 1]).float())
     arguments = TrainingArguments(
-        f"out-{toy.rank()}", num_train_epochs=6, per_device_train_batch_size=2, gradient_accumulation_steps=2, learning_rate=0.048,
-        eval_strategy="epoch", save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True, use_cpu=True
+        f"out-{toy.rank()}", num_train_epochs=6, per_device_train_batch_size=2,
+        gradient_accumulation_steps=2, learning_rate=0.048,
+        eval_strategy="epoch", save_strategy="epoch", load_best_model_at_end=True,
+        prediction_loss_only=True, use_cpu=True
     )
     model, rows, held = Model(), [range(24), range(24, 32)][toy.rank()], range([6, 2][toy.rank()])
-    trainer = Trainer(model, arguments, lambda rows: dict(labels=torch.tensor(rows)), list(rows), list(held), callbacks=[EarlyStoppingCallback(2)])
+    trainer = Trainer(
+        model,
+        arguments,
+        lambda rows: dict(labels=torch.tensor(rows)),
+        list(rows),
+        list(held),
+        callbacks=[EarlyStoppingCallback(2)],
+    )
     laconic.prepare(trainer, data="own", local=["layers.1.*"]).train()
-    toy.record(final=model.state_dict(), losses=[each["eval_loss"] for each in trainer.state.log_history if "eval_loss" in each])
+    toy.record(
+        final=model.state_dict(),
+        losses=[each["eval_loss"] for each in trainer.state.log_history if "eval_loss" in each],
+    )
 """
 
 

@@ -53,7 +53,10 @@ def test_names_are_found_in_the_files_that_a_script_imports(tmp_path):
     for name, text in files.items():
         (tmp_path / name).write_text(text)
     used = source.names_used(str(tmp_path / "train.py"))
-    assert {name for name in used if name.startswith("laconic.")} == {"laconic.steps", "laconic.sync"} and ".shard" in used
+    assert {name for name in used if name.startswith("laconic.")} == {
+        "laconic.steps",
+        "laconic.sync",
+    } and ".shard" in used
 
 
 WRAPPERS = """

@@ -23,16 +23,26 @@ HUGGING_FACE = """
             if self.training: toy.record(loss=loss)
             return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
     def collate(rows):
-        return {"labels": torch.tensor(rows), "input_ids": torch.zeros(len(rows), max(rows) + 1 if model.training else 1)}
+        return {
+            "labels": torch.tensor(rows),
+            "input_ids": torch.zeros(len(rows), max(rows) + 1 if model.training else 1),
+        }
     model = Model()
-    model.register_forward_pre_hook(lambda _, __, named: toy.record(tokens=named["input_ids"].numel()) if model.training else None, with_kwargs=True)
+    model.register_forward_pre_hook(
+        lambda _, __, named: toy.record(tokens=named["input_ids"].numel()) if model.training else None, with_kwargs=True
+    )
     arguments = TrainingArguments(
-        f"out-{toy.rank()}", num_train_epochs=3, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
-        save_strategy="epoch", load_best_model_at_end=True, include_num_input_tokens_seen=True, prediction_loss_only=True, use_cpu=True
+        f"out-{toy.rank()}", num_train_epochs=3, per_device_train_batch_size=4, learning_rate=0.05,
+        eval_strategy="epoch",
+        save_strategy="epoch", load_best_model_at_end=True, include_num_input_tokens_seen=True,
+        prediction_loss_only=True, use_cpu=True
     )
     trainer = laconic.prepare(Trainer(model, arguments, collate, list(range(32)), list(range(4))))
     output, state = trainer.train(), trainer.state
-    toy.record(final=model.state_dict(), totals=[output.training_loss, state.num_input_tokens_seen, output.metrics["total_flos"]])
+    toy.record(
+        final=model.state_dict(),
+        totals=[output.training_loss, state.num_input_tokens_seen, output.metrics["total_flos"]],
+    )
 """
 
 LIGHTNING = """
@@ -47,7 +57,14 @@ LIGHTNING = """
             metric.update(rows)
             self.log(f"{stage} metric", metric, on_step=False, on_epoch=True)
             for how in "mean", "sum", "max":
-                self.log(f"{stage} {how}", getattr(rows.float(), how)(), on_epoch=True, sync_dist=True, reduce_fx=how, batch_size=len(rows))
+                self.log(
+                    f"{stage} {how}",
+                    getattr(rows.float(), how)(),
+                    on_epoch=True,
+                    sync_dist=True,
+                    reduce_fx=how,
+                    batch_size=len(rows),
+                )
         def training_step(self, rows):
             self.count("train", self.trained, rows)
             return toy.loss(self.layers, rows)
@@ -61,7 +78,8 @@ LIGHTNING = """
             return torch.optim.SGD(self.parameters(), 0.1)
     model, best = Model(), ModelCheckpoint(monitor="val_loss")
     trainer = laconic.prepare(lightning.Trainer(
-        max_epochs=3, accelerator="cpu", num_sanity_val_steps=0, default_root_dir=f"out-{toy.rank()}", callbacks=[best, *CALLBACKS]
+        max_epochs=3, accelerator="cpu", num_sanity_val_steps=0,
+        default_root_dir=f"out-{toy.rank()}", callbacks=[best, *CALLBACKS]
     ))
     trainer.fit(model, DataLoader(range(32), 4, shuffle=True), DataLoader(range(6), 6))
     toy.record(final=model.state_dict(), metrics=trainer.callback_metrics)
@@ -71,7 +89,9 @@ LIGHTNING = """
 
 
 def lightning(callbacks="", network="toy.network()"):
-    return f"CALLBACKS = lambda: [{callbacks}]\n" + dedent(LIGHTNING).replace("*CALLBACKS", "*CALLBACKS()").replace("NETWORK", network)
+    return f"CALLBACKS = lambda: [{callbacks}]\n" + dedent(LIGHTNING).replace("*CALLBACKS", "*CALLBACKS()").replace(
+        "NETWORK", network
+    )
 
 
 def lists(arrays):
@@ -111,7 +131,9 @@ def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finishe
                 toy.record(saved=True)
             def _move_model_to_device(self, *_):
                 toy.record(moved_in_run=self._laconic.training)
-        arguments = transformers.TrainingArguments("out", max_steps=2, use_cpu=True, bf16_full_eval=True, save_strategy="no", report_to=[])
+        arguments = transformers.TrainingArguments(
+            "out", max_steps=2, use_cpu=True, bf16_full_eval=True, save_strategy="no", report_to=[]
+        )
         trainer = Own(toy.network(), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(32)))
         arguments.report_to, arguments.use_vllm, trainer.model.peft_config = ["wandb"], True, {}
         sys.modules["trl"] = types.SimpleNamespace(__version__="1.9.0")
@@ -120,7 +142,10 @@ def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finishe
         trainer.train()
         trainer.save_model()
     """)
-    assert run.values("reports") == [[[True, ["wandb"]]], [[False, []]]] and list(map(any, run.values("saved"))) == [True, False]
+    assert run.values("reports") == [[[True, ["wandb"]]], [[False, []]]] and list(map(any, run.values("saved"))) == [
+        True,
+        False,
+    ]
     assert [each[0] for each in run.values("moved_in_run")] == [False, False]
     assert "trl>=1.21" in run.warnings[0] and run.codes == {0: 0, 1: 0}
 
@@ -129,22 +154,36 @@ def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finishe
 def test_lightning_reduces_over_all_workers_and_each_loads_the_best_checkpoint(new_run, how):
     run = restarted(new_run(lightning()), how)
     assert run.codes == {0: 0, 1: 0}
-    expected = {"train metric": 496, "train mean": 15.5, "train sum": 496, "train max": 31, "val metric": 15, "val mean": 2.5, "val sum": 15}
-    assert [{name: each[0][name] for name in expected} for each in run.values("metrics")] == [pytest.approx(expected)] * 2
+    expected = {
+        "train metric": 496,
+        "train mean": 15.5,
+        "train sum": 496,
+        "train max": 31,
+        "val metric": 15,
+        "val mean": 2.5,
+        "val sum": 15,
+    }
+    assert [{name: each[0][name] for name in expected} for each in run.values("metrics")] == [
+        pytest.approx(expected)
+    ] * 2
     first = run.values("validated")[1][0]
     assert run.values("best") == [[first]] * 2 and [each[-1] for each in run.values("validated")] == [first] * 2
     assert run.values("final") == [[lists(run.model)]] * 2 and first != lists(run.model)
 
 
 def test_lightning_validates_and_ends_with_the_mean_of_the_workers_emas(finished):
-    seen = "type('Seen', (Callback,), {'on_train_batch_end': lambda *given: toy.record(seen=given[2].layers[-1].bias)})()"
+    seen = (
+        "type('Seen', (Callback,), {'on_train_batch_end': lambda *given: toy.record(seen=given[2].layers[-1].bias)})()"
+    )
     run = finished(lightning(f"EMAWeightAveraging(decay=0.5), {seen}"))
     seen = np.mean(run.values("seen"), axis=0)
     emas = [seen[0]]
     for bias in seen[1:]:
         emas.append(0.5 * emas[-1] + 0.5 * bias)
     first, second = run.values("validated")
-    assert first == second and np.array([each["layers.1.bias"] for each in first[:3]]) == pytest.approx(np.array(emas[3::4]), abs=1e-6)
+    assert first == second and np.array([each["layers.1.bias"] for each in first[:3]]) == pytest.approx(
+        np.array(emas[3::4]), abs=1e-6
+    )
     assert run.values("final") == [[lists(run.model)]] * 2 and lists(run.model) == first[2]
 
 
@@ -153,7 +192,9 @@ def test_lightning_ends_with_one_stochastic_average(finished, network):
     """With batch norm a fourth epoch measures the statistics."""
     run = finished(lightning("StochasticWeightAveraging(0.1, swa_epoch_start=2)", network))
     assert run.values("final") == [[lists(run.model)]] * 2
-    assert run.model["layers.1.bias"] == pytest.approx(np.mean([each["layers.1.bias"] for each in run.values("began")[0][1:3]], axis=0))
+    assert run.model["layers.1.bias"] == pytest.approx(
+        np.mean([each["layers.1.bias"] for each in run.values("began")[0][1:3]], axis=0)
+    )
 
 
 @pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging_face", "lightning"])
@@ -170,7 +211,8 @@ def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
 
 
 def test_lightning_departs_although_it_stops_at_sigterm(new_run):
-    kill = "type('Kill', (Callback,), {'on_train_batch_start': lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)})()"
+    hook = "lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)"
+    kill = f"type('Kill', (Callback,), dict(on_train_batch_start={hook}))()"
     run = new_run(lightning(kill)).start().train(4)
     assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
     assert sum(each["steps"] for each in run.statuses[1]) == 3
@@ -188,10 +230,14 @@ STOP = """
 
 @pytest.mark.parametrize(("rank", "delay"), [(0, 0), (1, 0), (1, -1)])
 def test_all_end_with_one_best_model_if_one_worker_alone_stops_early(new_run, rank, delay):
-    text = HUGGING_FACE.replace("import Trainer,", "import Trainer, TrainerCallback,").replace("global_step - 4.0", "global_step - 12.0")
+    text = HUGGING_FACE.replace("import Trainer,", "import Trainer, TrainerCallback,").replace(
+        "global_step - 4.0", "global_step - 12.0"
+    )
     run = new_run(text.replace("\n    output, state =", STOP.format(rank=rank)), delay=delay).start()
     stops = []
-    run._reply = lambda call, data, reply=run._reply: stops.append(True) or b"" if call["ask"] == "stop" else reply(call, data)
+    run._reply = lambda call, data, reply=run._reply: (
+        stops.append(True) or b"" if call["ask"] == "stop" else reply(call, data)
+    )
     for _ in range(20):
         run.train(1, stop=bool(stops))
     run.finish()
@@ -209,7 +255,8 @@ STREAM = """
             toy.record(row=labels[0, 0])
             return {"loss": (self.weight - labels[0, 0]).square().sum()}
     arguments = TrainingArguments(
-        f"out-{toy.rank()}", max_steps=24, per_device_train_batch_size=1, average_tokens_across_devices=True, optim="sgd",
+        f"out-{toy.rank()}", max_steps=24, per_device_train_batch_size=1,
+        average_tokens_across_devices=True, optim="sgd",
         max_grad_norm=0, save_strategy="no", use_cpu=True
     )
     laconic.prepare(Trainer(Model(1, 1), arguments, train_dataset=Rows())).train()
@@ -225,7 +272,9 @@ def test_hugging_face_continues_a_stream_in_a_later_pass(new_run, rounds):
 
 def test_hugging_face_warns_if_one_worker_has_far_more_target_tokens(finished):
     run = finished(STREAM.replace("LABEL", "-100 * (row % 2)"))
-    assert {each.partition(". ")[0] for each in run.warnings} == {"A step has 1 target tokens in one worker and 4 in another"}
+    assert {each.partition(". ")[0] for each in run.warnings} == {
+        "A step has 1 target tokens in one worker and 4 in another"
+    }
 
 
 def test_hugging_face_takes_an_epochs_short_last_step_after_a_restart(new_run):
@@ -241,7 +290,9 @@ def test_lightning_obeys_the_experiments_stop_before_its_min_steps(new_run):
 
 
 def test_one_workers_empty_pass_does_not_end_the_others_training(finished):
-    text = STREAM.replace("LABEL", "0").replace("for row in range(8))", "for row in (once if toy.rank() else range(8)))")
+    text = STREAM.replace("LABEL", "0").replace(
+        "for row in range(8))", "for row in (once if toy.rank() else range(8)))"
+    )
     text = text.replace("use_cpu=True", "use_cpu=True, accelerator_config={'dispatch_batches': False}")
     run = finished(text.replace("    class Rows", "    once = iter(range(6))\n    class Rows"), split="own")
     assert run.codes == {0: 0, 1: 0} and [len(each) for each in run.values("row")] == [24, 6]
@@ -251,17 +302,28 @@ def test_one_workers_empty_pass_does_not_end_the_others_training(finished):
 def test_the_rebalanced_batches_of_a_step_stay_with_one_worker():
     from transformers.trainer_pt_utils import BatchRebalanceSampler
 
-    sampler = BatchRebalanceSampler(list(range(1, 41)), effective_batch_size=8, dp_size=1, grad_accum=2, drop_last=False)
+    sampler = BatchRebalanceSampler(
+        list(range(1, 41)), effective_batch_size=8, dp_size=1, grad_accum=2, drop_last=False
+    )
     loader, alone = DataLoader(range(40), batch_sampler=sampler, collate_fn=list), list(sampler)
     shards = [shard_of(loader, Sharing(worker, 2, "shuffled", None, 1)) for worker in range(2)]
-    assert [list(each.batches((1,))) for each in shards] == [[alone[at] for at in own] for own in ([0, 1, 4, 5, 8, 9], [2, 3, 6, 7, 0, 1])]
+    assert [list(each.batches((1,))) for each in shards] == [
+        [alone[at] for at in own] for own in ([0, 1, 4, 5, 8, 9], [2, 3, 6, 7, 0, 1])
+    ]
     assert [each.count() for each in shards] == [6, 6]
 
 
 def own_pace(text, arguments):
-    text = text.replace('eval_strategy="epoch",', arguments).replace('save_strategy="epoch",', "").replace("toy.record(loss=loss)", "toy.record(loss=loss, rows=labels)")
+    text = (
+        text.replace('eval_strategy="epoch",', arguments)
+        .replace('save_strategy="epoch",', "")
+        .replace("toy.record(loss=loss)", "toy.record(loss=loss, rows=labels)")
+    )
     text = text.replace("list(range(4))))", 'list(range(4))), pace="own")').replace("range(32)", "range(36)")
-    return text + "    toy.record(history=[[each['step'], name] for each in state.log_history for name in each if name.endswith('loss')])\n"
+    return text + (
+        "    toy.record(history=[[each['step'], name] for each in state.log_history for name in each if "
+        "name.endswith('loss')])\n"
+    )
 
 
 BY_STEPS = 'eval_strategy="steps", eval_steps=4, save_steps=4, gradient_accumulation_steps=2,'
@@ -269,22 +331,39 @@ BY_STEPS = 'eval_strategy="steps", eval_steps=4, save_steps=4, gradient_accumula
 
 @pytest.mark.parametrize(
     ("arguments", "settings", "evaluations"),
-    [(BY_STEPS, {"workers": 3}, [4, 8, 12, 15]), (BY_STEPS, {"delay": -1}, [4, 8, 12, 15]), ('eval_strategy="epoch", save_strategy=\'epoch\',', {"delay": -1}, [9, 18, 27])],
+    [
+        (BY_STEPS, {"workers": 3}, [4, 8, 12, 15]),
+        (BY_STEPS, {"delay": -1}, [4, 8, 12, 15]),
+        ("eval_strategy=\"epoch\", save_strategy='epoch',", {"delay": -1}, [9, 18, 27]),
+    ],
 )
-def test_hugging_face_at_its_own_pace_evaluates_at_the_runs_steps_and_ends_with_the_best_model(finished, arguments, settings, evaluations):
+def test_hugging_face_at_its_own_pace_evaluates_at_the_runs_steps_and_ends_with_the_best_model(
+    finished, arguments, settings, evaluations
+):
     run = finished(own_pace(HUGGING_FACE, arguments), **settings)
     best, workers = lists(load_file(run.folder / f"out-0/checkpoint-{evaluations[0]}/model.safetensors")), run.count
     assert run.values("final") == [[best]] * workers and lists(run.model) == best and not run.warnings and not run.early
     assert sorted(row for own in run.values("rows") for rows in own for row in rows) == sorted([*range(36)] * 3)
-    assert run.values("history") == [[[*([step, "eval_loss"] for step in evaluations), [evaluations[-1], "train_loss"]]]] * workers
+    assert (
+        run.values("history")
+        == [[[*([step, "eval_loss"] for step in evaluations), [evaluations[-1], "train_loss"]]]] * workers
+    )
     assert [each[0][1] for each in run.values("totals")] == [sum(map(sum, run.values("tokens")))] * workers
 
 
 @pytest.mark.parametrize("rounds", [1, 2])
 def test_hugging_face_at_its_own_pace_continues_a_stream(new_run, rounds):
-    text = STREAM.replace("LABEL", "0").replace("Rows())).train()", 'Rows()), pace="own").train()').replace("max_steps=24", "max_steps=21")
+    text = (
+        STREAM.replace("LABEL", "0")
+        .replace("Rows())).train()", 'Rows()), pace="own").train()')
+        .replace("max_steps=24", "max_steps=21")
+    )
     run = new_run(text).start().train(rounds).resume().train().finish()
-    assert run.values("row") == [[0, 2, 4, 6, 1, 3, 5, 7, 0, 2, 4], [1, 3, 5, 7, 0, 2, 4, 6, 1, 3]] and not run.warnings and not run.early
+    assert (
+        run.values("row") == [[0, 2, 4, 6, 1, 3, 5, 7, 0, 2, 4], [1, 3, 5, 7, 0, 2, 4, 6, 1, 3]]
+        and not run.warnings
+        and not run.early
+    )
 
 
 PERIODIC = """
@@ -298,13 +377,24 @@ PERIODIC = """
             step = state.global_step
             if step % 5 == 0:
                 toy.record(event=step)
-    arguments = TrainingArguments(f"out-{toy.rank()}", max_steps=12, per_device_train_batch_size=1, learning_rate=1, save_strategy="no", use_cpu=True)
-    trainer = Trainer(Model(2, 2), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(30)), callbacks=[Periodic])
+    arguments = TrainingArguments(
+        f"out-{toy.rank()}",
+        max_steps=12,
+        per_device_train_batch_size=1,
+        learning_rate=1,
+        save_strategy="no",
+        use_cpu=True,
+    )
+    trainer = Trainer(
+        Model(2, 2), arguments, lambda rows: {"labels": torch.tensor(rows)}, list(range(30)), callbacks=[Periodic]
+    )
     toy.record(loss=laconic.prepare(trainer, pace="own").train().training_loss)
 """
 
 
-def test_hugging_face_at_its_own_pace_trains_longer_within_an_epoch_and_calls_a_periodic_callback_in_every_worker(new_run):
+def test_hugging_face_at_its_own_pace_trains_longer_within_an_epoch_and_calls_a_periodic_callback_in_every_worker(
+    new_run,
+):
     run = new_run(PERIODIC).start().train()
     run.request("keep", last=len(run.rounds))
     run.finish().rounds[-1].update({rank: run.rounds[-1].get(rank, []) + run.last[rank] for rank in run.last})

@@ -1,4 +1,5 @@
-"""Tests that old versions of the trainers' libraries are refused, and that the docs and continuous integration have the same versions."""
+"""Tests that old versions of the trainers' libraries are refused, and that the docs and continuous integration have the
+same versions."""
 
 import re
 import sys
@@ -38,12 +39,18 @@ def test_prepare_refuses_an_old_trainer(module, version, oldest, monkeypatch):
     with pytest.raises(UsageError) as refused:
         laconic.prepare(type("Trainer", (), {"__module__": module})())
 
-    assert str(refused.value).startswith(f"laconic.prepare needs {library} {oldest} or newer, and this Python has {version}: pip install")
+    assert str(refused.value).startswith(
+        f"laconic.prepare needs {library} {oldest} or newer, and this Python has {version}: pip install"
+    )
 
 
 def test_the_oldest_versions_are_documented_and_tested():
     pinned = dict(re.findall(r"(\w+)==([\d.]+)", (ROOT / ".ci/tools").read_text()))
-    documented = dict(re.findall(r"^\| (\w+) \| (\d+\.\d+\.\d+) \|", (ROOT / "docs/reference/trainers.md").read_text().lower(), re.MULTILINE))
+    documented = dict(
+        re.findall(
+            r"^\| (\w+) \| (\d+\.\d+\.\d+) \|", (ROOT / "docs/reference/trainers.md").read_text().lower(), re.MULTILINE
+        )
+    )
 
     assert pinned == documented
     assert {**pinned, "pytorch_lightning": pinned["lightning"]} == versions.OLDEST

@@ -1,4 +1,7 @@
-"""Tests of optimizers and scripts that keep copies of the weights. Each worker knows one of two weights, and both should reach 1."""
+"""Tests of optimizers and scripts that keep copies of the weights.
+
+Each worker knows one of two weights, and both should reach 1.
+"""
 
 from textwrap import dedent
 
@@ -42,8 +45,14 @@ KINDS = {
     "master weights": {"step": MASTER, "before": "model.bfloat16()"},
     "dual averaging": {"step": DUAL},
     "from zero": {"step": DUAL, "start": 0},
-    "schedule-free": {"step": SCHEDULE_FREE, "after": "model.weight.data.sub_(0.1 * optimizer.state[model.weight]['z']).div_(0.9)"},
-    "held by the script": {"before": HELD, "update": "master.grad = model.weight.grad; optimizer.step(); model.weight.data.copy_(master)"},
+    "schedule-free": {
+        "step": SCHEDULE_FREE,
+        "after": "model.weight.data.sub_(0.1 * optimizer.state[model.weight]['z']).div_(0.9)",
+    },
+    "held by the script": {
+        "before": HELD,
+        "update": "master.grad = model.weight.grad; optimizer.step(); model.weight.data.copy_(master)",
+    },
 }
 
 
@@ -102,7 +111,9 @@ def test_a_copy_that_laconic_does_not_know_is_refused(finished, kind):
 def test_a_steady_pull_against_the_merge_is_no_copy(finished):
     """Each merge takes two of worker 1's four steps back."""
     pull = "optimizer.step(); model.weight.data.add_(0.01 * run.rank)"
-    assert not finished(script(before="optimizer = torch.optim.SGD(model.parameters(), 0)", update=pull), local_steps=4).errors
+    assert not finished(
+        script(before="optimizer = torch.optim.SGD(model.parameters(), 0)", update=pull), local_steps=4
+    ).errors
 
 
 @pytest.mark.parametrize(

@@ -30,7 +30,9 @@ def test_a_worker_catches_up_by_way_of_a_target():
     assert state.target is None
 
 
-@pytest.mark.parametrize(("events", "joined"), [("train leave", True), ("train depart", True), ("leave train", False), ("train fail", False)])
+@pytest.mark.parametrize(
+    ("events", "joined"), [("train leave", True), ("train depart", True), ("leave train", False), ("train fail", False)]
+)
 def test_only_a_whole_state_may_be_saved(events, joined):
     assert after("start", *events.split()).joined == joined
 

@@ -88,7 +88,9 @@ class MasterWeights(torch.optim.Optimizer):
             for p in group["params"]:
                 if not self.state[p]:
                     self.state[p].update(copy=p.to(torch.float32, copy=True), moment=torch.zeros_like(p))
-                self.move(p, self.state[p]["copy"], self.state[p]["moment"].mul_(group["momentum"]).add_(p.grad) * group["lr"])
+                self.move(
+                    p, self.state[p]["copy"], self.state[p]["moment"].mul_(group["momentum"]).add_(p.grad) * group["lr"]
+                )
 
     def move(self, p, copy, step):
         p.copy_(copy.sub_(step))
@@ -150,7 +152,10 @@ class Reversing(DataLoader):
 
 
 class OnDevice:
-    """A wrapper such as tqdm, or one that moves batches to a device. It changes the rows, which shows that it is used."""
+    """A wrapper such as tqdm, or one that moves batches to a device.
+
+    It changes the rows, which shows that it is used.
+    """
 
     def __init__(self, loader):
         self.loader = loader

@@ -12,7 +12,8 @@ except ModuleNotFoundError:
     raise SystemExit("this example needs PyTorch: pip install torch") from None
 
 EPOCHS = 5
-STEP_SECONDS = float(sys.argv[1]) if sys.argv[1:] else 0  # An argument makes the steps as slow as those of a large model.
+# An argument makes the steps as slow as those of a large model.
+STEP_SECONDS = float(sys.argv[1]) if sys.argv[1:] else 0
 
 device = "cuda" if torch.cuda.is_available() else "cpu"
 torch.manual_seed(1)

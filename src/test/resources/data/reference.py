@@ -81,7 +81,9 @@ np.savez_compressed(
     **kinds,
     **{"halves": halves, "halves-f8": halves.astype(float), "longs": longs, "longs-f8": longs.astype(float)},
     **{"two": np.array([0, 1]), "numbers": np.array([2, 0, 2, 1]), "one-hot": np.eye(3)[[2, 0, 2, 1]]},
-    words=words, bytes=np.char.encode(words, "utf-8"), digits=np.array(["2", "0", "2", "1"]),
+    words=words,
+    bytes=np.char.encode(words, "utf-8"),
+    digits=np.array(["2", "0", "2", "1"]),
 )
 
 with open(os.path.join(HERE, "windows.txt"), encoding="utf-8-sig") as file:

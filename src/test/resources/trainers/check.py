@@ -32,7 +32,9 @@ for number, records in enumerate(processes):
 
 for epoch in range(1 if mode == "stop" else 3):
     seen = [row for (_, step), batches in rows.items() if step // per_epoch == epoch for row in batches]
-    assert len(seen) == len(set(seen)) >= (56 if mode == "kill" and epoch == 1 else 64), f"epoch {epoch} has each row once"
+    assert len(seen) == len(set(seen)) >= (56 if mode == "kill" and epoch == 1 else 64), (
+        f"epoch {epoch} has each row once"
+    )
     first, *others = evaluated[(epoch + 1) * per_epoch]
     assert others and all(each == first for each in others), "evaluations see the common model"
 assert rows[0, 0] != rows[0, per_epoch], "each epoch is shuffled anew"

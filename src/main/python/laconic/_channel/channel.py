@@ -41,7 +41,10 @@ if "LACONIC_SOCKET" in os.environ:
 
 
 def open_channel(attach: str | None = None) -> Channel | None:
-    """Connects to the JVM that started this process, or waits for one at the socket `attach`. None if neither applies."""
+    """Connects to the JVM that started this process, or waits for one at the socket `attach`.
+
+    None if neither applies.
+    """
     address = os.environ.pop("LACONIC_SOCKET", None)  # Child processes must not inherit the variable.
     attach = attach or os.environ.get("LACONIC_ATTACH")
     if not address:
@@ -65,7 +68,8 @@ class Channel:
         self._sending = threading.RLock()  # The thread that completes a save tells the JVM so.
         self._input = connection.makefile("rb")
         self.has_loop = False
-        """A training loop ends by an exception when the channel closes, so it gets time to finish even during a request."""
+        """A training loop ends by an exception when the channel closes, so it gets time to finish even during a
+        request."""
         self.disconnected = False
 
     def close(self) -> None:
@@ -90,7 +94,10 @@ class Channel:
         return None
 
     def has_line(self, within: float = 0) -> bool:
-        """Whether a message arrives in `within` seconds. The JVM sends one line at a time, so none waits in the read buffer."""
+        """Whether a message arrives in `within` seconds.
+
+        The JVM sends one line at a time, so none waits in the read buffer.
+        """
         readable = select.poll()
         readable.register(self._connection, select.POLLIN)
         return bool(readable.poll(1000 * within))
@@ -109,7 +116,10 @@ class Channel:
             self.send({"progress": True})
 
     def send_error(self, error: Exception) -> None:
-        """Replies with an error. After a UsageError a child process exits without a traceback, because the message is enough."""
+        """Replies with an error.
+
+        After a UsageError a child process exits without a traceback, because the message is enough.
+        """
         self.send({"error": describe_error(error)})
         if self.is_child and isinstance(error, UsageError):
             raise SystemExit(1) from None
@@ -123,7 +133,8 @@ class Channel:
         self._released = True
 
     def exit_on_disconnect(self) -> None:
-        """Waits for the channel to close, and exits: at once during a served request, else after `EXIT_GRACE_SECONDS`."""
+        """Waits for the channel to close, and exits: at once during a served request, else after
+        `EXIT_GRACE_SECONDS`."""
         poller = select.poll()
         poller.register(self._connection, 0)
         poller.poll()
@@ -167,7 +178,10 @@ def _accept_connection(path: str) -> socket.socket:
 
 
 def bind(listener: socket.socket, path: str) -> None:
-    """Binds to a path of any length. A socket address holds about 100 bytes, so a longer path goes through a symbolic link."""
+    """Binds to a path of any length.
+
+    A socket address holds about 100 bytes, so a longer path goes through a symbolic link.
+    """
     if len(os.fsencode(path)) <= ADDRESS_BYTES:
         listener.bind(path)
         return

@@ -1,7 +1,9 @@
-"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. They have equal models, or shards of one.
+"""Coordinates the processes of one worker, as with `--processes-per-worker 8`. They have equal models, or shards of
+one.
 
-Only the first process, the leader, is connected to the JVM. The followers run the same code, and get the leader's results: each
-message from the JVM, and unsharded parameters whenever an exchange has changed them. So all processes take the same decisions.
+Only the first process, the leader, is connected to the JVM. The followers run the same code, and get the leader's
+results: each message from the JVM, and unsharded parameters whenever an exchange has changed them. So all processes
+take the same decisions.
 """
 
 from __future__ import annotations
@@ -32,7 +34,10 @@ T = TypeVar("T")
 Method = TypeVar("Method", bound=Callable[..., Any])
 
 NOTICE_SECONDS = 5
-"""The time that the leader gets to notice and report a follower's error. Afterwards the leader exits without a report."""
+"""The time that the leader gets to notice and report a follower's error.
+
+Afterwards the leader exits without a report.
+"""
 
 FOLLOWER = "import sys; sys.path[0] = sys.path[1]; from laconic.launch import main; main()"
 """The script's folder is not on the path until the script begins, because a file there may shadow a standard module."""
@@ -117,7 +122,9 @@ class Leader(Group):
         (own, other), (side, other_side) = Pipe(), Pipe()
         self._sides.append(side)
         variables = {name: value for name, value in os.environ.items() if name != "LACONIC_SOCKET"}
-        variables.update(RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=f"{other.fileno()} {other_side.fileno()}")
+        variables.update(
+            RANK=str(process), LOCAL_RANK=str(process), LACONIC_LEADER=f"{other.fileno()} {other_side.fileno()}"
+        )
         command = [sys.executable, "-c", FOLLOWER, *sys.argv]
         with other, other_side:
             follower = subprocess.Popen(command, env=variables, pass_fds=[other.fileno(), other_side.fileno()])
@@ -184,7 +191,8 @@ class Leader(Group):
     def abort(self, error: BaseException) -> BaseException:
         if self._aborted:
             return error
-        # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits meanwhile.
+        # The error may only be torch's complaint that a follower is gone. If that one was killed, `_watch` exits
+        # meanwhile.
         if not isinstance(error, UsageError) and self._failed.wait(1):
             error = self._error or error
         self.end(waits=False)
@@ -252,10 +260,15 @@ current = Group()
 
 
 def start() -> None:
-    """Makes this process a leader, a follower or a single process, as the environment says. `sys.argv` must be the script's."""
+    """Makes this process a leader, a follower or a single process, as the environment says.
+
+    `sys.argv` must be the script's.
+    """
     global current
     size, leader = int(os.environ.pop("LACONIC_PROCESSES", "1")), os.environ.pop("LACONIC_LEADER", None)
-    current = Follower(*map(int, leader.split())) if leader else Leader(size) if max(size, usual_size()) > 1 else Group()
+    current = (
+        Follower(*map(int, leader.split())) if leader else Leader(size) if max(size, usual_size()) > 1 else Group()
+    )
 
 
 def usual_size() -> int:
@@ -264,7 +277,8 @@ def usual_size() -> int:
 
 
 def keep_store_private(torch: Any) -> None:
-    """Makes `init_process_group` meet in the leader's file. Its TCPStore would listen on all interfaces, whatever MASTER_ADDR says.
+    """Makes `init_process_group` meet in the leader's file. Its TCPStore would listen on all interfaces, whatever
+    MASTER_ADDR says.
 
     A file works with every version of torch. A loopback socket would need `master_listen_fd`, which torch 2.0 lacks.
     """
@@ -298,7 +312,10 @@ def _gathering() -> None:
 
 
 _last_broadcast: list[Any] = []
-"""Retained so that gloo's threads do not free these tensors. Freeing needs the GIL, which aborts a process that is exiting."""
+"""Retained so that gloo's threads do not free these tensors.
+
+Freeing needs the GIL, which aborts a process that is exiting.
+"""
 
 
 def _broadcast(tensors: Iterable[torch.Tensor]) -> None:
@@ -327,7 +344,10 @@ def _torchrun_variables(size: int) -> dict[str, str]:
 
 
 def _unnamed_file() -> str:
-    """The path of a private file that ends with this process, however that ends. A cluster's TMPDIR may have no file locks."""
+    """The path of a private file that ends with this process, however that ends.
+
+    A cluster's TMPDIR may have no file locks.
+    """
     descriptor, name = tempfile.mkstemp(dir="/dev/shm" if os.access("/dev/shm", os.W_OK) else None)
     os.unlink(name)
     return f"{os.path.realpath('/proc/self')}/fd/{descriptor}"

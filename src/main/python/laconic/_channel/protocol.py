@@ -1,4 +1,5 @@
-"""Helpers for the handshake with the JVM: the protocol version check, shared memory, the thread limit and the memory report."""
+"""Helpers for the handshake with the JVM: the protocol version check, shared memory, the thread limit and the memory
+report."""
 
 from __future__ import annotations
 

@@ -1,4 +1,7 @@
-"""A second socket to the JVM, served by a thread while the script trains. Each message is its length in 4 bytes, and its bytes."""
+"""A second socket to the JVM, served by a thread while the script trains.
+
+Each message is its length in 4 bytes, and its bytes.
+"""
 
 from __future__ import annotations
 
@@ -22,6 +25,7 @@ def _serve(listener: socket.socket, answer: Callable[[bytes], bytes]) -> None:
     with suppress(OSError), listener, listener.accept()[0] as connection, connection.makefile("rb") as requests:
         while length := int.from_bytes(requests.read(4), "big"):
             reply = b""
-            with suppress(Exception):  # The script may change any object meanwhile. The caller then asks another worker.
+            # The script may change any object meanwhile. The caller then asks another worker.
+            with suppress(Exception):
                 reply = answer(requests.read(length))
             connection.sendall(len(reply).to_bytes(4, "big") + reply)

@@ -1,4 +1,7 @@
-"""Keeps a script alive after SIGTERM or Ctrl-C. These reach all processes, and the JVM still needs the script's last steps and its state."""
+"""Keeps a script alive after SIGTERM or Ctrl-C.
+
+These reach all processes, and the JVM still needs the script's last steps and its state.
+"""
 
 from __future__ import annotations
 
@@ -18,14 +21,16 @@ def postpone() -> None:
     """Call it before the script begins, so that the script's own handler replaces this one."""
     if os.environ.get("LACONIC_DEPARTS"):
         signal.signal(signal.SIGTERM, _on_signal)
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends Ctrl-C to the script, too. The JVM ends the script.
+        # A terminal sends Ctrl-C to the script, too. The JVM ends the script.
+        signal.signal(signal.SIGINT, signal.SIG_IGN)
         os.register_at_fork(after_in_child=_restore_default)  # A pool of processes ends its members by SIGTERM.
 
 
 def _on_signal(*_: object) -> None:
     global received
     received = True
-    signal.signal(signal.SIGCHLD, signal.SIG_DFL)  # Else torch raises an error in any line when a loader's process dies.
+    # Else torch raises an error in any line when a loader's process dies.
+    signal.signal(signal.SIGCHLD, signal.SIG_DFL)
     timer = threading.Timer(GRACE_SECONDS, _end)
     timer.daemon = True
     timer.start()

@@ -1,4 +1,7 @@
-"""Compares the workers' first steps under `pace="own"`. They are at different positions, so equal inputs or rates are a mistake."""
+"""Compares the workers' first steps under `pace="own"`.
+
+They are at different positions, so equal inputs or rates are a mistake.
+"""
 
 from __future__ import annotations
 
@@ -20,12 +23,13 @@ from laconic._script import optimizers
 STEPS = 4
 
 SAME_BATCHES = (
-    "The workers train on the same batches, because each draws them from its own copy of one generator or iterator. Draw from the step,"
-    " as with np.random.default_rng([seed, step]), or from the global generators, or write run.shard(loader)."
+    "The workers train on the same batches, because each draws them from its own copy of one generator or iterator. "
+    "Draw from the step, as with np.random.default_rng([seed, step]), or from the global generators, "
+    "or write run.shard(loader)."
 )
 SAME_RATES = (
-    "The learning rate follows each worker's own count of steps, so with pace=\"own\" it lags behind the run. Compute it from run.step,"
-    " as in schedule.step_update(run.step), or take a schedule of torch.optim."
+    'The learning rate follows each worker\'s own count of steps, so with pace="own" it lags behind the run. '
+    "Compute it from run.step, as in schedule.step_update(run.step), or take a schedule of torch.optim."
 )
 
 
@@ -40,7 +44,10 @@ class FirstSteps:
         self._watches_batches = self._is_compared = False
 
     def watch_batches(self, is_compiled: bool) -> None:
-        """For a script that draws its batches itself. The hook would make `torch.compile` compile again, so there the first gradient counts."""
+        """For a script that draws its batches itself.
+
+        The hook would make `torch.compile` compile again, so there the first gradient counts.
+        """
         self._watches_batches = True
         self._hook = None if is_compiled else register_module_forward_pre_hook(optimizers.untraced(self._on_forward))
 
@@ -70,17 +77,28 @@ class FirstSteps:
         own = {"inputs": inputs, "gradient": gradient, "rates": self._rates, "positions": self._positions}
         for other in self._peers.of_others("first steps", own, wait=False):
             is_site = self._connection.sharing.split == "own"  # Equally large sites may count their own steps.
-            if not is_site and other["positions"] != self._positions and len(set(self._rates)) == STEPS and other["rates"] == self._rates:
+            if (
+                not is_site
+                and other["positions"] != self._positions
+                and len(set(self._rates)) == STEPS
+                and other["rates"] == self._rates
+            ):
                 self._connection.warn_once(SAME_RATES)
             if other["inputs"] == inputs if len(set(inputs)) > 1 else gradient and other["gradient"] == gradient:
                 self._connection.warn_once(SAME_BATCHES)
 
 
 def _samples(values: Iterable[Any]) -> list[torch.Tensor]:
-    return [sample(as_real(each)) for each in map(sharded.local, values) if torch.is_tensor(each) and _device.is_plain(each)]
+    return [
+        sample(as_real(each)) for each in map(sharded.local, values) if torch.is_tensor(each) and _device.is_plain(each)
+    ]
 
 
 def _digest(samples: list[torch.Tensor]) -> str:
     """Empty for values that say nothing of a batch."""
     values = torch.cat([torch.zeros(1, device="cpu"), *map(_device.to_host, samples)])
-    return hashlib.blake2b(values.numpy().tobytes(), digest_size=8).hexdigest() if values.any() and values.isfinite().all() else ""
+    return (
+        hashlib.blake2b(values.numpy().tobytes(), digest_size=8).hexdigest()
+        if values.any() and values.isfinite().all()
+        else ""
+    )

@@ -21,7 +21,10 @@ STEPS_MIN = 4
 """With fewer steps in a turn, one ordinary step can be as long as a merge."""
 
 TURNS = 1, 2, 4, 8, 16, 32, 64
-"""The turns in which a merge is checked. Workers that never learn from each other drift apart, so later checks are clearer."""
+"""The turns in which a merge is checked.
+
+Workers that never learn from each other drift apart, so later checks are clearer.
+"""
 
 UNDONE = 0.4
 """A merge is undone if the next step ends within this share of the merge's length from the weights before the merge."""
@@ -30,7 +33,10 @@ SHARE = 0.25
 """A script is refused if this share of the sampled coordinates that a merge has moved is undone, in two checks."""
 
 LONGER = 1.33
-"""The undoing step must be this many times as long as the next two. Else the worker's data just pull against the merge."""
+"""The undoing step must be this many times as long as the next two.
+
+Else the worker's data just pull against the merge.
+"""
 
 MERGES_MAX = 4
 """A check is given up after this many further merges without a second step, as in a script without an optimizer."""
@@ -109,10 +115,16 @@ class MergeCheck:
             self._due = self._due if not values[1].any() else []
             return
         undone, merged = {}, 0
-        for name, (merge, moved, written, later) in zip(self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)):
+        for name, (merge, moved, written, later) in zip(
+            self._trained.layers, torch.split(values, list(map(len, self._samples())), dim=1)
+        ):
             inside = merge != 0
             merged += int(inside.sum())
-            if written.any() and (merge + moved)[inside].norm() < UNDONE * merge.norm() and moved[inside].norm() > LONGER * later[inside].norm():
+            if (
+                written.any()
+                and (merge + moved)[inside].norm() < UNDONE * merge.norm()
+                and moved[inside].norm() > LONGER * later[inside].norm()
+            ):
                 undone[name] = int(inside.sum())
         if undone and sum(undone.values()) >= SHARE * merged:
             if check.suspect is None:
@@ -120,8 +132,8 @@ class MergeCheck:
                 return
             if self._undone:
                 raise UsageError(
-                    f"each step undoes the exchange of {next(iter(undone))}, so the workers never learn from each other: the optimizer or"
-                    " the script writes the weights from a copy; keep that copy in the optimizer's state[parameter], or train the"
-                    " weights themselves"
+                    f"each step undoes the exchange of {next(iter(undone))}, so the workers never learn from each "
+                    "other: the optimizer or the script writes the weights from a copy; "
+                    "keep that copy in the optimizer's state[parameter], or train the weights themselves"
                 )
             self._undone = True

@@ -1,4 +1,5 @@
-"""Warns of what a script trains besides the exchanged parameters, and of a schedule that does not fit a worker's share."""
+"""Warns of what a script trains besides the exchanged parameters, and of a schedule that does not fit a worker's
+share."""
 
 from __future__ import annotations
 
@@ -25,13 +26,21 @@ class ScriptChecks:
         return known != len(optimizer.param_groups)
 
     def check_optimizer(self, optimizer: Optimizer, exchanged: list[torch.Tensor]) -> None:
-        shared = set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()])) | self._buffers.local.ids()
+        shared = (
+            set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()]))
+            | self._buffers.local.ids()
+        )
         held = [p for p in optimizers.parameters(optimizer) if isinstance(p, torch.nn.Parameter) and p.grad is not None]
-        names = [self._objects.variable_names.get(id(p), f"a parameter of shape {list(p.shape)}") for p in held if id(p) not in shared]
+        names = [
+            self._objects.variable_names.get(id(p), f"a parameter of shape {list(p.shape)}")
+            for p in held
+            if id(p) not in shared
+        ]
         if names and self._objects.may_search:
             self._connection.warn(
-                f"The optimizer {type(optimizer).__name__} moves {short_list(names)}, which the workers do not exchange, so each"
-                f" trains its own. To exchange them, give {self._interface} a list of all modules."
+                f"The optimizer {type(optimizer).__name__} moves {short_list(names)}, "
+                "which the workers do not exchange, so each trains its own. To exchange them, "
+                f"give {self._interface} a list of all modules."
             )
 
     def check_buffers(self) -> None:
@@ -44,18 +53,19 @@ class ScriptChecks:
         outside = [name for name in new if name in self._buffers.outside]
         if unfrozen:
             self._connection.warn(
-                f"The script has unfrozen {short_list(unfrozen)}. The workers average them after every round, without compression."
-                f" To compress them, freeze them only after {self._interface} has begun."
+                f"The script has unfrozen {short_list(unfrozen)}. The workers average them after every round, "
+                f"without compression. To compress them, freeze them only after {self._interface} has begun."
             )
         if written:
             self._connection.warn(
-                f"The script changes {short_list(written)} without an optimizer. The workers average them after every round, without"
-                " compression."
+                f"The script changes {short_list(written)} without an optimizer. "
+                "The workers average them after every round, without compression."
             )
         if outside:
             self._connection.warn(
-                f"An optimizer moves {short_list(outside)}, which the model does not have. The workers average them after every"
-                f" round, without compression, and model.safetensors lacks them. Give {self._interface} a list of all modules."
+                f"An optimizer moves {short_list(outside)}, which the model does not have. "
+                "The workers average them after every round, without compression, and model.safetensors lacks them. "
+                f"Give {self._interface} a list of all modules."
             )
 
     def check_schedules(self, step: int) -> None:
@@ -65,8 +75,9 @@ class ScriptChecks:
             total = getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None)
             if total and scheduler.last_epoch == step and 0.75 <= scheduler.last_epoch * workers / total <= 1.25:
                 self._connection.warn(
-                    f"{type(scheduler).__name__} has taken only {scheduler.last_epoch} of its {total} steps, because each of"
-                    f" {workers} workers has a share of the batches. Compute its length from that share."
+                    f"{type(scheduler).__name__} has taken only {scheduler.last_epoch} of its {total} steps, "
+                    f"because each of {workers} workers has a share of the batches. "
+                    "Compute its length from that share."
                 )
 
 

@@ -1,4 +1,5 @@
-"""Compares a worker with the others at its start: its machine, its buffers and frozen parameters, and its first update."""
+"""Compares a worker with the others at its start: its machine, its buffers and frozen parameters, and its first
+update."""
 
 from __future__ import annotations
 
@@ -31,44 +32,75 @@ class StartComparison:
         self._digests = buffers.digests() if connection.sharing.workers > 1 else {}
         self._types = {name: str(buffers[name].dtype) for name in self._digests}
         cores = sorted(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else []
-        self._own = {"machine": _digest([socket.gethostname(), cores]), "buffers": _digest(self._digests), "dealt": bool(connection.sharing.dealt_to)}
+        self._own = {
+            "machine": _digest([socket.gethostname(), cores]),
+            "buffers": _digest(self._digests),
+            "dealt": bool(connection.sharing.dealt_to),
+        }
         self._update: str | None = None  # the hash of the first round's result
         peers.publish("start", self._own)
         peers.topics["digests"] = self._differing
         peers.offer_under("types", lambda: [self._digests, self._types])
 
     def _differing(self, request: Request) -> dict[str, Any]:
-        names = [name for name, digest in self._digests.items() if digest != request["digests"].get(name) and name in self._buffers]
+        names = [
+            name
+            for name, digest in self._digests.items()
+            if digest != request["digests"].get(name) and name in self._buffers
+        ]
         return {"digests": self._digests, "values": self._buffers.values(filter(self._is_copied, names))}
 
     def _is_copied(self, name: str) -> bool:
         """With data of its own, a worker may have computed a buffer from its rows."""
-        is_common = self._connection.sharing.split != "own" or isinstance(self._buffers[name], torch.nn.Parameter) or name.endswith(OF_NORMS)
+        is_common = (
+            self._connection.sharing.split != "own"
+            or isinstance(self._buffers[name], torch.nn.Parameter)
+            or name.endswith(OF_NORMS)
+        )
         return is_common and not self._is_site and not self._buffers.is_quantized(name)
 
     def _request(self, other: int) -> dict[str, str]:
         """Warns of a large copy. Returns the digests to send: with the other worker's digest a tensor is not copied."""
         theirs: list[dict[str, str]] = self._peers.fetch(other, "types") or [{}, {}]
         digests, types = theirs
-        names = [name for name, digest in self._digests.items() if digests.get(name, digest) != digest and self._is_copied(name)]
+        names = [
+            name
+            for name, digest in self._digests.items()
+            if digests.get(name, digest) != digest and self._is_copied(name)
+        ]
         if self._buffers.size(names) <= SILENT_BYTES:
             return self._digests
         worker, remedy = self._connection.sharing.worker, "Load the same base model, in the same type, on all machines."
         if kept := [name for name in names if types[name] != self._types[name]]:
             self._connection.warn(
-                f"Worker {worker} has {short_list(kept)} in {self._types[kept[0]]}, and worker {other} in {types[kept[0]]}. Each keeps its own. {remedy}"
+                f"Worker {worker} has {short_list(kept)} in {self._types[kept[0]]}, "
+                f"and worker {other} in {types[kept[0]]}. Each keeps its own. {remedy}"
             )
         if copied := [name for name in names if name not in kept]:
             size = self._buffers.size(copied) / 1e6
-            self._connection.warn(f"Worker {worker} copies {size:.0f} MB from worker {other}, because they differ in {short_list(copied)}. {remedy}")
+            self._connection.warn(
+                f"Worker {worker} copies {size:.0f} MB from worker {other}, "
+                f"because they differ in {short_list(copied)}. {remedy}"
+            )
         return {**self._digests, **{name: digests[name] for name in kept}}
 
     def _check_uncopied(self, digests: dict[str, str]) -> None:
-        names = [name for name in {**self._digests, **digests} if digests.get(name) != self._digests.get(name) and not name.endswith(OF_NORMS)]
+        names = [
+            name
+            for name in {**self._digests, **digests}
+            if digests.get(name) != self._digests.get(name) and not name.endswith(OF_NORMS)
+        ]
         if names and self._is_site:
-            raise UsageError(f"the sites' models differ in {short_list(names)}: name these tensors in local=, or give them equal values at all sites")
+            raise UsageError(
+                f"the sites' models differ in {short_list(names)}: name these tensors in local=, "
+                "or give them equal values at all sites"
+            )
         if kept := [name for name in names if name in self._buffers and not self._is_copied(name)]:
-            rest = "because quantized weights cannot be copied" if self._buffers.is_quantized(kept[0]) else "and model.safetensors has one worker's"
+            rest = (
+                "because quantized weights cannot be copied"
+                if self._buffers.is_quantized(kept[0])
+                else "and model.safetensors has one worker's"
+            )
             self._connection.warn(f"The workers differ in {short_list(kept)}. Each keeps its own values, {rest}.")
 
     def compare(self) -> None:
@@ -80,9 +112,18 @@ class StartComparison:
         workers.setdefault(worker, own)
         for other, each in workers.items():
             if each["dealt"] != own["dealt"]:
-                raise UsageError(f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: give all machines the same script')
+                raise UsageError(
+                    f'worker {other} and worker {worker} do not deal the steps of pace="own" alike: '
+                    "give all machines the same script"
+                )
         if self._connection.sharing.split == "own" and not self._is_site and worker == min(workers):
-            self._connection.tell({"remark": 'With data="own" in the script, the sites weigh by their rows, and keep their output and seeds.'})
+            self._connection.tell(
+                {
+                    "remark": (
+                        'With data="own" in the script, the sites weigh by their rows, and keep their output and seeds.'
+                    )
+                }
+            )
         _share_cores(sum(each["machine"] == own["machine"] for each in workers.values()))
         if workers[min(workers)]["buffers"] == own["buffers"]:
             return
@@ -92,22 +133,34 @@ class StartComparison:
                 self._check_uncopied(start["digests"])
                 self._buffers.load_initial(start["values"], start["digests"], self._digests, f"worker {worker}")
                 return
-        self._connection.warn(f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none.")
+        self._connection.warn(
+            f"Worker {worker} has other buffers or frozen parameters than the run, and could copy none."
+        )
 
     def publish_update(self, exchange: Exchange) -> None:
         """Call it before each report. With `pace="own"`, `FirstSteps` compares the workers instead."""
-        if self._connection.round == self._connection.first_round and self._peers.others and not self._connection.sharing.dealt_to and exchange.differs():
+        if (
+            self._connection.round == self._connection.first_round
+            and self._peers.others
+            and not self._connection.sharing.dealt_to
+            and exchange.differs()
+        ):
             self._update = exchange.digest()
             self._peers.publish("update", self._update)
 
     def compare_update(self) -> None:
         """Warns of workers whose first round had the same result. Call it after each merge."""
         update, self._update = self._update, None
-        same = [str(k) for k, each in enumerate(self._peers.gather("update", update, wait=False)) if each == update] if update else []
+        same = (
+            [str(k) for k, each in enumerate(self._peers.gather("update", update, wait=False)) if each == update]
+            if update
+            else []
+        )
         if len(same) > 1:
             self._connection.warn(
-                f"Workers {', '.join(same[:-1])} and {same[-1]} sent the same update, so they train on the same batches."
-                " Seed a generator of the script's own with the worker's rank, or draw from the global generators."
+                f"Workers {', '.join(same[:-1])} and {same[-1]} sent the same update, "
+                "so they train on the same batches. Seed a generator of the script's own with the worker's rank, "
+                "or draw from the global generators."
             )
 
 

@@ -1,4 +1,7 @@
-"""Refuses an optimizer whose steps Laconic cannot see, within the script's first batches. Each worker would train alone."""
+"""Refuses an optimizer whose steps Laconic cannot see, within the script's first batches.
+
+Each worker would train alone.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,10 @@ STEPS_MAX = 8
 
 class UnseenSteps:
     def __init__(self, connection: Connection, counted: Optimizer, watches_weights: bool) -> None:
-        """watches_weights: for a site. It merges answers while it waits for a batch, and each merge resets `StepCheck`."""
+        """watches_weights: for a site.
+
+        It merges answers while it waits for a batch, and each merge resets `StepCheck`.
+        """
         self._connection, self._counted, self._watches_weights = connection, counted, watches_weights
         self._is_over = connection.sharing.workers == 1
         self._inner_steps = self._changes = 0
@@ -24,10 +30,14 @@ class UnseenSteps:
 
     def before_step(self, optimizer: Optimizer) -> None:
         self._is_over |= optimizer is self._counted
-        if not self._is_over and (name := next((name for name, each in vars(self._counted).items() if each is optimizer), None)):
+        if not self._is_over and (
+            name := next((name for name, each in vars(self._counted).items() if each is optimizer), None)
+        ):
             self._inner_steps += 1
             if self._inner_steps == STEPS_MAX:
-                self._refuse(f"give it the {type(optimizer).__name__} inside, as in laconic.sync(model, optimizer.{name})")
+                self._refuse(
+                    f"give it the {type(optimizer).__name__} inside, as in laconic.sync(model, optimizer.{name})"
+                )
 
     def before_batch(self) -> None:
         self._before = self._samples()
@@ -44,4 +54,6 @@ class UnseenSteps:
         return [_device.to_host(sample(as_real(p))).nan_to_num() for p in watched if p.requires_grad]
 
     def _refuse(self, remedy: str) -> None:
-        self._connection.fail(UsageError(f"the script trains, but laconic.sync sees no step of {type(self._counted).__name__}: {remedy}"))
+        self._connection.fail(
+            UsageError(f"the script trains, but laconic.sync sees no step of {type(self._counted).__name__}: {remedy}")
+        )

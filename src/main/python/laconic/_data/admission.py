@@ -1,4 +1,5 @@
-"""Checks that a script that takes up a saved place has the data of the run: a late machine, a restarted one, or a continued run."""
+"""Checks that a script that takes up a saved place has the data of the run: a late machine, a restarted one, or a
+continued run."""
 
 from __future__ import annotations
 
@@ -12,9 +13,14 @@ LOADERS = 8
 
 
 class Admission:
-    """Keeps the `Facts` of the script's latest loaders. Each also says whether a pass over it is `open`, and whether its rows `vary`."""
+    """Keeps the `Facts` of the script's latest loaders.
 
-    def __init__(self, publish: Callable[[Any], None], of_others: Callable[[Any], list[Any]], warn: Callable[[str], None]) -> None:
+    Each also says whether a pass over it is `open`, and whether its rows `vary`.
+    """
+
+    def __init__(
+        self, publish: Callable[[Any], None], of_others: Callable[[Any], list[Any]], warn: Callable[[str], None]
+    ) -> None:
         """of_others: publishes a value, and returns those of the other workers."""
         self._publish, self._of_others, self._warn = publish, of_others, warn
         self.loaders: list[Facts] = []  # the newest last; they are saved
@@ -48,7 +54,11 @@ class Admission:
     def _admit(self, mine: Facts, worker: int) -> None:
         saved = [each for each in self._unchecked if each["owner"] in (None, worker)]
         same = _alike(mine, saved)
-        nearest = same or max(saved if self.is_returning else (), key=lambda each: (each["count"] == mine["count"], each["open"]), default=None)
+        nearest = same or max(
+            saved if self.is_returning else (),
+            key=lambda each: (each["count"] == mine["count"], each["open"]),
+            default=None,
+        )
         if not nearest:
             return
         if same:
@@ -57,7 +67,10 @@ class Admission:
         if not (found := None if mine["vary"] else difference(mine, nearest, f"worker {worker}", "the run")):
             return
         if not same and nearest["open"]:
-            raise UsageError(f"{found}, so the run's place would be at another row: set that back, or begin a new run that loads the model")
+            raise UsageError(
+                f"{found}, so the run's place would be at another row: set that back, "
+                "or begin a new run that loads the model"
+            )
         others = self._of_others(self.loaders) if mine["owner"] is None else []
         if any(all(difference(mine, each, "", "") for each in loaders) for loaders in others):
             raise UsageError(f"{found}: give this machine the data and the settings of the others")
@@ -70,7 +83,16 @@ def of_verdicts(verdicts: list[Verdict], is_in_pass: bool) -> list[Facts]:
     found = []
     for verdict in [each for each in verdicts if not each["own"]]:
         batches, count = (None if word == "None" else int(word) for word in verdict["signatures"][0].split()[1:])
-        found.append({"batches": batches, "count": count, "rows": verdict["rows"], "owner": None, "open": is_in_pass, "vary": False})
+        found.append(
+            {
+                "batches": batches,
+                "count": count,
+                "rows": verdict["rows"],
+                "owner": None,
+                "open": is_in_pass,
+                "vary": False,
+            }
+        )
     return found
 
 

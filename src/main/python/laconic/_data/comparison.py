@@ -40,7 +40,8 @@ Verdict = dict[str, Any]
 Facts = dict[str, Any]
 """A loader's `count` of rows, its `batches`, its `batch_size`, and sample `rows`. An unknown value is None.
 
-With `pace="own"` also the worker's `processes`, and what they take together: `group_batches` of `group_batch_size` rows.
+With `pace="own"` also the worker's `processes`, and what they take together: `group_batches` of `group_batch_size`
+rows.
 """
 
 Opening = tuple[Any, int]
@@ -50,7 +51,9 @@ Opening = tuple[Any, int]
 class DataComparison:
     """Decides how a loader is shared. All workers reach the same verdict."""
 
-    def __init__(self, gather: Callable[[str, Any], list[Any]], warn: Callable[[str], None], from_leader: Callable[[Any], Any]) -> None:
+    def __init__(
+        self, gather: Callable[[str, Any], list[Any]], warn: Callable[[str], None], from_leader: Callable[[Any], Any]
+    ) -> None:
         """gather: returns all workers' values for a key, with None for a worker that has none.
 
         from_leader: calls a function in the worker's first process, and gives all processes its result.
@@ -58,11 +61,16 @@ class DataComparison:
         self._gather, self._warn, self._from_leader = gather, warn, from_leader
 
     def agreed_shard(self, shard: Shard, verdicts: list[Verdict]) -> Shard:
-        """The shard to use. verdicts: of the run so far. They are in the checkpoint, so a restarted worker follows them too."""
+        """The shard to use. verdicts: of the run so far.
+
+        They are in the checkpoint, so a restarted worker follows them too.
+        """
         if shard.sharing.workers == 1:
             return shard
         if isinstance(shard, Stream):  # Reading may consume a stream, so the pass itself supplies the first batches.
-            shard.differs = lambda batches: bool(self._followed(shard, verdicts, lambda: _stream_opening(batches))["own"])
+            shard.differs = lambda batches: bool(
+                self._followed(shard, verdicts, lambda: _stream_opening(batches))["own"]
+            )
             return shard
         verdict = self._followed(shard, verdicts, lambda: _sampler_opening(shard))
         if not verdict["own"]:
@@ -79,7 +87,14 @@ class DataComparison:
     def _verdict(self, shard: Shard, verdicts: list[Verdict], opening: Callable[[], Opening]) -> Verdict:
         signature = f"{type(shard).__name__} {length(shard.loader)} {length(_rows_of(shard))}"
         of_group = f"{type(shard).__name__} {shard.count()} {length(_rows_of(shard))}" if shard.sharing.dealt_to else ""
-        known = next((verdict for verdict in verdicts if signature in verdict["signatures"] or of_group == verdict.get("of_group")), None)
+        known = next(
+            (
+                verdict
+                for verdict in verdicts
+                if signature in verdict["signatures"] or of_group == verdict.get("of_group")
+            ),
+            None,
+        )
         if known:
             return known
         if len(verdicts) == LOADERS:
@@ -89,7 +104,9 @@ class DataComparison:
         first, repeats = self._from_leader(lambda: found) if shard.sharing.processes > 1 else found
         mine = {"signature": signature, **facts_of(shard), "first": first, "repeats": repeats}
         facts = {k: each for k, each in enumerate(self._gather(f"data {len(verdicts)}", mine)) if each}
-        verdicts.append({**self._decide(shard, mine, facts or {shard.sharing.worker: mine}), "of_group": of_group or None})
+        verdicts.append(
+            {**self._decide(shard, mine, facts or {shard.sharing.worker: mine}), "of_group": of_group or None}
+        )
         return verdicts[-1]
 
     def _decide(self, shard: Shard, mine: dict[str, Any], facts: dict[int, dict[str, Any]]) -> Verdict:
@@ -100,20 +117,26 @@ class DataComparison:
                 _check_rows(lowest, reference, worker, each, bool(shard.sharing.dealt_to))
             own = not all(_begin_alike(reference, each) for each in facts.values())
             if own and shard.sharing.dealt_to:
-                raise UsageError('the workers\' loaders begin with different batches, so pace="own" cannot deal them: seed what orders them')
+                raise UsageError(
+                    'the workers\' loaders begin with different batches, so pace="own" cannot deal them: '
+                    "seed what orders them"
+                )
             if own:
                 self._warn(
-                    f"The workers' {'streams' if isinstance(shard, Stream) else 'samplers'} begin with different batches, so"
-                    " Laconic does not share them: each worker trains on all that its loader gives. If the script shares"
-                    " the data itself, say so with problem.split = own. If not, seed what orders them."
+                    f"The workers' {'streams' if isinstance(shard, Stream) else 'samplers'} begin with different "
+                    "batches, so Laconic does not share them: each worker trains on all that its loader gives. "
+                    "If the script shares the data itself, say so with problem.split = own. If not, "
+                    "seed what orders them."
                 )
             elif not _begin_alike(reference, mine):
-                raise UsageError(f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}")
+                raise UsageError(
+                    f"the loader of worker {shard.sharing.worker} begins otherwise than that of worker {lowest}: {OWN}"
+                )
         lengths = [each["batches"] for each in facts.values() if each["batches"]]
         if own and not isinstance(shard, Stream) and lengths and max(lengths) > 1.1 * min(lengths) + 1:
             self._warn(
-                f"The workers' loaders have {min(lengths)} to {max(lengths)} batches. Every worker takes {max(lengths)} in"
-                " each pass, so the shorter loaders start again."
+                f"The workers' loaders have {min(lengths)} to {max(lengths)} batches. "
+                f"Every worker takes {max(lengths)} in each pass, so the shorter loaders start again."
             )
         signatures = sorted({each["signature"] for each in [mine, *facts.values()]})
         repeats = reference["repeats"] if all("repeats" in each for each in facts.values()) else None
@@ -122,10 +145,22 @@ class DataComparison:
 
 
 def facts_of(shard: Shard, with_rows: bool = True) -> Facts:
-    count = length(shard.inner.dataset) if isinstance(shard, Whole) and shard.inner is not None else length(_rows_of(shard))
+    count = (
+        length(shard.inner.dataset) if isinstance(shard, Whole) and shard.inner is not None else length(_rows_of(shard))
+    )
     size, processes = shard.batch_size(), shard.sharing.dealt_to * shard.sharing.processes
-    of_group = {"processes": processes, "group_batches": shard.count(), "group_batch_size": size and size * processes} if processes else {}
-    return {"batches": length(shard.loader), "count": count, "batch_size": size, "rows": _sample(shard) if with_rows else {}, **of_group}
+    of_group = (
+        {"processes": processes, "group_batches": shard.count(), "group_batch_size": size and size * processes}
+        if processes
+        else {}
+    )
+    return {
+        "batches": length(shard.loader),
+        "count": count,
+        "batch_size": size,
+        "rows": _sample(shard) if with_rows else {},
+        **of_group,
+    }
 
 
 def _groups_differ(one: Facts, other: Facts) -> bool:
@@ -137,15 +172,21 @@ def _begin_alike(one: Facts, other: Facts) -> bool:
 
 
 def difference(one: Facts, other: Facts, who: str, other_who: str, sizes: bool = True) -> str | None:
-    """The first difference of two loaders, as a clause. sizes: whether they must make the same batches of their rows."""
+    """The first difference of two loaders, as a clause. sizes: whether they must make the same batches of their
+    rows."""
     batches = {"batch_size": "a batch size of {}", "batches": "{} batches"}
     if _groups_differ(one, other):
-        batches = {"group_batch_size": "batches of {} rows in all its processes together", "group_batches": "{} batches for each process"}
+        batches = {
+            "group_batch_size": "batches of {} rows in all its processes together",
+            "group_batches": "{} batches for each process",
+        }
     nouns = {"count": "{} rows", **batches, "accumulation": "an accumulation of {}"}
     for key in nouns if sizes else ["count"]:
         if key in one and key in other and one[key] != other[key]:
             return f"{other_who} has {nouns[key].format(other[key])} and {who} has {one[key]}"
-    row = next((key for key in one["rows"] if key in other["rows"] and not _close(one["rows"][key], other["rows"][key])), None)
+    row = next(
+        (key for key in one["rows"] if key in other["rows"] and not _close(one["rows"][key], other["rows"][key])), None
+    )
     return row and f"row {row} of {who} is not that of {other_who}"
 
 
@@ -155,13 +196,17 @@ def _check_rows(worker: int, facts: Facts, other: int, others: Facts, is_dealt: 
         raise UsageError(f"the workers' data differ: {found}; {remedy}" + f"; {OWN}" * (not is_dealt))
     if found := difference(others, facts, f"worker {other}", f"worker {worker}", sizes=is_dealt):
         remedy = "on a machine with less memory, split each batch inside the step"
-        remedy = "divide one batch size by the number of the worker's processes" if _groups_differ(facts, others) else remedy
+        remedy = (
+            "divide one batch size by the number of the worker's processes" if _groups_differ(facts, others) else remedy
+        )
         raise UsageError(f'{found}, and pace="own" deals equal batches: {remedy}')
 
 
 def _rows_of(shard: Shard) -> Any:
     """The indexable data behind a shard, which must be equal in all workers; None if it has none."""
-    return shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Consecutive) else None
+    return (
+        shard.inner.dataset if isinstance(shard, Sampled) else shard.loader if isinstance(shard, Consecutive) else None
+    )
 
 
 def _sample(shard: Shard) -> dict[str, Any]:
@@ -206,7 +251,10 @@ def _repeats(batches: Iterator[Any]) -> int:
     starts, previous, size = [], None, 0
     for at, batch in enumerate(islice(batches, BATCHES)):
         fields = list(fields_of(batch))
-        content = [_summary(each) or (each if isinstance(each, Hashable) and not torch.is_tensor(each) else object()) for each in fields]
+        content = [
+            _summary(each) or (each if isinstance(each, Hashable) and not torch.is_tensor(each) else object())
+            for each in fields
+        ]
         if content != previous:
             starts.append(at)
         previous, size = content, size + sum(getattr(each, "nbytes", 0) for each in fields)

@@ -15,18 +15,29 @@ from laconic._data.comparison import fields_of
 from laconic._data.pooled import ELSEWHERE
 
 KEPT_MAX, KEPT_BYTES = 1 << 14, 1 << 27
-"""Limit the batches that are kept after their turn. A lost worker's numbers come back, and a stream cannot be rewound."""
+"""Limit the batches that are kept after their turn.
+
+A lost worker's numbers come back, and a stream cannot be rewound.
+"""
 
 Draw = Callable[[int, "int | None", int], "int | None"]
-"""Takes the lowest number that can be picked, the count of numbers if known, and the batches of a number. None ends the pass."""
+"""Takes the lowest number that can be picked, the count of numbers if known, and the batches of a number.
+
+None ends the pass.
+"""
 
 END = object()
 
 
 class Deal:
-    """One pass. An index counts all workers' batches from 0. A number stands for some batches in a row, which go to one worker."""
+    """One pass.
 
-    def __init__(self, draw: Draw, length: int | None, together: int = 1, stop: int | None = None, found: Callable[[], int] = int) -> None:
+    An index counts all workers' batches from 0. A number stands for some batches in a row, which go to one worker.
+    """
+
+    def __init__(
+        self, draw: Draw, length: int | None, together: int = 1, stop: int | None = None, found: Callable[[], int] = int
+    ) -> None:
         """
         length: of the pass, if known. together: the batches of a step. stop: the index at which the training ends.
         found: gives the count of numbers in a pass that is over, as the workers have found it; 0 if they have not.
@@ -45,7 +56,10 @@ class Deal:
         return min((each for each in (self.length, self._stop) if each is not None), default=None)
 
     def pick(self, items: Iterator[Any], together: int) -> Iterator[Any]:
-        """This worker's items. They are batches, or the row numbers of batches. together: how many in a row belong together."""
+        """This worker's items.
+
+        They are batches, or the row numbers of batches. together: how many in a row belong together.
+        """
         if self._is_picking:  # An evaluation reads the training's loader while this pass waits for a number.
             yield from items
             return
@@ -70,7 +84,10 @@ class Deal:
             deque(islice(items, self.length - read + 1), maxlen=0)
 
     def _find_length(self, items: Iterator[Any], read: int) -> None:
-        """Another worker may have come to the stream's end. This one reads on to it, because the next pass's steps count from there."""
+        """Another worker may have come to the stream's end.
+
+        This one reads on to it, because the next pass's steps count from there.
+        """
         if most := self._found() * self.together:
             read += sum(1 for _ in islice(items, max(0, most + 1 - read)))
             self.length = read if read <= most else None
@@ -132,4 +149,10 @@ class _Kept:
 def _bytes_of(field: Any) -> int:
     if isinstance(field, torch.Tensor):
         return field.numel() * field.element_size()
-    return len(field) if isinstance(field, str) else 8 * len(field) if isinstance(field, list) else getattr(field, "nbytes", 8)
+    return (
+        len(field)
+        if isinstance(field, str)
+        else 8 * len(field)
+        if isinstance(field, list)
+        else getattr(field, "nbytes", 8)
+    )

@@ -12,11 +12,17 @@ from typing import Any
 import numpy as np
 
 TWISTER_WORDS, TWISTER_START = 624, 24
-"""The state of a Mersenne Twister in words of 32 bits. In torch's bytes these words begin at this offset, and take 64 bits each."""
+"""The state of a Mersenne Twister in words of 32 bits.
+
+In torch's bytes these words begin at this offset, and take 64 bits each.
+"""
 
 
 class Secret(int):
-    """A site's seed of 256 bits. An address that begins with it sets a generator's whole state, since anyone could try all 32-bit seeds."""
+    """A site's seed of 256 bits.
+
+    An address that begins with it sets a generator's whole state, since anyone could try all 32-bit seeds.
+    """
 
     @classmethod
     def of(cls, *address: object) -> Secret:
@@ -125,10 +131,14 @@ def _set_state(generator: Any, state: Any) -> None:
 
 
 class RandomStream:
-    """A separate sequence of random numbers. Each `with` block continues it, and leaves the script's generators as they were."""
+    """A separate sequence of random numbers.
+
+    Each `with` block continues it, and leaves the script's generators as they were.
+    """
 
     def __init__(self, address: tuple[object, ...], generators: Sequence[Any] = (), accelerators: bool = True) -> None:
-        """generators: further ones of the sequence, besides the global ones. accelerators: whether to include the GPUs' generators."""
+        """generators: further ones of the sequence, besides the global ones. accelerators: whether to include the GPUs'
+        generators."""
         self._generators, self._accelerators = generators, accelerators
         self._inactive = self._states()
         if accelerators:

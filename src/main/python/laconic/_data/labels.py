@@ -10,7 +10,10 @@ import numpy as np
 from laconic.errors import UsageError
 
 LABELS = ("labels", "label")
-"""The keys of the targets in a dict batch. Hugging Face's models take the first, and its data sets often have the second."""
+"""The keys of the targets in a dict batch.
+
+Hugging Face's models take the first, and its data sets often have the second.
+"""
 
 
 def labels(data: Any) -> np.ndarray:

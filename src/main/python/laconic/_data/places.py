@@ -1,6 +1,7 @@
 """Finds the loaders, data sets and samplers in a script's `state` that restore their own place in a pass.
 
-A restart skips the batches that are done. If an object of the loader has restored its place, those batches would be skipped twice.
+A restart skips the batches that are done. If an object of the loader has restored its place, those batches would be
+skipped twice.
 """
 
 from __future__ import annotations
@@ -24,13 +25,20 @@ class Places:
         self._named = named
         self._begun: set[str] = set()
         self.known: set[str] = set()
-        """The objects whose state has changed within a pass. A state that stays, such as an epoch's number, has no place."""
+        """The objects whose state has changed within a pass.
+
+        A state that stays, such as an epoch's number, has no place.
+        """
         self.before_batch: dict[str, Any] = {}
         """The states from before a batch that is loaded, but not yet given to the script."""
 
     def sources(self, loader: Any) -> list[str]:
         """The names of the objects that the loader is, or takes its batches from."""
-        iterable = {name: each for name, each in self._named.items() if _is_iterable(each) and not isinstance(each, (dict, torch.nn.Module))}
+        iterable = {
+            name: each
+            for name, each in self._named.items()
+            if _is_iterable(each) and not isinstance(each, (dict, torch.nn.Module))
+        }
         seen, found = {id(loader)}, [loader]
         for _ in range(DEPTH if iterable else 0):
             parts = [part for each in map(gc.get_referents, found) if len(each) <= PARTS_MAX for part in each]
@@ -52,7 +60,9 @@ class Places:
         return self.states(set(sources) - self.known)
 
     def compare(self, first: Mapping[str, Any]) -> None:
-        self.known.update([name for name in first.keys() - self.known if not _same(first[name], self._named[name].state_dict())])
+        self.known.update(
+            [name for name in first.keys() - self.known if not _same(first[name], self._named[name].state_dict())]
+        )
 
 
 def _is_iterable(value: Any) -> bool:

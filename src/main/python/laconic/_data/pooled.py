@@ -1,6 +1,7 @@
 """Orders the batches of all sites as one pass over their pooled rows: `data="own"`.
 
-Sites A and B with 4 and 2 batches give the pass A B A A B A. A number is a place in that pass. `Shares.java` has the same order.
+Sites A and B with 4 and 2 batches give the pass A B A A B A. A number is a place in that pass. `Shares.java` has the
+same order.
 """
 
 from __future__ import annotations
@@ -20,9 +21,14 @@ class Shares(NamedTuple):
     counts: list[int]  # each site's numbers in a pass. A pass without a length repeats this order
 
     def number(self, own: int) -> int:
-        """Of this site's batch with that index. Batch j of n has the time (j + ½) / n, and the lower site wins a tie."""
+        """Of this site's batch with that index.
+
+        Batch j of n has the time (j + ½) / n, and the lower site wins a tie.
+        """
         mine = self.counts[self.site]
-        return sum(((2 * own + 1) * each + mine - (site >= self.site)) // (2 * mine) for site, each in enumerate(self.counts))
+        return sum(
+            ((2 * own + 1) * each + mine - (site >= self.site)) // (2 * mine) for site, each in enumerate(self.counts)
+        )
 
     def before(self, number: int) -> int:
         """How many lower numbers this site has."""
@@ -42,7 +48,8 @@ class Pooled(Shard):
     """A site's loader as a part of the pooled pass. A site whose share exceeds its loader starts that loader again."""
 
     def __init__(self, own: Shard, shares: Shares, together: int) -> None:
-        """own: splits the loader only among the site's processes. together: the batches of a number, which a trainer accumulates."""
+        """own: splits the loader only among the site's processes. together: the batches of a number, which a trainer
+        accumulates."""
         super().__init__(own.loader, own.inner, own.sharing)
         self.own, self.shares, self.repeats = own, shares, together
 
@@ -52,7 +59,10 @@ class Pooled(Shard):
     def batches(self, address: Address, skip: int = 0, exactly: bool = False) -> Iterator[Any]:
         assert self.pick
         items = self._spread(address)
-        return self.pick(islice(chain(items, iter(lambda: ELSEWHERE, None)), self.count()) if self.count() else items, self._together())
+        return self.pick(
+            islice(chain(items, iter(lambda: ELSEWHERE, None)), self.count()) if self.count() else items,
+            self._together(),
+        )
 
     def _spread(self, address: Address) -> Iterator[Any]:
         together, length, share, at = self._together(), self.own.count(), self.shares.counts[self.shares.site], 0

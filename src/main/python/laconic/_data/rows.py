@@ -13,7 +13,8 @@ from laconic.errors import UsageError
 def generator(*address: int) -> np.random.RandomState:
     """A random number generator that depends only on the arguments.
 
-    It is a RandomState, whose numbers are the same in all NumPy versions: every member of a cluster must split the data alike.
+    It is a RandomState, whose numbers are the same in all NumPy versions: every member of a cluster must split the data
+    alike.
     """
     return np.random.RandomState([part >> shift & 0xFFFFFFFF for part in address for shift in (0, 32)])
 
@@ -21,8 +22,9 @@ def generator(*address: int) -> np.random.RandomState:
 class Rows:
     """The rows of a data set, split among workers. Each worker has consecutive rows of one order.
 
-    `split` gives the order: `contiguous`, `shuffled`, or `by-label`, which gives each worker few classes. The first (rows mod workers)
-    workers have one row more. `dirichlet` splits each class by its own random shares, so workers have different numbers of rows.
+    `split` gives the order: `contiguous`, `shuffled`, or `by-label`, which gives each worker few classes. The first
+    (rows mod workers) workers have one row more. `dirichlet` splits each class by its own random shares, so workers
+    have different numbers of rows.
     """
 
     def __init__(
@@ -57,14 +59,18 @@ class Rows:
     def batch(self, worker: int, step: int) -> np.ndarray:
         """The rows of a worker's step, counted from the beginning of the run.
 
-        As with a shuffling DataLoader with `drop_last`, every epoch has a new order and leaves out an incomplete last batch.
+        As with a shuffling DataLoader with `drop_last`, every epoch has a new order and leaves out an incomplete last
+        batch.
         """
         size = min(self._batch_size, len(self.shares[worker]))
         epoch, place = divmod(step, len(self.shares[worker]) // size)
         return self._order(worker, epoch)[place * size : (place + 1) * size]
 
     def sample(self, worker: int | None, most: int) -> np.ndarray:
-        """At most `most` rows of a worker's share, or of all rows. The sample is fixed, and random because the data may be periodic."""
+        """At most `most` rows of a worker's share, or of all rows.
+
+        The sample is fixed, and random because the data may be periodic.
+        """
         rows = self.all if worker is None else self.shares[worker]
         return rows if most >= len(rows) else np.sort(generator(self._seed).permutation(rows)[:most])
 
@@ -73,13 +79,15 @@ class Rows:
 
 
 def _dirichlet(labels: np.ndarray, workers: int, alpha: float, seed: int) -> list[np.ndarray]:
-    """The split of federated benchmarks: a class's rows go to workers by shares from a symmetric Dirichlet distribution."""
+    """The split of federated benchmarks: a class's rows go to workers by shares from a symmetric Dirichlet
+    distribution."""
     parts: list[list[np.ndarray]] = [[] for _ in range(workers)]
     for number, name in enumerate(np.unique(labels)):
         draw = generator(seed, number)
         rows = draw.permutation(np.flatnonzero(labels == name))
         shares = draw.dirichlet([alpha] * workers)
-        if not np.isfinite(shares).all():  # With a tiny alpha all shares underflow to 0. Then one worker gets the class.
+        # With a tiny alpha all shares underflow to 0. Then one worker gets the class.
+        if not np.isfinite(shares).all():
             shares = np.eye(workers)[draw.randint(workers)]
         ends = (np.cumsum(shares)[:-1] * len(rows)).astype(int)
         for part, own in zip(parts, np.split(rows, ends)):

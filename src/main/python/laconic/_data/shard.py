@@ -1,7 +1,7 @@
 """Splits the batches of a script's loader among the workers, with one strategy for each kind of loader.
 
-The script's own loader loads them. All workers draw one order from a common seed, and each takes every n-th batch of it.
-All workers get the same number: the first batches of the order pad its end, or the last ones are dropped.
+The script's own loader loads them. All workers draw one order from a common seed, and each takes every n-th batch of
+it. All workers get the same number: the first batches of the order pad its end, or the last ones are dropped.
 """
 
 from __future__ import annotations
@@ -56,7 +56,10 @@ class Sharing(NamedTuple):
 
     @property
     def ways(self) -> tuple[int, int]:
-        """This process's place in the fixed split, and the number of its parts. Dealt batches are split only within a worker."""
+        """This process's place in the fixed split, and the number of its parts.
+
+        Dealt batches are split only within a worker.
+        """
         return (self.worker % self.dealt_to, self.dealt_to) if self.dealt_to else (self.worker, self.workers)
 
     @property
@@ -68,7 +71,14 @@ class Sharing(NamedTuple):
     def among_processes(self) -> Sharing:
         """This sharing with each process counted as a worker."""
         workers, dealt_to = self.workers * self.processes, self.dealt_to * self.processes
-        return self._replace(worker=self.worker * self.processes + self.process, workers=workers, process=0, processes=1, dealt_to=dealt_to, usual_processes=0)
+        return self._replace(
+            worker=self.worker * self.processes + self.process,
+            workers=workers,
+            process=0,
+            processes=1,
+            dealt_to=dealt_to,
+            usual_processes=0,
+        )
 
 
 def length(items: Any) -> int | None:
@@ -90,17 +100,23 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
         if _is_shared_among_workers(_row_sampler(inner), sharing) and sharing.split not in FIXED:
             return Whole(loader, inner, sharing)
-        # A wrapper of another length does not pass batches on one by one. One without a length may read its loader several times.
+        # A wrapper of another length does not pass batches on one by one. One without a length may read its loader
+        # several times.
         if length(loader) == length(inner) or length(loader) is None and not sharing.dealt_to:
             if sharing.split not in FIXED:
                 return Sampled(loader, inner, sharing)
             if not _is_plain(inner):
                 raise UsageError(
-                    f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead, or leave"
-                    " problem.split out"
+                    f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead, "
+                    "or leave problem.split out"
                 )
             return FixedRows(loader, inner, sharing.among_processes())
-    sequence = inner is None and hasattr(loader, "__getitem__") and length(loader) is not None and not isinstance(loader, Mapping)
+    sequence = (
+        inner is None
+        and hasattr(loader, "__getitem__")
+        and length(loader) is not None
+        and not isinstance(loader, Mapping)
+    )
     if sharing.split in (BY_CLASS if sequence else FIXED):
         raise _needs_numbers(sharing)
     return (Consecutive if sequence else Stream)(loader, inner, sharing)
@@ -109,24 +125,34 @@ def shard_of(loader: Any, sharing: Sharing) -> Shard:
 def check_unshared(sharing: Sharing) -> None:
     """Refuses a split that a script cannot follow, because the script draws its batches itself."""
     if sharing.split in FIXED and sharing.workers * sharing.processes > 1:
-        raise UsageError(f"split = {sharing.split} needs a loader in run.shard(…), and the script has none: leave problem.split out")
+        raise UsageError(
+            f"split = {sharing.split} needs a loader in run.shard(…), and the script has none: leave problem.split out"
+        )
 
 
 def _needs_numbers(sharing: Sharing) -> UsageError:
     return UsageError(
-        f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__, and whose batches reach the"
-        " loop one by one; or leave problem.split out"
+        f"split = {sharing.split} needs rows with numbers: a DataLoader whose data set has __getitem__, "
+        "and whose batches reach the loop one by one; or leave problem.split out"
     )
 
 
 class Shard:
-    """A strategy to split a loader among workers. The subclasses' names are part of the saved state; see `comparison`."""
+    """A strategy to split a loader among workers.
+
+    The subclasses' names are part of the saved state; see `comparison`.
+    """
 
     def __init__(self, loader: Any, inner: DataLoader[Any] | None, sharing: Sharing) -> None:
         """inner: the DataLoader that `loader` is or wraps."""
         self.loader, self.inner, self.sharing = loader, inner, sharing
         owners: list[Any] = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
-        if isinstance(sharing.seed, Secret) and owners and type(owners[-1]) is RandomSampler and owners[-1].generator is None:
+        if (
+            isinstance(sharing.seed, Secret)
+            and owners
+            and type(owners[-1]) is RandomSampler
+            and owners[-1].generator is None
+        ):
             owners[-1].generator = torch.Generator()  # Else it would make one from 32 bits.
             seed_each([owners[-1].generator], sharing.seed)
         self._generators = generators_of(*owners)
@@ -134,7 +160,8 @@ class Shard:
         self.repeats: int | None = 1
         """How often in a row the loader gives each batch. All repeats of a batch go to one worker.
 
-        None in a run that an earlier release began or takes part in. Such a release takes single batches, and always pads.
+        None in a run that an earlier release began or takes part in. Such a release takes single batches, and always
+        pads.
         """
 
     def count(self) -> int | None:
@@ -150,7 +177,10 @@ class Shard:
         return self.repeats or 1
 
     def _drops(self) -> bool:
-        """Whether to drop the last batches if they do not suffice for all workers. Each worker still gets its first batch."""
+        """Whether to drop the last batches if they do not suffice for all workers.
+
+        Each worker still gets its first batch.
+        """
         return (self.repeats or 1) > 1
 
     def batch_size(self) -> int | None:
@@ -162,7 +192,8 @@ class Shard:
         """This worker's batches of a pass.
 
         skip: how many of them an earlier process has trained on.
-        exactly: whether the loader's processes must draw their augmentation as they did then, which loads all skipped batches.
+        exactly: whether the loader's processes must draw their augmentation as they did then, which loads all skipped
+            batches.
         """
         seed_each(self._generators, *address, self.sharing.worker)
         # One skipped batch is always loaded: a wrapper may start its loader, and draw a seed for it, only then.
@@ -206,7 +237,10 @@ class Shard:
 
 
 class Whole(Shard):
-    """All batches of a loader that has only this worker's data. A loader that is shorter than another worker's starts again."""
+    """All batches of a loader that has only this worker's data.
+
+    A loader that is shorter than another worker's starts again.
+    """
 
     longest: int | None = None
 
@@ -255,7 +289,9 @@ class Stream(Shard):
 
         if read and self.differs and self.differs(ahead()):
             return chain(read, items)
-        return islice(self._turns(chain(read, items)), self.count() if (self.repeats or 1) > 1 and not self.pick else None)
+        return islice(
+            self._turns(chain(read, items)), self.count() if (self.repeats or 1) > 1 and not self.pick else None
+        )
 
 
 class Sampled(Shard):
@@ -310,7 +346,10 @@ class Sampled(Shard):
 
 
 class FixedRows(Sampled):
-    """The same rows in every pass, as `split` chooses them. Smaller shares repeat rows up to the size of the largest."""
+    """The same rows in every pass, as `split` chooses them.
+
+    Smaller shares repeat rows up to the size of the largest.
+    """
 
     def _rows(self) -> tuple[np.ndarray, int]:
         """This worker's rows, and the number of rows in a pass."""
@@ -318,7 +357,9 @@ class FixedRows(Sampled):
         if _shares.get(id(data), (None, None))[0] is not data:
             _, workers, split, alpha, seed, *_ = self.sharing
             if len(data) < workers:
-                raise UsageError(f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers")
+                raise UsageError(
+                    f"{workers} workers cannot share {len(data)} rows of training data: take fewer workers"
+                )
             if len(_shares) > 3:
                 _shares.clear()
             _shares[id(data)] = data, Rows(len(data), 1, workers, split, seed, lambda: labels(data), alpha).shares
@@ -433,8 +474,8 @@ def _is_shared_among_workers(sampler: Any, sharing: Sharing) -> bool:
         return False
     if ranks > 1 and (rank, ranks) != (sharing.worker, sharing.workers):
         raise UsageError(
-            f"the {name} is that of rank {rank} of {ranks}, this is worker {sharing.worker} of {sharing.workers}: leave it out,"
-            " because Laconic shares the rows"
+            f"the {name} is that of rank {rank} of {ranks}, this is worker {sharing.worker} of {sharing.workers}: "
+            "leave it out, because Laconic shares the rows"
         )
     return bool(ranks > 1)
 
@@ -443,8 +484,18 @@ def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: i
     """Whether a DistributedSampler or Accelerate gives each process of a worker other rows."""
     if inner is None:
         return False
-    parts = _row_sampler(inner), inner.batch_sampler, _batch_sampler(inner), inner.dataset, getattr(loader, "state", None)
-    return any(getattr(part, name, None) == processes for part in parts for name in ("num_replicas", "num_processes", "dp_size"))
+    parts = (
+        _row_sampler(inner),
+        inner.batch_sampler,
+        _batch_sampler(inner),
+        inner.dataset,
+        getattr(loader, "state", None),
+    )
+    return any(
+        getattr(part, name, None) == processes
+        for part in parts
+        for name in ("num_replicas", "num_processes", "dp_size")
+    )
 
 
 def _is_plain(loader: DataLoader[Any]) -> bool:
@@ -465,5 +516,7 @@ def _loaders_in(owner: Any, depth: int) -> list[DataLoader[Any]]:
     for name, value in getattr(owner, "__dict__", {}).items() if depth else ():
         parts = [*value.values()] if type(value) is dict else value if type(value) in (list, tuple) else [value]
         if name not in ("dataset", "_iterator") and len(parts) <= 8:
-            found += [each for part in parts if hasattr(type(part), "__iter__") for each in _loaders_in(part, depth - 1)]
+            found += [
+                each for part in parts if hasattr(type(part), "__iter__") for each in _loaders_in(part, depth - 1)
+            ]
     return found or ([owner] if issubclass(type(owner), DataLoader) else [])

@@ -24,12 +24,19 @@ class SiteOptions(NamedTuple):
         """None for common data."""
         if data not in ("common", "own"):
             raise UsageError(f'data is {data!r}: it must be "own" or "common"')
-        is_number = isinstance(self.weights, (int, float)) and not isinstance(self.weights, bool) and 0 < self.weights < math.inf
+        is_number = (
+            isinstance(self.weights, (int, float))
+            and not isinstance(self.weights, bool)
+            and 0 < self.weights < math.inf
+        )
         is_name = isinstance(self.site, str) and 0 < len(self.site) <= NAME_MAX and self.site.isprintable()
         allowed = {
             "site": (self.site is None or is_name, f"a name of 1 to {NAME_MAX} characters"),
             "weights": (is_number or self.weights in ("rows", "sites"), '"rows", "sites" or a positive number'),
-            "local": (isinstance(self.local, (list, tuple)) and all(isinstance(each, str) for each in self.local), 'a list such as ["head.*"]'),
+            "local": (
+                isinstance(self.local, (list, tuple)) and all(isinstance(each, str) for each in self.local),
+                'a list such as ["head.*"]',
+            ),
             "share_moments": (isinstance(self.share_moments, bool), "True or False"),
             "all_sites": (isinstance(self.all_sites, bool), "True or False"),
         }

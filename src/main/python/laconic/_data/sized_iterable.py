@@ -9,7 +9,8 @@ T = TypeVar("T")
 
 
 class SizedIterable(Iterable[T]):
-    """Can be iterated several times, has a length, and forwards other attributes, such as `dataset`, to the original."""
+    """Can be iterated several times, has a length, and forwards other attributes, such as `dataset`, to the
+    original."""
 
     def __init__(self, original: Any, items: Callable[[], Iterator[T]], count: Callable[[], int | None]) -> None:
         self._original, self._items, self._count = original, items, count

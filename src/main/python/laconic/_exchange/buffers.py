@@ -1,10 +1,14 @@
-"""Combines the tensors that change outside the exchanged vector: a model's buffers, an EMA, a layer that is unfrozen later.
+"""Combines the tensors that change outside the exchanged vector: a model's buffers, an EMA, a layer that is unfrozen
+later.
 
 They are not compressed, and a tensor that never changes costs no traffic. Each has one of three rules:
 
-* A parameter that changes is averaged after every round, whether an optimizer moves it or the script, as by merging an adapter.
-* Batch norm's statistics and an EMA are averaged when the script gets the common model. Sites with their own data pool the statistics.
-* Any other buffer is copied from the first worker, as by DistributedDataParallel: a mean of masks or codebooks means nothing.
+* A parameter that changes is averaged after every round, whether an optimizer moves it or the script, as by merging an
+  adapter.
+* Batch norm's statistics and an EMA are averaged when the script gets the common model. Sites with their own data pool
+  the statistics.
+* Any other buffer is copied from the first worker, as by DistributedDataParallel: a mean of masks or codebooks means
+  nothing.
 """
 
 from __future__ import annotations
@@ -30,13 +34,17 @@ COUNTER = "num_batches_tracked"
 """The name of batch norm's counter. It advances alike in all workers, so it needs no copy during the training."""
 
 SAMPLED_MAX = 32
-"""A round reads so many of the frozen parameters, while none has changed. A large base has hundreds, and each costs several kernels."""
+"""A round reads so many of the frozen parameters, while none has changed.
+
+A large base has hundreds, and each costs several kernels.
+"""
 
 HASHED_MAX = 1 << 16  # A parameter with more values gets a checksum, which needs no copy to the host.
 
 
 class Buffers:
-    """The model's buffers and frozen parameters, its mirrors, and parameters outside the model that an optimizer holds."""
+    """The model's buffers and frozen parameters, its mirrors, and parameters outside the model that an optimizer
+    holds."""
 
     def __init__(
         self,
@@ -46,13 +54,15 @@ class Buffers:
         mirrors: dict[str, Mirror],
         local: LocalTensors | None = None,
     ) -> None:
-        """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more later."""
+        """exchanged: the parameters that are in the vector. mirrors: those outside the model; the caller may add more
+        later."""
         self.outside, self.mirrors = dict(outside), mirrors
         self.local = local or LocalTensors(model)  # These are left out.
         self.following: set[int] = set()  # the ids of parameters that require a gradient, and that no optimizer moves
         self.stepped: set[int] = set()  # the ids of parameters whose optimizer has taken a step
         self.changed: list[str] = []
-        """The changed tensors, plus each parameter that an optimizer may move: another worker's batches may change it."""
+        """The changed tensors, plus each parameter that an optimizer may move: another worker's batches may change
+        it."""
         self.moved: set[str] = set()  # the tensors that this process has changed
         self.share: Callable[[], float] | None = None  # with `data="own"`, this site's weight in pooled statistics
         self.has_frozen_statistics = False
@@ -129,7 +139,11 @@ class Buffers:
     @property
     def copied(self) -> list[str]:
         """The model's changed buffers that come from the first worker."""
-        return [name for name in self.without(self.changed, self.mirrors) if not self._is_averaged(name) and not name.endswith(COUNTER)]
+        return [
+            name
+            for name in self.without(self.changed, self.mirrors)
+            if not self._is_averaged(name) and not name.endswith(COUNTER)
+        ]
 
     @property
     def statistics(self) -> list[str]:
@@ -156,7 +170,8 @@ class Buffers:
         return sum(4 * self[name].numel() if name in narrow else 2 * self.size([name]) for name in names)
 
     def look(self, downloads: _device.Downloads, round: int | None = None) -> Callable[[], list[str]]:
-        """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since the last look.
+        """Returns a function to call after `downloads.wait`. It updates `changed`, and returns the names changed since
+        the last look.
 
         round: chooses the frozen parameters that are read; None for all.
         """
@@ -164,14 +179,21 @@ class Buffers:
         own = {name: sharded.local(self[name]) for name in self.names if not self.is_quantized(name)}
         frozen = [name for name in self.without(own, self.mirrors) if isinstance(self[name], torch.nn.Parameter)]
         parts = len(frozen) // SAMPLED_MAX + 1
-        resting = set() if round is None or set(frozen) & set(self.changed) else set(frozen) - set(frozen[round % parts :: parts])
+        resting = (
+            set()
+            if round is None or set(frozen) & set(self.changed)
+            else set(frozen) - set(frozen[round % parts :: parts])
+        )
         changes = group.current.on_leader(lambda: self._changes.look(own, set(self.changed), resting, downloads))
 
         def finish() -> list[str]:
             names = group.current.from_leader(lambda: changes() if changes else [])
             stepped = [name for name in self.names if id(self[name]) in self.stepped and self[name].requires_grad]
-            layers = [name.removesuffix(each) for name in names for each in STATISTICS if self.share and name.endswith(each)]
-            pooled = [layer + each for layer in layers for each in STATISTICS if layer + each in self]  # Each needs the other.
+            layers = [
+                name.removesuffix(each) for name in names for each in STATISTICS if self.share and name.endswith(each)
+            ]
+            # Each needs the other.
+            pooled = [layer + each for layer in layers for each in STATISTICS if layer + each in self]
             self.changed = list(dict.fromkeys([*self.changed, *names, *stepped, *pooled]))
             self.moved.update(names)
             return names + self.look_now() if resting and set(frozen) & set(names) else names
@@ -190,7 +212,9 @@ class Buffers:
         def add(name: str, averaged: bool, values: torch.Tensor) -> None:
             if averaged and self.share and name.endswith(STATISTICS):
                 is_frozen = self.has_frozen_statistics and name not in self._mirror_of
-                entries[name] = packing.copy(name, values, worker) if is_frozen else packing.pooled(name, values, self.share())
+                entries[name] = (
+                    packing.copy(name, values, worker) if is_frozen else packing.pooled(name, values, self.share())
+                )
             else:
                 entries[name] = packing.mean(name, values) if averaged else packing.copy(name, values, worker)
 
@@ -208,7 +232,10 @@ class Buffers:
 
     @contextmanager
     def using(self, entries: Mapping[str, packing.Entry]) -> Iterator[list[torch.Tensor]]:
-        """Loads the entries for the `with` block, and then restores this worker's values. Yields the tensors that have an entry."""
+        """Loads the entries for the `with` block, and then restores this worker's values.
+
+        Yields the tensors that have an entry.
+        """
         self._find()
         own = {name: _device.to_host(self[name], copy=True) for name in entries if self._get(name) is not None}
         restored = [self._changes.lend(name, self[name]) for name in own]
@@ -251,10 +278,17 @@ class Buffers:
 
     def digests(self) -> dict[str, str]:
         """The shape and a hash of each tensor, except those of mirrors. All processes of a worker must call it."""
-        return {name: f"{list(self[name].shape)} {_digest(self[name])}" for name in self.without(self.names, self.mirrors)}
+        return {
+            name: f"{list(self[name].shape)} {_digest(self[name])}" for name in self.without(self.names, self.mirrors)
+        }
 
-    def load_initial(self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], own: Mapping[str, str], worker: str) -> None:
-        """Loads another worker's initial tensors. Raises a UsageError if that worker's `digests` have other names or shapes."""
+    def load_initial(
+        self, values: Mapping[str, torch.Tensor], digests: Mapping[str, str], own: Mapping[str, str], worker: str
+    ) -> None:
+        """Loads another worker's initial tensors.
+
+        Raises a UsageError if that worker's `digests` have other names or shapes.
+        """
         theirs, ours = ({name: digest.rpartition(" ")[0] for name, digest in each.items()} for each in (digests, own))
         for name in {**ours, **theirs}:
             if ours.get(name) != theirs.get(name):
@@ -277,12 +311,20 @@ def _places(owner: Mirror, prefix: str) -> Iterator[tuple[str, Any, Any]]:
 
 
 def _is_plain(tensor: torch.Tensor) -> bool:
-    return not torch.nn.parameter.is_lazy(tensor) and tensor.layout == torch.strided and not tensor.is_quantized and not tensor.is_meta
+    return (
+        not torch.nn.parameter.is_lazy(tensor)
+        and tensor.layout == torch.strided
+        and not tensor.is_quantized
+        and not tensor.is_meta
+    )
 
 
 def _digest(tensor: torch.Tensor) -> str:
-    if isinstance(tensor, torch.nn.Parameter) and tensor.numel() > HASHED_MAX:  # Each process sums its own rows, on their device.
-        own = sum(checksum(each, sharded.offset(tensor)).item() for each in _device.inner_tensors(sharded.local(tensor)))
+    # Each process sums its own rows, on their device.
+    if isinstance(tensor, torch.nn.Parameter) and tensor.numel() > HASHED_MAX:
+        own = sum(
+            checksum(each, sharded.offset(tensor)).item() for each in _device.inner_tensors(sharded.local(tensor))
+        )
         return str(sum(group.current.all_gather(own * sharded.is_first_holder(tensor))) % 2**64)
     hashed = hashlib.sha1(usedforsecurity=False)
     for each in _device.inner_tensors(sharded.gathered(tensor)):

@@ -35,8 +35,15 @@ class Changes:
     def __init__(self) -> None:
         self._seen: dict[str, _Seen] = {}
 
-    def look(self, tensors: Mapping[str, torch.Tensor], changing: Container[str], resting: Container[str], downloads: _device.Downloads) -> Callable[[], list[str]]:
-        """Returns a function to call after `downloads.wait`. It names the tensors that are new or changed since the last look.
+    def look(
+        self,
+        tensors: Mapping[str, torch.Tensor],
+        changing: Container[str],
+        resting: Container[str],
+        downloads: _device.Downloads,
+    ) -> Callable[[], list[str]]:
+        """Returns a function to call after `downloads.wait`. It names the tensors that are new or changed since the
+        last look.
 
         changing: tensors for which a new version is a change. Of others the values must differ too, because
         DistributedDataParallel overwrites constant tensors with the same values.
@@ -44,7 +51,11 @@ class Changes:
         """
         versions = {name: _version(tensor) for name, tensor in tensors.items()}
         touched = {name for name in tensors if name not in self._seen or self._seen[name].version != versions[name]}
-        sums = {(name, "sample"): checksum(_sample(tensor)) for name, tensor in tensors.items() if name in touched or name not in resting}
+        sums = {
+            (name, "sample"): checksum(_sample(tensor))
+            for name, tensor in tensors.items()
+            if name in touched or name not in resting
+        }
         sums.update({(name, "all"): checksum(tensors[name]) for name in touched if name not in changing})
         numbers: dict[tuple[str, str], int] = {}
         for device in {each.device for each in sums.values()}:
@@ -56,16 +67,25 @@ class Changes:
             before, self._seen = self._seen, {}
             for name, tensor in tensors.items():
                 whole = numbers.get((name, "all")) if name in touched else before[name].checksum
-                self._seen[name] = _Seen(versions[name], tensor.shape, numbers[name, "sample"], whole) if (name, "sample") in numbers else before[name]
+                self._seen[name] = (
+                    _Seen(versions[name], tensor.shape, numbers[name, "sample"], whole)
+                    if (name, "sample") in numbers
+                    else before[name]
+                )
             unsure = {name for name in touched if name not in before or name in changing}
             # A cast is no change: bitsandbytes casts a bias in its first forward pass.
             cast = {name for name in touched - unsure if before[name].version.writes == versions[name].writes}
-            return [name for name in tensors if name in unsure or name not in cast and before[name][1:] != self._seen[name][1:]]
+            return [
+                name
+                for name in tensors
+                if name in unsure or name not in cast and before[name][1:] != self._seen[name][1:]
+            ]
 
         return changed
 
     def accept(self, name: str, tensor: torch.Tensor, values: torch.Tensor) -> None:
-        """Records that Laconic has written these host values to a tensor, so that this does not count as the script's change."""
+        """Records that Laconic has written these host values to a tensor, so that this does not count as the script's
+        change."""
         values = values.to(tensor.dtype)
         self._seen[name] = _Seen(_version(tensor), tensor.shape, int(checksum(_sample(values))), int(checksum(values)))
 
@@ -90,8 +110,17 @@ def _sample(tensor: torch.Tensor) -> torch.Tensor:
 
 
 def checksum(tensor: torch.Tensor, offset: int = 0) -> torch.Tensor:
-    """The sum of each value's bits times its position, on the tensor's device. With their offsets, the sums of parts add up to that of the whole."""
+    """The sum of each value's bits times its position, on the tensor's device.
+
+    With their offsets, the sums of parts add up to that of the whole.
+    """
     flat = tensor.detach().resolve_conj().reshape(-1)
-    words = (chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()]) for chunk in torch.split(flat, CHUNK))
-    sums = [torch.arange(at, at + len(each), device=each.device).mul_(each).sum() for at, each in zip(count(offset + 1, CHUNK), words)]
+    words = (
+        chunk.clone(memory_format=torch.contiguous_format).view(INTEGERS[flat.element_size()])
+        for chunk in torch.split(flat, CHUNK)
+    )
+    sums = [
+        torch.arange(at, at + len(each), device=each.device).mul_(each).sum()
+        for at, each in zip(count(offset + 1, CHUNK), words)
+    ]
     return sums[0] if len(sums) == 1 else torch.stack(sums).sum()

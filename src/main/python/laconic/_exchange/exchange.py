@@ -1,7 +1,8 @@
 """Reports a training loop's parameters to the JVM, and merges the server's answers into them.
 
-Both go through one vector in shared memory, the window, and neither waits for the JVM. Each request for steps names the spans to merge and the
-spans to report, so a round with a fragment touches no other coordinate. `LoopVector` in the Java sources is the other end.
+Both go through one vector in shared memory, the window, and neither waits for the JVM. Each request for steps names the
+spans to merge and the spans to report, so a round with a fragment touches no other coordinate. `LoopVector` in the Java
+sources is the other end.
 """
 
 from __future__ import annotations
@@ -31,13 +32,18 @@ OnPiece = Callable[[Piece, torch.Tensor], None]
 """Gets each piece of the common model, in the worker's first process."""
 
 CACHED = 1 << 17
-"""So many numbers of a report stay in one core's cache until they are checked. A pass of its own would lengthen the loop's pause, and so the turn."""
+"""So many numbers of a report stay in one core's cache until they are checked.
+
+A pass of its own would lengthen the loop's pause, and so the turn.
+"""
 
 
 class Exchange:
-    """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same calls.
+    """Copies between the trained parameters, the vector and the common model. All processes of a worker make the same
+    calls.
 
-    The leader copies an unsharded model, and broadcasts its changes. Of a sharded model each process copies its own part.
+    The leader copies an unsharded model, and broadcasts its changes. Of a sharded model each process copies its own
+    part.
     """
 
     def __init__(self, trained: TrainedParameters, common: Common) -> None:
@@ -47,7 +53,10 @@ class Exchange:
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self.is_finite = True  # of all that this process has written for the last report
         self._rounding_errors: dict[int, torch.Tensor] = {}
-        """The rounding errors of parameters that are narrower than the vector. Without them, rounding would count as this worker's progress."""
+        """The rounding errors of parameters that are narrower than the vector.
+
+        Without them, rounding would count as this worker's progress.
+        """
         self._residual: torch.Tensor | None = None  # in a file, while the script has the common model
         self._is_reported = False  # whether the last merge has written the next report
 
@@ -75,7 +84,8 @@ class Exchange:
             group.current.broadcast(self.trained.views(spans))
 
     def report(self, spans: Spans, downloads: _device.Downloads | None = None) -> None:
-        """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have moved them.
+        """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have
+        moved them.
 
         downloads: other pending copies from a GPU. The call waits once for all of them.
         """
@@ -104,9 +114,19 @@ class Exchange:
             self.is_finite &= math.isfinite(written.sum())
 
     def merge(self, spans: Spans, reported: Spans = ()) -> None:
-        """Adds these spans of the vector to the model, without waiting for a GPU. reported: the spans of a report that follows at once."""
-        is_alone = torch.get_num_threads() == 1 == group.current.size and not (self.trained.is_sharded or self.copies) and self._residual is None
-        if is_alone and (read := self._on_host(reported)) and (changed := self._on_host(spans)) and _are_apart(spans, reported):
+        """Adds these spans of the vector to the model, without waiting for a GPU. reported: the spans of a report that
+        follows at once."""
+        is_alone = (
+            torch.get_num_threads() == 1 == group.current.size
+            and not (self.trained.is_sharded or self.copies)
+            and self._residual is None
+        )
+        if (
+            is_alone
+            and (read := self._on_host(reported))
+            and (changed := self._on_host(spans))
+            and _are_apart(spans, reported)
+        ):
             self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector.numpy(), changed, read), True
         else:
             self._merge(spans, self.vector)
@@ -116,7 +136,12 @@ class Exchange:
         views = []
         for piece in self.trained.pieces(spans):
             tensor = self.trained.tensor(piece.parameter)
-            if not (_device.is_on_host(tensor) and _device.is_plain(tensor) and tensor.is_contiguous() and tensor.dtype == self.vector.dtype):
+            if not (
+                _device.is_on_host(tensor)
+                and _device.is_plain(tensor)
+                and tensor.is_contiguous()
+                and tensor.dtype == self.vector.dtype
+            ):
                 return []
             views.append((piece.window.start, tensor.numpy().reshape(-1)[piece.inside]))
         return views
@@ -208,7 +233,8 @@ class Exchange:
 
         with closing(self.common()) as pieces:
             found = (differs(*own) for own in self.trained.own_parts(pieces))
-            return any(list(found) if self.trained.is_sharded else found)  # Processes that read in step cannot stop early.
+            # Processes that read in step cannot stop early.
+            return any(list(found) if self.trained.is_sharded else found)
 
     @group.runs_on_leader
     def digest(self) -> str:
@@ -248,10 +274,14 @@ class Exchange:
     def restore(self, saved: dict[str, Any]) -> None:
         self.trained.reshard()
         self._rounding_errors = {}
-        for index, (p, tensor, value) in enumerate(zip(self.trained.parameters, self.trained.tensors(), saved["parameters"])):
+        for index, (p, tensor, value) in enumerate(
+            zip(self.trained.parameters, self.trained.tensors(), saved["parameters"])
+        ):
             tensor.copy_(sharded.part(value, p))
             if index in saved["lost"]:
-                self._rounding_errors[index] = sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
+                self._rounding_errors[index] = (
+                    sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
+                )
 
 
 def _are_apart(some: Spans, others: Spans) -> bool:

@@ -1,4 +1,7 @@
-"""Merges one fragment and reports the next in one pass over the window. On one thread that takes a fifth less time than two passes."""
+"""Merges one fragment and reports the next in one pass over the window.
+
+On one thread that takes a fifth less time than two passes.
+"""
 
 from __future__ import annotations
 
@@ -15,7 +18,10 @@ Placed = list[tuple[int, np.ndarray]]
 
 
 def merge_and_report(window: np.ndarray, merged: Placed, reported: Placed) -> bool:
-    """Adds the window to `merged`, and overwrites it with `reported`. These must not overlap. Returns whether the report is finite."""
+    """Adds the window to `merged`, and overwrites it with `reported`.
+
+    These must not overlap. Returns whether the report is finite.
+    """
     pending, is_finite = deque(_blocks(merged)), True
 
     def merge_below(end: int) -> None:
@@ -26,7 +32,8 @@ def merge_and_report(window: np.ndarray, merged: Placed, reported: Placed) -> bo
     with np.errstate(all="ignore"):
         for at, block in _blocks(reported):
             merge_below(at + len(block))
-            half = (len(block) + 1) // 2  # The product of both halves brings the block into the cache faster than a copy.
+            # The product of both halves brings the block into the cache faster than a copy.
+            half = (len(block) + 1) // 2
             is_finite &= math.isfinite(block[:half].dot(block[-half:])) or bool(np.isfinite(block).all())
             window[at : at + len(block)] = block
         merge_below(len(window))

@@ -1,4 +1,7 @@
-"""The parameters and buffers that a site names in `local=`. They are in its saved states and its model file, and in no message."""
+"""The parameters and buffers that a site names in `local=`.
+
+They are in its saved states and its model file, and in no message.
+"""
 
 from __future__ import annotations
 
@@ -23,12 +26,15 @@ class LocalTensors:
         for pattern in patterns:
             if not any(fnmatchcase(name, pattern) for name, *_ in places):
                 examples = " and ".join(name for name, *_ in places[:1] + places[1:][-1:])
-                raise UsageError(f'"{pattern}" in local= matches no parameter or buffer: the model has names such as {examples}')
+                raise UsageError(
+                    f'"{pattern}" in local= matches no parameter or buffer: the model has names such as {examples}'
+                )
         for name, tensor in self.tensors().items():
             if sharded.is_sharded(tensor):
                 raise UsageError(f"the local tensor {name} is sharded: leave it out of fully_shard, or out of local=")
         self._initial = self.copies()
-        self.at_best: dict[str, dict[str, torch.Tensor]] = {}  # the copies of a trainer's best checkpoint, under its step
+        # the copies of a trainer's best checkpoint, under its step
+        self.at_best: dict[str, dict[str, torch.Tensor]] = {}
 
     def _places(self) -> Iterator[tuple[str, dict[str, Any], str]]:
         """Each name, container and key. A module may replace or add a buffer."""
@@ -37,7 +43,11 @@ class LocalTensors:
                 yield from ((f"{path}.{key}".lstrip("."), container, key) for key in container)
 
     def tensors(self) -> dict[str, torch.Tensor]:
-        found = {name: container[key] for name, container, key in self._places() if any(fnmatchcase(name, each) for each in self.patterns)}
+        found = {
+            name: container[key]
+            for name, container, key in self._places()
+            if any(fnmatchcase(name, each) for each in self.patterns)
+        }
         return {name: each for name, each in found.items() if each is not None}
 
     def copies(self) -> dict[str, torch.Tensor]:
@@ -49,13 +59,22 @@ class LocalTensors:
     def without(self, state: Mapping[str, Any]) -> dict[str, Any]:
         """The entries of the model's `state_dict` that may travel. A tied tensor is local under all its names."""
         ids = self.ids()
-        names = {name for name, each in self._model.state_dict(keep_vars=True).items() if id(each) in ids} if ids else ()
-        return {name: each for name, each in state.items() if name not in names and not any(fnmatchcase(name, one) for one in self.patterns)}
+        names = (
+            {name for name, each in self._model.state_dict(keep_vars=True).items() if id(each) in ids} if ids else ()
+        )
+        return {
+            name: each
+            for name, each in state.items()
+            if name not in names and not any(fnmatchcase(name, one) for one in self.patterns)
+        }
 
     def check_mirror(self, mirror: torch.nn.Module) -> None:
         """mirror: a module of the model that follows another one, and so has copies of its tensors."""
         if self.patterns and self.ids().isdisjoint(map(id, [*mirror.parameters(), *mirror.buffers()])):
-            raise UsageError("the model has a copy of its local tensors, such as an EMA: name those in local= too, or move the copy to state=")
+            raise UsageError(
+                "the model has a copy of its local tensors, such as an EMA: name those in local= too, "
+                "or move the copy to state="
+            )
 
     def saved(self) -> dict[str, torch.Tensor]:
         return {name: each.detach() for name, each in self.tensors().items()}
@@ -68,7 +87,10 @@ class LocalTensors:
             if container[key] is not None and container[key].shape == saved[name].shape:
                 container[key].copy_(saved[name])
             elif isinstance(container[key], torch.nn.Parameter):
-                raise UsageError(f"the local parameter {name} has another shape than in this site's saved state: set that back, or begin a new run")
+                raise UsageError(
+                    f"the local parameter {name} has another shape than in this site's saved state: set that back, "
+                    "or begin a new run"
+                )
             else:
                 container[key] = saved[name].clone()
 
@@ -77,7 +99,12 @@ class LocalTensors:
         """Gives a tensor that is not finite its saved values, or else its initial ones."""
         for name, tensor in self.tensors().items():
             for earlier in saved.get(name), self._initial.get(name):
-                if earlier is not None and earlier.shape == tensor.shape and not _is_finite(tensor) and _is_finite(earlier):
+                if (
+                    earlier is not None
+                    and earlier.shape == tensor.shape
+                    and not _is_finite(tensor)
+                    and _is_finite(earlier)
+                ):
                     tensor.copy_(earlier)
 
 

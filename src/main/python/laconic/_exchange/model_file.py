@@ -22,12 +22,16 @@ METADATA = {"format": "pt"}
 
 
 class LazyArray:
-    """A tensor that is copied to the host only when NumPy converts it. A contiguous parameter on the CPU is not copied."""
+    """A tensor that is copied to the host only when NumPy converts it.
+
+    A contiguous parameter on the CPU is not copied.
+    """
 
     def __init__(self, tensor: torch.Tensor, is_parameter: bool) -> None:
         """Raises a TypeError if the file format has no such type."""
         self._tensor = tensor.detach()
-        self._copies = not is_parameter  # NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers.
+        # NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers.
+        self._copies = not is_parameter
         self.shape = tuple(tensor.shape)
         self.dtype = _array(torch.empty(0, dtype=tensor.dtype, device="cpu")).dtype
 
@@ -76,14 +80,16 @@ def arrays(
             others.append(name)
     if others:
         warnings.warn(
-            f"model.safetensors has no {', '.join(others)}, which are no plain arrays: load_state_dict takes it with strict=False",
+            f"model.safetensors has no {', '.join(others)}, which are no plain arrays: "
+            "load_state_dict takes it with strict=False",
             stacklevel=2,
         )
     return found, types, METADATA
 
 
 def _owner(name: str, parameters: Container[str]) -> str:
-    """The parameter that an entry describes, as `layer.weight` for QLoRA's constants `layer.weight.absmax`; else an empty name."""
+    """The parameter that an entry describes, as `layer.weight` for QLoRA's constants `layer.weight.absmax`; else an
+    empty name."""
     while name and name not in parameters:
         name = name.rpartition(".")[0]
     return name

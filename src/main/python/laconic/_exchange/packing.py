@@ -1,7 +1,7 @@
 """Packs tensors for the JVM, which combines those of all workers. `BufferMean` in the Java sources is the other end.
 
-An entry is a name, a count, and that many float32. The JVM averages the entries of a plain name. Other tensors travel as 16-bit
-pieces, one in each float32, and their names have a prefix.
+An entry is a name, a count, and that many float32. The JVM averages the entries of a plain name. Other tensors travel
+as 16-bit pieces, one in each float32, and their names have a prefix.
 """
 
 from __future__ import annotations
@@ -17,15 +17,22 @@ WIDE = "=~"
 """The name prefix of float64 values, which the JVM averages."""
 
 COPY = "=:"
-"""The name prefix of a copy: a line of JSON with worker, type and shape, then the tensor's bytes. The JVM takes the first worker's."""
+"""The name prefix of a copy: a line of JSON with worker, type and shape, then the tensor's bytes.
+
+The JVM takes the first worker's.
+"""
 
 POOLED = "*"
-"""After `WIDE`, the name prefix of a site's statistics: its weight, and that weight times the values, and for a mean times their squares."""
+"""After `WIDE`, the name prefix of a site's statistics: its weight, and that weight times the values, and for a mean
+times their squares."""
 
 MEAN, VARIANCE = STATISTICS = "running_mean", "running_var"
 
 MARK = "?"
-"""The name prefix of an entry without numbers. The entry says which request needs tensors that are not in the message."""
+"""The name prefix of an entry without numbers.
+
+The entry says which request needs tensors that are not in the message.
+"""
 
 
 class Entry(NamedTuple):
@@ -43,13 +50,19 @@ def mean(name: str, values: torch.Tensor) -> bytes:
 
 
 def pooled(name: str, values: torch.Tensor, weight: float) -> bytes:
-    """An entry of batch norm's statistics. `unpacked` gives those of all sites' rows: the variance includes the spread of the means."""
+    """An entry of batch norm's statistics.
+
+    `unpacked` gives those of all sites' rows: the variance includes the spread of the means.
+    """
     wide = values.reshape(-1).double()
     return mean(POOLED + name, weight * torch.cat([wide.new_ones(1), wide, *[wide.square()] * name.endswith(MEAN)]))
 
 
 def copy(name: str, values: torch.Tensor, worker: int) -> bytes:
-    """An entry to copy. Empty if a value is NaN, so that the next worker's is taken. Infinity is valid in an observer's range."""
+    """An entry to copy.
+
+    Empty if a value is NaN, so that the next worker's is taken. Infinity is valid in an observer's range.
+    """
     if values.is_floating_point() and values.element_size() > 1 and values.isnan().any():
         return b""
     head = json.dumps([worker, str(values.dtype).partition(".")[2], list(values.shape)]).encode()
@@ -108,4 +121,6 @@ def _pieces(name: str, data: bytes) -> bytes:
 
 def _entry(name: str, numbers: np.ndarray) -> bytes:
     text = name.encode()
-    return b"".join([struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()])
+    return b"".join(
+        [struct.pack("<I", len(text)), text, struct.pack("<I", numbers.size), numbers.astype("<f4").tobytes()]
+    )

@@ -26,7 +26,9 @@ RANGES_MAX = 4096
 class Ranges:
     """The loop's end of the shared memory. The leader uses it, and with a sharded model all processes in step."""
 
-    def __init__(self, trained: TrainedParameters, path: str, send: Callable[[dict[str, Any]], None], receive: Callable[[], Any]) -> None:
+    def __init__(
+        self, trained: TrainedParameters, path: str, send: Callable[[dict[str, Any]], None], receive: Callable[[], Any]
+    ) -> None:
         """path: the file to create. send, receive: send a message to the JVM, and read its reply."""
         self.length = min(trained.size, max(int(os.environ.get("LACONIC_RANGE", RANGE)), trained.size // RANGES_MAX))
         self._trained, self._send_line, self._receive = trained, send, receive
@@ -42,7 +44,10 @@ class Ranges:
         self._pending = 0
 
     def widen(self) -> None:
-        """Makes the vectors float64. The JVM requests this before the first copy, and only of a model with a float64 parameter."""
+        """Makes the vectors float64.
+
+        The JVM requests this before the first copy, and only of a model with a float64 parameter.
+        """
         self.dtype = torch.float64
 
     def _copy(self, what: str, index: int) -> None:
@@ -63,7 +68,10 @@ class Ranges:
             yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
     def common(self) -> Generator[tuple[Piece, torch.Tensor], None, None]:
-        """Yields the request's model piece by piece. A piece's values are valid until the next one. To stop early, close the generator."""
+        """Yields the request's model piece by piece.
+
+        A piece's values are valid until the next one. To stop early, close the generator.
+        """
         self._copy("read", 0)
         for index in range(self._count):
             self._wait()

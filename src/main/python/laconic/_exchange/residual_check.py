@@ -1,4 +1,5 @@
-"""Warns at the end of a run if much of a worker's training is still in its residual, and so missing from the final model."""
+"""Warns at the end of a run if much of a worker's training is still in its residual, and so missing from the final
+model."""
 
 from __future__ import annotations
 
@@ -47,6 +48,6 @@ class ResidualCheck:
         if not (moved and unsent > SHARE_MAX * moved):  # NaN has another cause, and another warning.
             return None
         return (
-            f"Worker {worker} ends with about {min(1.0, float(unsent / moved)):.0%} of its training unsent, which the final model"
-            " lacks. Train for more rounds, or compress less, as with --set method.type=sgd."
+            f"Worker {worker} ends with about {min(1.0, float(unsent / moved)):.0%} of its training unsent, "
+            "which the final model lacks. Train for more rounds, or compress less, as with --set method.type=sgd."
         )

@@ -1,4 +1,5 @@
-"""Reads Adam's second moments as means of rows and of columns, and replaces them by the matrix of rank one with other such means.
+"""Reads Adam's second moments as means of rows and of columns, and replaces them by the matrix of rank one with other
+such means.
 
 A matrix of 768 × 3072 has 768 + 3072 **factors**. A vector's factors are its values.
 """
@@ -39,21 +40,30 @@ def _inner(optimizer: Any) -> Any:
 
 
 def is_adam(optimizer: Optimizer) -> bool:
-    return isinstance(_inner(optimizer), (Adam, AdamW)) and not any(each.get("amsgrad") for each in optimizer.param_groups)
+    return isinstance(_inner(optimizer), (Adam, AdamW)) and not any(
+        each.get("amsgrad") for each in optimizer.param_groups
+    )
 
 
 class SecondMoments:
-    """The factors of all exchanged parameters form one vector. They are corrected for Adam's bias, and zero without a state."""
+    """The factors of all exchanged parameters form one vector.
+
+    They are corrected for Adam's bias, and zero without a state.
+    """
 
     def __init__(self, trained: TrainedParameters, masters: Mapping[int, torch.Tensor]) -> None:
         self.places = {id(masters.get(index, p)): index for index, p in enumerate(trained.parameters)}
         self._shapes = [tuple(shape) or (1,) for shape in trained.layers.values()]
         self._bounds = [0, *accumulate(shape[0] + math.prod(shape[1:]) * (len(shape) > 1) for shape in self._shapes)]
         self.size = self._bounds[-1]
-        self._added: dict[int, tuple[float, torch.Tensor]] = {}  # by parameter: a step, and what `replace` had added to the factors by then
+        # by parameter: a step, and what `replace` had added to the factors by then
+        self._added: dict[int, tuple[float, torch.Tensor]] = {}
 
     def own(self, optimizers: Iterable[Optimizer]) -> torch.Tensor:
-        """This process's part of the factors that the site's own gradients give. A common value would count again and again."""
+        """This process's part of the factors that the site's own gradients give.
+
+        A common value would count again and again.
+        """
         factors, downloads = torch.zeros(self.size, dtype=torch.float32, device="cpu"), _device.Downloads()
         for each in self._find(optimizers):
             if each.is_counted:
@@ -64,7 +74,8 @@ class SecondMoments:
     def replace(self, optimizers: Iterable[Optimizer], common: torch.Tensor, share: float) -> None:
         """The product of two factors may be far too small for an entry.
 
-        So an entry keeps this share of its value, and of its first moment's square. The latter bounds the step by rate / √share.
+        So an entry keeps this share of its value, and of its first moment's square. The latter bounds the step by rate
+        / √share.
         """
         for each in self._find(optimizers):
             own, shape = self._own(each), self._shapes[each.parameter]
@@ -99,7 +110,14 @@ class SecondMoments:
             first, second = (as_real(sharded.local(state[key]).detach()) for key in ("exp_avg", "exp_avg_sq"))
             first, second = (first, second) if first.dim() else (first[None], second[None])
             start = sharded.offset(p) // math.prod(p.shape[1:])
-            fields = self.places[id(p)], first, second, slice(start, start + len(second)), (float(betas[0]), float(betas[1])), is_counted
+            fields = (
+                self.places[id(p)],
+                first,
+                second,
+                slice(start, start + len(second)),
+                (float(betas[0]), float(betas[1])),
+                is_counted,
+            )
             downloads.add(torch.as_tensor(state["step"]), lambda step: found.append(_Moments(*fields, float(step))))
 
         for outer in optimizers:
@@ -107,6 +125,11 @@ class SecondMoments:
             for settings in optimizer.param_groups:
                 for p in settings["params"]:
                     if id(p) in self.places and {"step", "exp_avg", "exp_avg_sq"} <= optimizer.state.get(p, {}).keys():
-                        add(p, optimizer.state[p], settings["betas"], optimizer is not outer or sharded.is_first_holder(p))
+                        add(
+                            p,
+                            optimizer.state[p],
+                            settings["betas"],
+                            optimizer is not outer or sharded.is_first_holder(p),
+                        )
         downloads.wait()
         return [each for each in found if each.step and len(each.second)]

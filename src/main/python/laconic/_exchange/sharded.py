@@ -1,7 +1,7 @@
 """Reads and writes the tensors that FSDP2 divides among a worker's processes. Each process has some consecutive rows.
 
-Every function also takes an ordinary tensor, of which each process has all. None uses a collective of torch, or puts a whole tensor
-on a device: a group is on one machine, so its processes meet in a file.
+Every function also takes an ordinary tensor, of which each process has all. None uses a collective of torch, or puts a
+whole tensor on a device: a group is on one machine, so its processes meet in a file.
 """
 
 from __future__ import annotations
@@ -24,7 +24,10 @@ from laconic._channel import group
 ALIGNMENT = 64
 
 wrappers: dict[int, torch.nn.Module] = {}
-"""By the id of a model, what Accelerate has sharded in its place. The wrapper of `torch.compile` is then the root unit."""
+"""By the id of a model, what Accelerate has sharded in its place.
+
+The wrapper of `torch.compile` is then the root unit.
+"""
 
 
 def _class(module: str, name: str) -> Any:
@@ -43,7 +46,10 @@ def units(model: torch.nn.Module) -> list[Any]:
 
 
 def reshard(model: torch.nn.Module) -> None:
-    """Drops the gathered parameters that a forward pass has left, which would hide the shards. All processes must call it."""
+    """Drops the gathered parameters that a forward pass has left, which would hide the shards.
+
+    All processes must call it.
+    """
     for each in units(model):
         each.reshard()
 
@@ -55,7 +61,10 @@ def is_supported(tensor: Any) -> bool:
 
 
 def local(tensor: Any) -> torch.Tensor:
-    """This process's rows; there may be none. FSDP2 may move them to other memory in its first forward pass, so do not keep the result."""
+    """This process's rows; there may be none.
+
+    FSDP2 may move them to other memory in its first forward pass, so do not keep the result.
+    """
     rows: torch.Tensor = tensor._local_tensor if is_sharded(tensor) else tensor
     return rows
 
@@ -64,7 +73,9 @@ def _first_row(tensor: Any) -> int:
     """As `torch.chunk` cuts."""
     mesh = tensor.device_mesh
     cuts = zip(tensor.placements, mesh.get_coordinate(), mesh.shape)
-    return sum(min(tensor.shape[0], at * math.ceil(tensor.shape[0] / count)) for each, at, count in cuts if each.is_shard())
+    return sum(
+        min(tensor.shape[0], at * math.ceil(tensor.shape[0] / count)) for each, at, count in cuts if each.is_shard()
+    )
 
 
 def offset(tensor: torch.Tensor) -> int:
@@ -76,12 +87,18 @@ def is_first_holder(tensor: Any) -> bool:
     """True in one of the processes that have the same rows."""
     if not is_sharded(tensor):
         return not group.current.process
-    return not any(at for each, at in zip(tensor.placements, tensor.device_mesh.get_coordinate()) if each.is_replicate())
+    return not any(
+        at for each, at in zip(tensor.placements, tensor.device_mesh.get_coordinate()) if each.is_replicate()
+    )
 
 
 def part(whole: torch.Tensor, like: torch.Tensor) -> torch.Tensor:
     """The rows of `whole` that this process has of `like`."""
-    return whole.narrow(0, _first_row(like), len(local(like))) if is_sharded(like) and like.dim() and not is_sharded(whole) else local(whole)
+    return (
+        whole.narrow(0, _first_row(like), len(local(like)))
+        if is_sharded(like) and like.dim() and not is_sharded(whole)
+        else local(whole)
+    )
 
 
 def assign(tensor: torch.Tensor, whole: torch.Tensor) -> torch.Tensor:
@@ -90,10 +107,18 @@ def assign(tensor: torch.Tensor, whole: torch.Tensor) -> torch.Tensor:
 
 
 def divided(whole: Any, like: Any) -> Any:
-    """A whole tensor, divided as `like` is. One of another shape, such as Adafactor's factor, is replicated. Other values stay."""
+    """A whole tensor, divided as `like` is.
+
+    One of another shape, such as Adafactor's factor, is replicated. Other values stay.
+    """
     if not is_sharded(like) or type(whole) is not torch.Tensor or not whole.dim():
         return whole
-    return assign(like.detach().new_zeros(whole.shape, dtype=whole.dtype) if whole.shape != like.shape else empty(like, whole.dtype), whole)
+    return assign(
+        like.detach().new_zeros(whole.shape, dtype=whole.dtype)
+        if whole.shape != like.shape
+        else empty(like, whole.dtype),
+        whole,
+    )
 
 
 def empty(like: torch.Tensor, dtype: torch.dtype) -> torch.Tensor:
@@ -109,7 +134,10 @@ def load_state(model: torch.nn.Module, state: Mapping[str, Any], strict: bool = 
 
 
 def gathered(state: Any) -> Any:
-    """A state of dicts and lists, with whole tensors of `on_disk` in place of the sharded ones. If there are any, all processes must call it."""
+    """A state of dicts and lists, with whole tensors of `on_disk` in place of the sharded ones.
+
+    If there are any, all processes must call it.
+    """
     found: dict[int, torch.Tensor] = {}
     _replaced(state, lambda each: found.setdefault(id(each), each))
     if not found:
@@ -133,7 +161,10 @@ def _replaced(state: Any, replace: Callable[[torch.Tensor], torch.Tensor]) -> An
 
 
 def on_disk(kinds: Sequence[tuple[Sequence[int], torch.dtype]]) -> list[torch.Tensor]:
-    """Zeros of these shapes and types in a temporary file, which the worker's processes share. On a full disk all raise an OSError."""
+    """Zeros of these shapes and types in a temporary file, which the worker's processes share.
+
+    On a full disk all raise an OSError.
+    """
     sizes = [math.prod(shape) * torch.empty(0, dtype=dtype).element_size() for shape, dtype in kinds]
     starts = [0, *accumulate((size // ALIGNMENT + 1) * ALIGNMENT for size in sizes)]
 
@@ -144,7 +175,10 @@ def on_disk(kinds: Sequence[tuple[Sequence[int], torch.dtype]]) -> list[torch.Te
             if hasattr(os, "posix_fallocate"):  # Without it a full disk would kill the process.
                 os.posix_fallocate(file.fileno(), 0, starts[-1])
         except OSError as error:
-            return OSError(f"{tempfile.gettempdir()} needs room for {starts[-1] / 1e6:.0f} MB ({error.strerror}), and TMPDIR can name another folder")
+            return OSError(
+                f"{tempfile.gettempdir()} needs room for {starts[-1] / 1e6:.0f} MB ({error.strerror}), "
+                "and TMPDIR can name another folder"
+            )
         return file.name
 
     with ExitStack() as stack:
@@ -155,4 +189,7 @@ def on_disk(kinds: Sequence[tuple[Sequence[int], torch.dtype]]) -> list[torch.Te
             memory = memoryview(mmap.mmap(file.fileno(), 0))
         group.current.barrier()
     rooms = zip(kinds, starts, starts[1:])
-    return [torch.frombuffer(memory[start:stop], dtype=dtype)[: math.prod(shape)].view(tuple(shape)) for (shape, dtype), start, stop in rooms]
+    return [
+        torch.frombuffer(memory[start:stop], dtype=dtype)[: math.prod(shape)].view(tuple(shape))
+        for (shape, dtype), start, stop in rooms
+    ]

@@ -1,4 +1,7 @@
-"""What `laconic doctor` runs in a group. It shards a model with FSDP2, and checks a step, a report, a merge and a save."""
+"""What `laconic doctor` runs in a group.
+
+It shards a model with FSDP2, and checks a step, a report, a merge and a save.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,10 @@ def main(device: str) -> None:
 
     torch.distributed.init_process_group("nccl" if device == "cuda" else "gloo")
     mesh = init_device_mesh(device, (torch.distributed.get_world_size(),))  # It selects this process's GPU.
-    plain, inputs = torch.nn.Sequential(torch.nn.Linear(5, 37), torch.nn.Linear(37, 1)).double(), torch.randn(3, 5).double()
+    plain, inputs = (
+        torch.nn.Sequential(torch.nn.Linear(5, 37), torch.nn.Linear(37, 1)).double(),
+        torch.randn(3, 5).double(),
+    )
     model = copy.deepcopy(plain)
     for unit in model[0], model:
         fully_shard(unit, mesh=mesh)
@@ -33,10 +39,16 @@ def main(device: str) -> None:
         torch.optim.SGD(each.parameters(), 0.1).step()
     with torch.no_grad():
         exchange.report(trained.whole)
-        torch.testing.assert_close(exchange.vector, parameters_to_vector(plain.parameters()), msg="the report has wrong values")
+        torch.testing.assert_close(
+            exchange.vector, parameters_to_vector(plain.parameters()), msg="the report has wrong values"
+        )
         model(inputs)  # An evaluation leaves gathered parameters behind.
         exchange.merge(trained.whole)
         vector_to_parameters(2 * exchange.vector, plain.parameters())
-        torch.testing.assert_close(_device.to_host(model(inputs)), plain(inputs), msg="the forward pass lacks the merge")
-    torch.testing.assert_close(sharded.gathered(model.state_dict()), plain.state_dict(), msg="the saved state has wrong values")
+        torch.testing.assert_close(
+            _device.to_host(model(inputs)), plain(inputs), msg="the forward pass lacks the merge"
+        )
+    torch.testing.assert_close(
+        sharded.gathered(model.state_dict()), plain.state_dict(), msg="the saved state has wrong values"
+    )
     torch.distributed.destroy_process_group()

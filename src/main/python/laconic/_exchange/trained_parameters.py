@@ -23,7 +23,8 @@ SAMPLE = 256
 Spans = Iterable[Sequence[int]]
 """Parts of the flat vector, each as its first coordinate and the one behind its last.
 
-A third number is the span's first index in the window, the memory that the loop shares with the JVM. It defaults to the first coordinate.
+A third number is the span's first index in the window, the memory that the loop shares with the JVM. It defaults to the
+first coordinate.
 """
 
 
@@ -41,7 +42,9 @@ class TrainedParameters:
 
     def __init__(self, model: torch.nn.Module, excluded: Container[int] = ()) -> None:
         """excluded: the ids of parameters to leave out."""
-        named = {name: p for name, p in model.named_parameters() if p.requires_grad and p.numel() and id(p) not in excluded}
+        named = {
+            name: p for name, p in model.named_parameters() if p.requires_grad and p.numel() and id(p) not in excluded
+        }
         if not named:
             raise UsageError("the model has no parameter that requires a gradient: there is nothing to train")
         self.parameters = list(named.values())
@@ -105,7 +108,9 @@ class TrainedParameters:
             parameter, shift = bisect_right(self._bounds, start) - 1, in_window(span).start - start
             while start < stop:
                 first, end = self._bounds[parameter], min(stop, self._bounds[parameter + 1])
-                yield Piece(parameter, slice(start - first, end - first), slice(start, end), slice(start + shift, end + shift))
+                yield Piece(
+                    parameter, slice(start - first, end - first), slice(start, end), slice(start + shift, end + shift)
+                )
                 start, parameter = end, parameter + 1
 
     def values(self, piece: Piece) -> torch.Tensor:
@@ -140,7 +145,8 @@ def in_window(span: Sequence[int]) -> slice:
 def sample(tensor: torch.Tensor) -> torch.Tensor:
     """A copy of a few hundred values of a real tensor, as float32 on its device."""
     tensor = sharded.local(tensor)
-    return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1].to(torch.float32, copy=True)  # odd, so not one column
+    # odd, so not one column
+    return tensor.detach().reshape(-1)[:: tensor.numel() // SAMPLE | 1].to(torch.float32, copy=True)
 
 
 def as_real(tensor: torch.Tensor) -> torch.Tensor:

@@ -1,4 +1,7 @@
-"""Serializes a loop's state, with its tensors, for another worker. Unlike a pickle, these bytes cannot make their reader run code."""
+"""Serializes a loop's state, with its tensors, for another worker.
+
+Unlike a pickle, these bytes cannot make their reader run code.
+"""
 
 from __future__ import annotations
 
@@ -16,7 +19,10 @@ from laconic import _device
 SEQUENCES = {"list": list, "tuple": tuple, "set": set}
 
 COPIED_MAX = 1 << 16
-"""Smaller tensors are copied first. NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers."""
+"""Smaller tensors are copied first.
+
+NumPy makes a tensor's memory fixed in size, and an observer resizes its buffers.
+"""
 
 
 def encode(value: Any) -> bytes:
@@ -24,20 +30,27 @@ def encode(value: Any) -> bytes:
 
 
 def parts(value: Any) -> list[Any]:
-    """A line of JSON, followed by the bytes of all tensors. A dict entry of an unsupported type, such as a function, is left out."""
+    """A line of JSON, followed by the bytes of all tensors.
+
+    A dict entry of an unsupported type, such as a function, is left out.
+    """
     arrays: list[Any] = []
     return [json.dumps(_described(value, arrays)).encode(), b"\n", *arrays]
 
 
 def decode(data: bytes | mmap, devices: Sequence[torch.device] = ()) -> Any:
-    """devices: the accelerators of this process's model. The first gets the tensors that were on an accelerator, except moments."""
+    """devices: the accelerators of this process's model.
+
+    The first gets the tensors that were on an accelerator, except moments.
+    """
     end = data.find(b"\n")
     return _Reader(data, end + 1).value(json.loads(data[:end]), devices)
 
 
 def bytes_of(tensor: torch.Tensor) -> memoryview:
     flat = _device.to_host(tensor, copy=tensor.numel() <= COPIED_MAX).resolve_conj().contiguous().reshape(-1)
-    return flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data  # A tensor of one element may have any stride.
+    # A tensor of one element may have any stride.
+    return flat.as_strided(flat.shape, (1,)).view(torch.uint8).numpy().data
 
 
 def _described(value: Any, arrays: list[Any]) -> Any:
@@ -48,8 +61,21 @@ def _described(value: Any, arrays: list[Any]) -> Any:
     if isinstance(value, np.ndarray):
         return {"array": _described(torch.from_numpy(value.copy()), arrays)}
     if isinstance(value, torch.Tensor) and value.layout == torch.strided:
-        arrays.append(bytes_of(_device.to_host(value).dequantize().to(value.dtype) if type(value).__module__.startswith("torchao") else value))
-        return {"tensor": [str(value.dtype).partition(".")[2], list(value.shape), arrays[-1].nbytes, not _device.is_on_host(value)]}
+        arrays.append(
+            bytes_of(
+                _device.to_host(value).dequantize().to(value.dtype)
+                if type(value).__module__.startswith("torchao")
+                else value
+            )
+        )
+        return {
+            "tensor": [
+                str(value.dtype).partition(".")[2],
+                list(value.shape),
+                arrays[-1].nbytes,
+                not _device.is_on_host(value),
+            ]
+        }
     if isinstance(value, Mapping):
         items = []
         for key, each in value.items():
@@ -79,11 +105,17 @@ class _Reader:
             return self.value(content).numpy()
         if kind in SEQUENCES:
             return SEQUENCES[kind](self.value(each, devices) for each in content)
-        is_optimizer = any(key == "param_groups" for key, _ in content)  # A GPU may have no room for a second set of moments.
-        items = {self.value(key): self.value(each, () if is_optimizer and key == "state" else devices) for key, each in content}
+        # A GPU may have no room for a second set of moments.
+        is_optimizer = any(key == "param_groups" for key, _ in content)
+        items = {
+            self.value(key): self.value(each, () if is_optimizer and key == "state" else devices)
+            for key, each in content
+        }
         return Counter(items) if kind == "counter" else items
 
-    def _tensor(self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool) -> torch.Tensor:
+    def _tensor(
+        self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool
+    ) -> torch.Tensor:
         tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
         if size:
             tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self._at)

@@ -1,7 +1,7 @@
 """Moves an optimizer's own copies of the weights whenever an exchange moves the weights.
 
-Master weights, MADGRAD's start and a schedule-free optimizer's second point are such copies. An optimizer writes the weights from
-them, and would so undo every merge.
+Master weights, MADGRAD's start and a schedule-free optimizer's second point are such copies. An optimizer writes the
+weights from them, and would so undo every merge.
 """
 
 from __future__ import annotations
@@ -20,7 +20,8 @@ from laconic._exchange.trained_parameters import Spans, TrainedParameters, sampl
 from laconic.errors import UsageError
 
 CLOSE = 0.01
-"""An entry of an optimizer's state is a copy if it first differs from the weights by at most this share of their norm."""
+"""An entry of an optimizer's state is a copy if it first differs from the weights by at most this share of their
+norm."""
 
 AVERAGED_BY_TORCH = "ax"
 """The only copy that one of torch's own optimizers makes: ASGD's."""
@@ -33,7 +34,8 @@ class WeightCopies:
         self._trained = trained
         self._index = {id(p): index for index, p in enumerate(trained.parameters)}
         self._keys: WeakKeyDictionary[Optimizer, dict[Any, bool]] = WeakKeyDictionary()  # whether each key is a copy
-        self._before: WeakKeyDictionary[Optimizer, dict[int, torch.Tensor]] = WeakKeyDictionary()  # samples before its first step
+        # samples before its first step
+        self._before: WeakKeyDictionary[Optimizer, dict[int, torch.Tensor]] = WeakKeyDictionary()
         self.masters: dict[int, torch.Tensor] = {}
         """By parameter, the tensor that an optimizer holds in its place, and that the script copies into the model."""
 
@@ -45,14 +47,19 @@ class WeightCopies:
         held = {id(p): p for optimizer in optimizers for group in optimizer.param_groups for p in group["params"]}
         free = [index for index, p in enumerate(self._trained.parameters) if id(p) not in held]
         for master in [p for p in held.values() if id(p) not in self._index]:
-            if (index := next((index for index in free if _equal(master, self._trained.parameters[index])), None)) is not None:
+            if (
+                index := next((index for index in free if _equal(master, self._trained.parameters[index])), None)
+            ) is not None:
                 free.remove(index)
                 self.masters[index] = master
         for optimizer in optimizers:
             self.after_step(optimizer)
 
     def take_masters(self) -> None:
-        """Copies the master weights into the model. A round may end inside the optimizer's step, before the script does that."""
+        """Copies the master weights into the model.
+
+        A round may end inside the optimizer's step, before the script does that.
+        """
         for index, master in self.masters.items():
             self._trained.tensor(index).copy_(master.detach())
 
@@ -63,7 +70,9 @@ class WeightCopies:
 
     def after_step(self, optimizer: Optimizer) -> None:
         known = self._keys.setdefault(optimizer, {})
-        states = [(p, state) for p, state in optimizer.state.items() if id(p) in self._index and isinstance(state, dict)]
+        states = [
+            (p, state) for p, state in optimizer.state.items() if id(p) in self._index and isinstance(state, dict)
+        ]
         first = not known
         for key in {key for _, state in states for key in state} - known.keys():
             pairs = [(p, state[key]) for p, state in states if _fits(state.get(key), p)]
@@ -72,7 +81,10 @@ class WeightCopies:
             else:
                 known[key] = bool(pairs) and _are_copies(pairs, self._before.get(optimizer))
         if self._trained.is_sharded and self:
-            raise UsageError(f"{type(optimizer).__name__} has copies of the sharded weights: take another optimizer, and FSDP2's mixed precision")
+            raise UsageError(
+                f"{type(optimizer).__name__} has copies of the sharded weights: take another optimizer, "
+                "and FSDP2's mixed precision"
+            )
 
     def _places(self) -> Iterator[tuple[int, dict[Any, torch.Tensor], Any]]:
         """Each copy's parameter, dict and key. A wrapper may share the state of its optimizer."""
@@ -80,7 +92,12 @@ class WeightCopies:
         for optimizer, keys in self._keys.items():
             for key in sorted([key for key in keys if keys[key]], key=str):
                 for p, state in optimizer.state.items():
-                    if id(p) in self._index and _fits(state.get(key), p) and id(state[key]) not in seen and state[key] is not p:
+                    if (
+                        id(p) in self._index
+                        and _fits(state.get(key), p)
+                        and id(state[key]) not in seen
+                        and state[key] is not p
+                    ):
                         seen.add(id(state[key]))
                         yield self._index[id(p)], state, key
 
@@ -107,7 +124,10 @@ class WeightCopies:
 
     def saved(self, optimizers: Mapping[str, Optimizer]) -> dict[str, Any]:
         """The keys of the copies, the master weights, and the weights to which all of them belong now."""
-        keys = {name: [key for key, is_copy in self._keys.get(each, {}).items() if is_copy] for name, each in optimizers.items()}
+        keys = {
+            name: [key for key, is_copy in self._keys.get(each, {}).items() if is_copy]
+            for name, each in optimizers.items()
+        }
         indexes = {*self.masters, *(index for index, _, _ in self._places())}
         masters = {index: master.detach() for index, master in self.masters.items()}
         return {"keys": keys, "masters": masters, "weights": {index: self._trained.tensor(index) for index in indexes}}
@@ -120,7 +140,9 @@ class WeightCopies:
             if index in saved["weights"]:  # Not in place: the optimizer may load the same tensor again.
                 state[key] = _moved(state[key], saved["weights"][index], self._trained.tensor(index))
         for index in saved["masters"].keys() & self.masters.keys():
-            self.masters[index].detach().copy_(_moved(saved["masters"][index], saved["weights"][index], self._trained.tensor(index)))
+            self.masters[index].detach().copy_(
+                _moved(saved["masters"][index], saved["weights"][index], self._trained.tensor(index))
+            )
 
     def offsets(self) -> Iterator[tuple[str, torch.Tensor]]:
         """How far each copy is from its weight. Master weights are left out: they differ only by rounding."""
@@ -171,6 +193,9 @@ def _wide(tensor: torch.Tensor) -> torch.Tensor:
 
 
 def _moved(copy: torch.Tensor, before: torch.Tensor, after: torch.Tensor) -> torch.Tensor:
-    """The copy, moved as the weight has moved from `before` to `after`. It keeps its bits where the weight has not moved."""
+    """The copy, moved as the weight has moved from `before` to `after`.
+
+    It keeps its bits where the weight has not moved.
+    """
     before, after = before.to(copy.device), after.to(copy.device)
     return torch.where(before == after, copy, (_wide(copy) - before + after).to(copy.dtype))

@@ -1,4 +1,7 @@
-"""The base class of the context manager that `laconic.sync` returns. By itself it serves a script that runs without Laconic."""
+"""The base class of the context manager that `laconic.sync` returns.
+
+By itself it serves a script that runs without Laconic.
+"""
 
 from __future__ import annotations
 
@@ -37,7 +40,9 @@ class Block:
         given = [unwrapped(each) for each in (optimizer if isinstance(optimizer, Sequence) else [optimizer])]
         for each in given or [optimizer]:
             if not isinstance(each, Optimizer):
-                raise UsageError(f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them")
+                raise UsageError(
+                    f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them"
+                )
         self._counted_optimizer = given[-1]
         self._hooks: list[Any] = []
         self._stepping = False
@@ -83,14 +88,18 @@ class Block:
         return range(*bounds)
 
     def shard(self, loader: Iterable[T]) -> Iterable[T]:
-        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len` returns.
+        """This worker's batches of one pass over the loader. All workers get the same number of them, which `len`
+        returns.
 
         With `pace="own"` a faster worker gets more, and `len` is that of the loader.
         """
         return loader
 
     def every(self, steps: int) -> bool:
-        """True once for each multiple of so many steps, in every worker. With `pace="own"` it replaces `step % 1000 == 0`."""
+        """True once for each multiple of so many steps, in every worker.
+
+        With `pace="own"` it replaces `step % 1000 == 0`.
+        """
         caller = sys._getframe(1)
         return self._is_due(steps, (caller.f_code, caller.f_lineno))
 
@@ -101,7 +110,10 @@ class Block:
         """Exchanges now. Afterwards the model is the common one, as validation needs it. All workers must call this."""
 
     def freeze_norms(self, at: int) -> None:
-        """From this step on, batch norm uses fixed statistics, pooled over the sites. It needs `data="own"`. Call it once, before the loop."""
+        """From this step on, batch norm uses fixed statistics, pooled over the sites.
+
+        It needs `data="own"`. Call it once, before the loop.
+        """
         from laconic._script.norms import Norms
 
         if self._norms:
@@ -117,7 +129,10 @@ class Block:
         return True
 
     def mean(self, value: SupportsFloat) -> float:
-        """The mean of all workers' values, for a common decision. It includes `average`. With `data="own"` the sites weigh by their rows."""
+        """The mean of all workers' values, for a common decision.
+
+        It includes `average`. With `data="own"` the sites weigh by their rows.
+        """
         return float(value)
 
     def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
@@ -127,7 +142,9 @@ class Block:
         self._hooks = hook_steps(self._pre_hook, self._post_hook)
         return self
 
-    def __exit__(self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None) -> bool:
+    def __exit__(
+        self, kind: type[BaseException] | None, error: BaseException | None, traceback: TracebackType | None
+    ) -> bool:
         for hook in self._hooks:
             hook.remove()
         try:

@@ -1,4 +1,5 @@
-"""Puts together the parts that connect a script's training loop to a run: the core of `laconic.sync`, `steps` and `prepare`."""
+"""Puts together the parts that connect a script's training loop to a run: the core of `laconic.sync`, `steps` and
+`prepare`."""
 
 from __future__ import annotations
 
@@ -100,7 +101,10 @@ def finish(error: BaseException | None) -> None:
             if error:
                 current.fail(error)
             if current.left_by:
-                current.warn(f"{current.left_by} has left the block of {current.interface}, so the script went on with its own model.")
+                current.warn(
+                    f"{current.left_by} has left the block of {current.interface}, "
+                    "so the script went on with its own model."
+                )
             current.leave()
 
 
@@ -118,7 +122,8 @@ class Loop:
         self.logged, self.status = LoggedMetrics(), Status()
         self.log = optimizers.untraced(self.logged.add)
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
-        self.why_no_return: str | None = None  # for a script that cannot continue at a later step; set it before `start`
+        # for a script that cannot continue at a later step; set it before `start`
+        self.why_no_return: str | None = None
         self.mirrors: dict[str, Mirror] = {}  # such as an EMA; averaged whenever the script gets the common model
         self._final_weights: Weights | None = None
         self._is_returning = False
@@ -129,13 +134,15 @@ class Loop:
         self._moments: CommonMoments | None = None  # if several sites share them
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
-        self.admission = Admission(partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn)
+        self.admission = Admission(
+            partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn
+        )
         with self.reporting_errors():
             check(connection.begin["protocol"])
             if not connection.begin["steps"]:
                 raise UsageError(
-                    f"{interface} needs local.steps in the experiment, such as local.steps = 16: after so many steps the"
-                    " workers' models meet"
+                    f"{interface} needs local.steps in the experiment, such as local.steps = 16: "
+                    "after so many steps the workers' models meet"
                 )
             self.script_model, self.objects = ScriptModel(model), SavedObjects(objects)
             self.model = self.script_model.module
@@ -157,15 +164,17 @@ class Loop:
         if self.sharing.split != "shuffled":
             self.fail(
                 UsageError(
-                    f'pace="own" contradicts problem.split = {self.sharing.split}, because the model would follow the fastest'
-                    " machine's rows: leave one of them out, or write data=\"own\" for sites with rows of their own"
+                    f'pace="own" contradicts problem.split = {self.sharing.split}, '
+                    "because the model would follow the fastest machine's rows: leave one of them out, "
+                    'or write data="own" for sites with rows of their own'
                 )
             )
         self.connection.sharing = self.sharing._replace(dealt_to=int(self.sharing.workers > 1))
 
     def take_own_data(self, site: SiteOptions) -> None:
         """As `take_own_pace`."""
-        self.connection.tell({"own_data": True})  # From now on the JVM keeps the script's output and errors at this site.
+        # From now on the JVM keeps the script's output and errors at this site.
+        self.connection.tell({"own_data": True})
         if self.sharing.split not in ("shuffled", "own"):
             self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
         self.sites = Sites(site, self.connection, self.peers)
@@ -180,7 +189,10 @@ class Loop:
         with self.reporting_errors():
             self.script_model.check(self.interface)
             if self.sharing.usual_processes and self.sharing.workers > 1 and not self.sharing.dealt_to:
-                raise UsageError(f'without pace="own" each machine needs --processes-per-worker {self.sharing.usual_processes}, as the first has')
+                raise UsageError(
+                    f'without pace="own" each machine needs --processes-per-worker {self.sharing.usual_processes}, '
+                    "as the first has"
+                )
             self._make_parts(self._find_tensors(caller))
         self.state.on("start")
         folder = os.path.dirname(connection.begin["vectors"])
@@ -188,17 +200,29 @@ class Loop:
         if side and not group.current.process:
             side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
-        deals = DealChannel(os.path.join(folder, "deals")) if self.sharing.workers > 1 and not group.current.process else None
+        deals = (
+            DealChannel(os.path.join(folder, "deals"))
+            if self.sharing.workers > 1 and not group.current.process
+            else None
+        )
         if self.sharing.dealt_to:
-            of_sites = SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids) if self.sites else None
+            of_sites = (
+                SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids)
+                if self.sites
+                else None
+            )
             schedules = Schedules(self.objects, connection.warn_once, of_sites)
             timeline = Timeline(self.position, schedules, self.averages, connection.warn_once)
-            lanes = self._accidents.lanes = Lanes(connection, self.rounds, deals, lambda: self.status.position(self.position.step))
+            lanes = self._accidents.lanes = Lanes(
+                connection, self.rounds, deals, lambda: self.status.position(self.position.step)
+            )
             lanes.before_suspect = self._accidents.before_suspect
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
             self.recovery.follow(self.pace)
         else:
-            self._equal_steps = EqualSteps(connection, self.rounds, deals, lambda: self.position.step - self.meetings.surplus)
+            self._equal_steps = EqualSteps(
+                connection, self.rounds, deals, lambda: self.position.step - self.meetings.surplus
+            )
         self.channel.send({**self._description(), "ends": ends, "side": side, "deals": self.pace is not None})
         request = connection.next_round()
         if request:
@@ -214,37 +238,69 @@ class Loop:
             self._is_returning = self.state.target is not None
 
     def _find_tensors(self, caller: FrameType | None) -> list[str]:
-        """Finds the exchanged parameters, and all other tensors that may change. Returns the mirrors that the script has not named."""
-        found, is_shared = optimizers.in_process(), self.sharing.split != "own"  # With its own data a worker may have models of its own.
+        """Finds the exchanged parameters, and all other tensors that may change.
+
+        Returns the mirrors that the script has not named.
+        """
+        # With its own data a worker may have models of its own.
+        found, is_shared = optimizers.in_process(), self.sharing.split != "own"
         held = {id(p) for optimizer in found[0] for p in optimizers.parameters(optimizer)}
         self.local = LocalTensors(self.model, self.sites.options.local if self.sites else ())
         self.trained = self.script_model.trained(held, self.local)
-        self._ranges = Ranges(self.trained, self.connection.begin["vectors"], self.channel.send, self.connection.receive)
+        self._ranges = Ranges(
+            self.trained, self.connection.begin["vectors"], self.channel.send, self.connection.receive
+        )
         self.exchange = Exchange(self.trained, self._ranges.common)
         self.exchange.copies.find_at_start(found[0])
         self.objects.find(self.model, caller, found, list(self.exchange.copies.masters.values()))
         mirrors = Mirrors(self.script_model.modules, held)
         self.mirrors.update(mirrors.among({} if self.sites else self.objects.named))
-        modules = {name: each for name, each in optimizers.variables(caller, {}) if is_shared and issubclass(type(each), torch.nn.Module)}
+        modules = {
+            name: each
+            for name, each in optimizers.variables(caller, {})
+            if is_shared and issubclass(type(each), torch.nn.Module)
+        }
         unnamed = {name: each for name, each in modules.items() if name not in self.mirrors and mirrors.is_mirror(each)}
         self.mirrors.update(unnamed)
         self.averages = Averages(mirrors)
         self.averages.find([*self.objects.named.values(), *self.script_model.modules, *unnamed.values()])
-        self._buffers = Buffers(self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors, self.local)
+        self._buffers = Buffers(
+            self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors, self.local
+        )
         self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
         self._buffers.share = self.sites.share if self.sites else None
         return list(unnamed)
 
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
         connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
-        peers.devices, peers.sharded_topics = self.trained.devices(), ("moments", "older", "digests") if self.trained.is_sharded else ()
-        events = Events(peers.have_finished_first, self._collect, self._heals, self._reported, self._merging, self._merged, self._exchanged)
+        peers.devices, peers.sharded_topics = (
+            self.trained.devices(),
+            ("moments", "older", "digests") if self.trained.is_sharded else (),
+        )
+        events = Events(
+            peers.have_finished_first,
+            self._collect,
+            self._heals,
+            self._reported,
+            self._merging,
+            self._merged,
+            self._exchanged,
+        )
         self.rounds = rounds = Rounds(connection, exchange, events)
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self.meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
         self.recovery = Recovery(
-            connection, peers, rounds, self.meetings, self.position, self.objects, buffers, self._buffer_rounds, exchange.copies, self.admission
+            connection,
+            peers,
+            rounds,
+            self.meetings,
+            self.position,
+            self.objects,
+            buffers,
+            self._buffer_rounds,
+            exchange.copies,
+            self.admission,
         )
         self.resumption, self.recovery.sites = self.recovery.resumption, self.sites
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
@@ -262,7 +318,10 @@ class Loop:
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
         second = SecondMoments(self.trained, exchange.copies.masters)
-        self._exchanged_ids, self._rates = second.places, RateComparison(connection, peers, self.sites, self.objects, second.places)
+        self._exchanged_ids, self._rates = (
+            second.places,
+            RateComparison(connection, peers, self.sites, self.objects, second.places),
+        )
         if self.sites and self.sharing.dealt_to:
             rounds.warm_up_rounds = WARM_UP_ROUNDS
             if self.sites.options.share_moments:
@@ -424,7 +483,8 @@ class Loop:
     def count_step(self) -> None:
         if self.channel.disconnected:
             self.connection.interrupted()
-        if self._is_returning:  # The way to a later step, and the libraries that a first step loads, would look like a slow machine.
+        # The way to a later step, and the libraries that a first step loads, would look like a slow machine.
+        if self._is_returning:
             self._is_returning = False
             self.rounds.start_clock()
         self.rounds.count_step()
@@ -447,7 +507,10 @@ class Loop:
             self._exchanged()
 
     def average(self, waits: bool = True, leaves: bool = False, mark: int = 0) -> int:
-        """Gives the script the common model now, buffers included. See `Meetings.average`. Takes and returns `Meetings.mark`."""
+        """Gives the script the common model now, buffers included.
+
+        See `Meetings.average`. Takes and returns `Meetings.mark`.
+        """
         self._merge_check.cancel()
         self.step_check.reset()
         self.meetings.mark = mark
@@ -458,11 +521,17 @@ class Loop:
         return highest
 
     def end_with(self, weights: Weights) -> None:
-        """Gives the workers and the model file these weights in place of the common ones. The function sees the averaged mirrors."""
+        """Gives the workers and the model file these weights in place of the common ones.
+
+        The function sees the averaged mirrors.
+        """
         self._final_weights = weights
 
     def leave(self, early: str = "") -> None:
-        """The script has no more steps. Returns when the run is over, with the run's model. early: where and why it ends too soon."""
+        """The script has no more steps.
+
+        Returns when the run is over, with the run's model. early: where and why it ends too soon.
+        """
         if not self.started:
             self.fail(UsageError(f"the script ended before it began to train with {self.interface}"))
         if sigterm.received and not self.ended:  # Lightning stops its training at that signal.
@@ -477,7 +546,9 @@ class Loop:
             else:
                 self._checks.check_schedules(self.position.step)
             self.position.unfinished = "nothing"
-            self._asked = (self.status.steps or 0) if early or self.interface == "laconic.prepare" else self.position.step
+            self._asked = (
+                (self.status.steps or 0) if early or self.interface == "laconic.prepare" else self.position.step
+            )
             self._tell_tally()
             if self.pace:
                 self._rates.compare(self.position.step, is_last=True)
@@ -492,7 +563,12 @@ class Loop:
         if self._asked is not None:
             numbers = self.pace.timeline.batches_in_step if self.pace else 1
             lost = self._accidents.lost_steps / (1 if self.pace else self.sharing.workers)
-            tally = {"asked": self._asked, "reached": self.status.last_step or self.position.step, "lost": lost, "numbersInStep": numbers}
+            tally = {
+                "asked": self._asked,
+                "reached": self.status.last_step or self.position.step,
+                "lost": lost,
+                "numbersInStep": numbers,
+            }
             self.connection.tell({"tally": {**tally, "isRetired": self._accidents.is_retired}})
 
     def report_position(self) -> None:

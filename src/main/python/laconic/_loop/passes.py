@@ -42,10 +42,14 @@ class Passes:
         self._newest: Shard | None = None
         self._facts: Facts = {}  # of that shard
         self._described, self._empty = False, 0
-        self._is_finalizing = sys.is_finalizing  # Python may close an unfinished pass when this module's names are gone.
+        # Python may close an unfinished pass when this module's names are gone.
+        self._is_finalizing = sys.is_finalizing
         self.open = 0  # passes that the training thread has begun, and not ended
         self.is_read_by_next = False
-        """Whether the script takes batches by `next(…)`. That may be between a forward and a backward pass, where no weight may change."""
+        """Whether the script takes batches by `next(…)`.
+
+        That may be between a forward and a backward pass, where no weight may change.
+        """
         self.was_shortened = False  # whether a pass has left out the batches before a restart
         self.has_common_seed = False  # whether all workers draw the same random numbers now
 
@@ -64,7 +68,10 @@ class Passes:
                     self._newest = self._loop.sites.pooled(shard, self._loop.admission.accumulation or 1)
                 return self._newest
             if isinstance(shard, Whole) and shard.sharing.dealt_to:
-                raise UsageError('the loader\'s sampler has only this worker\'s rows, and pace="own" deals all rows: leave that sampler out')
+                raise UsageError(
+                    "the loader's sampler has only this worker's rows, and pace=\"own\" deals all rows: "
+                    "leave that sampler out"
+                )
             if self._loop.started and not self._loop.ended:
                 if not any(each["own"] for each in self._loop.position.verdicts) or isinstance(shard, Whole):
                     self._facts = self._loop.admission.check(shard, begins_pass)
@@ -73,7 +80,8 @@ class Passes:
         return shard
 
     def batches(self, loader: Any, place: str = "") -> Generator[Any, None, None]:
-        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends. place: in the script."""
+        """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends. place: in the
+        script."""
         loop, position, places = self._loop, self._loop.position, self._loop.objects.places
         index = position.passes
         position.passes += 1
@@ -132,7 +140,12 @@ class Passes:
                 position.batches[index] = done
                 if dealt and loop.pace:
                     loop.pace.receive(dealt)
-                self._note_progress(index, loop.pace.lanes[dealt.lane].reached if dealt and loop.pace else done, count, shard.batch_size())
+                self._note_progress(
+                    index,
+                    loop.pace.lanes[dealt.lane].reached if dealt and loop.pace else done,
+                    count,
+                    shard.batch_size(),
+                )
                 if done == count and not dealt:
                     del position.batches[index]
                 if trains:
@@ -143,8 +156,8 @@ class Passes:
             if not (dealt.deal.end if dealt else done) and not index and not loop.ended:
                 loop.fail(
                     UsageError(
-                        f"there is no batch for worker {loop.sharing.worker}: look at what the loop gets, and at the batch"
-                        " size where drop_last is set"
+                        f"there is no batch for worker {loop.sharing.worker}: look at what the loop gets, "
+                        "and at the batch size where drop_last is set"
                     )
                 )
         finally:
@@ -171,24 +184,42 @@ class Passes:
     def _remaining(
         self, shard: Shard, sources: list[str], address: Address, done: int, place: str, exactly: bool = False
     ) -> tuple[Callable[[], Any], Pass | None]:
-        """A function that gives a pass's batches after those that are done, and then `END`. With `pace="own"` also the dealt pass."""
+        """A function that gives a pass's batches after those that are done, and then `END`.
+
+        With `pace="own"` also the dealt pass.
+        """
         if self._loop.pace:
-            dealt = self._loop.pace.open(shard, address, self.next, f"{place} {torch.is_grad_enabled()} {self._loop.model.training}")
+            dealt = self._loop.pace.open(
+                shard, address, self.next, f"{place} {torch.is_grad_enabled()} {self._loop.model.training}"
+            )
             return partial(self._loop.pace.load, dealt), dealt
         has_place = not self._loop.objects.places.known.isdisjoint(sources)
-        return partial(self.next, _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)), None
+        return partial(
+            self.next, _from_own_place(shard, address, done) if has_place else shard.batches(address, done, exactly)
+        ), None
 
     def _check_places(self) -> None:
         names = ", ".join(sorted(self._loop.objects.places.known))
         if names and self._loop.pace:
-            self._loop.fail(UsageError(f'with pace="own" Laconic keeps the place in the data, so a restart must not: take {names} out of state'))
+            self._loop.fail(
+                UsageError(
+                    'with pace="own" Laconic keeps the place in the data, so a restart must not: '
+                    f"take {names} out of state"
+                )
+            )
 
     def _catch_up(self, index: int) -> bool:
-        """Whether this worker had missed rounds, and now has a later position as its target. A pass within a pass goes on."""
+        """Whether this worker had missed rounds, and now has a later position as its target.
+
+        A pass within a pass goes on.
+        """
         position, recovery = self._loop.position, self._loop.recovery
 
         def is_ahead(other: Position) -> bool:
-            return other.step > position.step and (other.epoch or (), other.passes) >= (position.epoch or (), position.passes)
+            return other.step > position.step and (other.epoch or (), other.passes) >= (
+                position.epoch or (),
+                position.passes,
+            )
 
         if self.open > 1 or index != position.passes - 1 or not recovery.catch_up(is_ahead):
             return False
@@ -215,7 +246,8 @@ class Passes:
         except UsageError as error:
             self._loop.fail(error)
         except Exception:
-            if sigterm.received and threading.current_thread() is self._thread:  # The signal has killed the loader's processes.
+            # The signal has killed the loader's processes.
+            if sigterm.received and threading.current_thread() is self._thread:
                 self._loop.depart()
             raise
 
@@ -241,9 +273,17 @@ class Passes:
         averages = ", ".join(each.kind for each in loop.averages.all if loop.pace)
         parts = [
             f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
-            + (f", and worker {loop.sharing.worker} has {loop.sharing.processes} processes" if loop.sharing.processes > 1 else ""),
+            + (
+                f", and worker {loop.sharing.worker} has {loop.sharing.processes} processes"
+                if loop.sharing.processes > 1
+                else ""
+            ),
             _batches(shard) if shard else "each draws its own batches",
-            "" if not loop.pace or loop.sites else "steps are dealt by speed" if loop.rounds.delay == AUTO else "steps are dealt in turn, as the settings are fixed",
+            ""
+            if not loop.pace or loop.sites
+            else "steps are dealt by speed"
+            if loop.rounds.delay == AUTO
+            else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
             "the learning rate follows the workers" if loop.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
@@ -268,7 +308,8 @@ def _from_own_place(shard: Shard, address: Address, done: int) -> Iterator[Any]:
     first = list(islice(batches, 1))
     if not first and not done:  # The source has restored the end of the previous pass.
         batches = shard.batches(address)
-    for at, batch in enumerate(chain(first, batches), done):  # A source may reset its place only when it is read to the end.
+    # A source may reset its place only when it is read to the end.
+    for at, batch in enumerate(chain(first, batches), done):
         if not count or at < count:
             yield batch
 
@@ -277,9 +318,16 @@ def _batches(shard: Shard) -> str:
     count, size = shard.count(), shard.batch_size()
     if isinstance(shard, Pooled):
         shares = ", ".join(map(str, shard.shares.counts))
-        return f"the sites keep their rows, and take {shares} steps in each epoch" if count else f"the sites keep their streams, with the weights {shares}"
+        return (
+            f"the sites keep their rows, and take {shares} steps in each epoch"
+            if count
+            else f"the sites keep their streams, with the weights {shares}"
+        )
     if shard.sharing.dealt_to:
-        return f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, for all workers together"
+        return (
+            f"{count or 'all'} batches{f' of {size}' if size else ''} in each {'epoch' if count else 'pass'}, "
+            "for all workers together"
+        )
     if isinstance(shard, Consecutive):
         return f"{count} consecutive items of {len(shard.loader)} in each epoch"
     of_size = f" of {size}" if size else ""

@@ -1,4 +1,5 @@
-"""Implements the `with laconic.sync(…)` block in a worker: counts optimizer steps, splits loaders and triggers exchanges."""
+"""Implements the `with laconic.sync(…)` block in a worker: counts optimizer steps, splits loaders and triggers
+exchanges."""
 
 from __future__ import annotations
 
@@ -40,7 +41,10 @@ class Stopped(BaseException):
 
 
 class WorkerBlock(Block):
-    """A worker's `run`. A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step."""
+    """A worker's `run`.
+
+    A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step.
+    """
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool) -> None:
         with loop.reporting_errors():
@@ -76,7 +80,8 @@ class WorkerBlock(Block):
     def __enter__(self) -> Block:
         if self._loop.started:
             raise UsageError("a script has one block of laconic.sync: put all of its training into that block")
-        # Released scripts rely on two guesses: their variables name a second model, and their source shows whether they call `shard`.
+        # Released scripts rely on two guesses: their variables name a second model, and their source shows whether they
+        # call `shard`.
         caller = sys._getframe(1)
         files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
         self._shards = any(".shard" in source.names_used(file) for file in files)
@@ -97,8 +102,8 @@ class WorkerBlock(Block):
         loaders = [name for name, value in variables(caller, {}) if issubclass(type(value), DataLoader)]
         if loaders and self.workers > 1 and self._loop.sharing.split != "own":
             self._loop.warn(
-                f"The script has the DataLoader {loaders[0]} and no run.shard. If it trains on that loader, every worker goes"
-                " through all of it: write run.shard(…) around it."
+                f"The script has the DataLoader {loaders[0]} and no run.shard. If it trains on that loader, "
+                "every worker goes through all of it: write run.shard(…) around it."
             )
 
     def _on_exit(self, error: BaseException | None) -> bool:
@@ -111,15 +116,21 @@ class WorkerBlock(Block):
             loop.left_by = type(error).__name__
             if isinstance(error, StopIteration) and (loop.pace or self._passes.was_shortened):
                 loop.warn(
-                    "The script has asked run.shard for more batches than it has. After a restart, and with pace=\"own\", a pass is"
-                    " shorter than its len: write next(batches, None), and leave the pass at None."
+                    "The script has asked run.shard for more batches than it has. After a restart, "
+                    'and with pace="own", a pass is shorter than its len: write next(batches, None), '
+                    "and leave the pass at None."
                 )
             return False
         loop.resumption.on_step_read()
         if not self.step and not error:
             idle = f"{type(self._counted_optimizer).__name__} that laconic.sync got has taken no step"
             if not loop.ended and loop.peers.others and loop.rounds.is_changed():
-                loop.fail(UsageError(f"the weights have changed, but the {idle}: give it the optimizer that trains the model; {REMEDY}"))
+                loop.fail(
+                    UsageError(
+                        f"the weights have changed, but the {idle}: give it the optimizer that trains the model; "
+                        f"{REMEDY}"
+                    )
+                )
             loop.warn(f"The {idle}, so nothing was exchanged.")
         if loop.pace and not self._unfinished:
             self._check_multiples(loop.position.step, 1)
@@ -131,7 +142,8 @@ class WorkerBlock(Block):
         return isinstance(error, Stopped)
 
     def _weights_set_by_script(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
-        """The model's tensors with their values, if the script has set them after the last exchange, such as to its best epoch's."""
+        """The model's tensors with their values, if the script has set them after the last exchange, such as to its
+        best epoch's."""
         loop = self._loop
         if loop.ended or not loop.position.step:
             return []
@@ -144,10 +156,16 @@ class WorkerBlock(Block):
             " model.safetensors has those of the last exchange."
         )
         loop.trained.reshard()
-        return [(tensor, _device.to_host(sharded.local(tensor), copy=True)) for tensor in [*loop.model.parameters(), *loop.model.buffers()]]
+        return [
+            (tensor, _device.to_host(sharded.local(tensor), copy=True))
+            for tensor in [*loop.model.parameters(), *loop.model.buffers()]
+        ]
 
     def _watches_weights(self) -> bool:
-        """Whether to watch for loaded weights. Without merges they are averaged, and an optimizer with copies may switch them itself."""
+        """Whether to watch for loaded weights.
+
+        Without merges they are averaged, and an optimizer with copies may switch them itself.
+        """
         return self._loop.exchange.merges and not self._loop.exchange.copies
 
     @contextmanager
@@ -163,7 +181,9 @@ class WorkerBlock(Block):
 
     def _check(self) -> None:
         if not self._inside:
-            self._loop.fail(UsageError("the training must be inside a block: with laconic.sync(model, optimizer) as run: …"))
+            self._loop.fail(
+                UsageError("the training must be inside a block: with laconic.sync(model, optimizer) as run: …")
+            )
         if self._loop.ended:
             raise Stopped
 
@@ -223,13 +243,15 @@ class WorkerBlock(Block):
         self._loop.resumption.on_dealt_steps(has_begun=self._step_loops <= pace.phases.last)
         if not state.target and 0 < stop <= self.step and pace.phases.last not in pace.phases.broken:
             self._loop.warn(
-                f"run.steps({stop}) has no step, because the run is at step {self.step}. Its argument is the step at which the loop ends:"
-                f" for {stop} further steps, write run.steps({self.step + stop})."
+                f"run.steps({stop}) has no step, because the run is at step {self.step}. "
+                f"Its argument is the step at which the loop ends: for {stop} further steps, "
+                f"write run.steps({self.step + stop})."
             )
         if self._loop.sites:
             with self._loop.reporting_errors():
                 self._loop.sites.enter()
-        elif self._step_loops == 1 and not self.step and not state.target:  # A worker that began later might miss a whole warm-up.
+        elif self._step_loops == 1 and not self.step and not state.target:
+            # A worker that began later might miss a whole warm-up.
             self._loop.peers.gather("first loop", True)
         self._multiples.begin_pass()
         with closing(pace.steps(self._step_loops, stop, place)) as dealt:
@@ -311,13 +333,18 @@ class WorkerBlock(Block):
         return SizedIterable(loader, lambda: self._batches(loader, place), lambda: self._length(loader))
 
     def _is_only_of_site(self) -> bool:
-        """Whether a pass is no part of the pooled one: a validation, or a loader inside the loop that the dealer paces."""
+        """Whether a pass is no part of the pooled one: a validation, or a loader inside the loop that the dealer
+        paces."""
         loop = self._loop
         return bool(loop.sites and loop.pace and (loop.pace.has_open_pass or not torch.is_grad_enabled()))
 
     def _length(self, loader: Iterable[Any]) -> int | None:
         sites = self._loop.sites
-        if sites and sites.shares and shard_of(loader, self._loop.sharing).count() != sites.roster[sites.shares.site]["steps"]:
+        if (
+            sites
+            and sites.shares
+            and shard_of(loader, self._loop.sharing).count() != sites.roster[sites.shares.site]["steps"]
+        ):
             return length(loader)
         return self._passes.shard(loader).count()
 
@@ -341,7 +368,8 @@ class WorkerBlock(Block):
         position = self._loop.position
         position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
         mark = self._loop.pace.mark if self._loop.pace else 0
-        position.step = max(self.step if mark else position.step, mark)  # The lower steps are done, and workers that meet are at one step.
+        # The lower steps are done, and workers that meet are at one step.
+        position.step = max(self.step if mark else position.step, mark)
         highest = self._loop.average(mark=mark)
         if mark:
             self._multiples.skip_to(highest)
@@ -362,7 +390,9 @@ class WorkerBlock(Block):
     def mean(self, value: SupportsFloat) -> float:
         loop, number = self._loop, float(value)
         if self._is_outside_training():
-            raise UsageError("run.mean needs the other workers: call it inside the block of laconic.sync, and not in evaluate")
+            raise UsageError(
+                "run.mean needs the other workers: call it inside the block of laconic.sync, and not in evaluate"
+            )
         numbers = group.current.all_gather(number)
         own = sum(numbers) / len(numbers), loop.sites.weight if loop.sites else 1
         self.average()
@@ -374,7 +404,9 @@ class WorkerBlock(Block):
         with self._loop.reporting_errors() if self._inside else nullcontext():
             if not pace or self._is_outside_training():
                 return super()._is_due(interval, line)
-            is_due = self._multiples.is_due(interval, line, pace.timeline.before, pace.upcoming(), pace.timeline.is_in_iteration)
+            is_due = self._multiples.is_due(
+                interval, line, pace.timeline.before, pace.upcoming(), pace.timeline.is_in_iteration
+            )
         if is_due and self._multiples.last:
             pace.mark = self._multiples.last[1]
             self._check_multiples(pace.timeline.before, BEHIND_MAX)

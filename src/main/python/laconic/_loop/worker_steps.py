@@ -1,4 +1,7 @@
-"""Implements `laconic.steps` in a worker. A round counts iterations, and the script's source shows whether there are epochs."""
+"""Implements `laconic.steps` in a worker.
+
+A round counts iterations, and the script's source shows whether there are epochs.
+"""
 
 from __future__ import annotations
 
@@ -29,7 +32,9 @@ def steps(
     global _steps
     if _steps is None:
         if loops.current:
-            raise UsageError("the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)")
+            raise UsageError(
+                "the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)"
+            )
         loop = loops.connect(model, state, evaluate, "laconic.steps")
         if loop is None:
             return loader
@@ -37,18 +42,23 @@ def steps(
     elif not _steps.loop.ended:
         with _steps.loop.reporting_errors():
             _steps.check_model(model)
-            _steps.loop.objects.named.update(object_states.check(state))  # A script may make a new optimizer for each epoch.
+            # A script may make a new optimizer for each epoch.
+            _steps.loop.objects.named.update(object_states.check(state))
     return _Loader(_steps, loader, source.in_loop(caller))
 
 
 class _Loader(SizedIterable[Any]):
-    """The result of `laconic.steps`. A script may also create it once, before its epochs, or take single batches with `next`."""
+    """The result of `laconic.steps`.
+
+    A script may also create it once, before its epochs, or take single batches with `next`.
+    """
 
     def __init__(self, owner: Steps, loader: Iterable[Any], in_loop: bool) -> None:
         def items() -> Iterator[Any]:
             if self._single:
                 return self._single
-            # Released scripts rely on the frame: it shows whether they have epochs, and its variables name a second model.
+            # Released scripts rely on the frame: it shows whether they have epochs, and its variables name a second
+            # model.
             caller = sys._getframe(1)
             return owner.batches(loader, in_loop or source.in_loop(caller), caller)
 
@@ -73,8 +83,8 @@ class Steps:
         known = {id(p) for p in [*self.loop.model.parameters(), *self.loop.objects.outside.values()]}
         if any(id(p) not in known for module in modules_of(model) for p in module.parameters()):
             raise UsageError(
-                "laconic.steps has got another model than at its first call: a run trains one model, so start a run for each, or"
-                " give the first call a list of all modules"
+                "laconic.steps has got another model than at its first call: a run trains one model, "
+                "so start a run for each, or give the first call a list of all modules"
             )
 
     def batches(self, loader: Iterable[Any], in_epochs: bool, caller: FrameType | None) -> Iterator[Any]:
@@ -84,8 +94,9 @@ class Steps:
             loop.start(in_epochs, caller)
             if not in_epochs and isinstance(loader, range) and loader.step == 1 and loop.sharing.workers > 1:
                 loop.warn(
-                    f"Each worker repeats its own part of {loader} until stop ends the run. If these numbers count steps,"
-                    f" as for a schedule, write `for step in range(run.step, {loader.stop})` inside laconic.sync."
+                    f"Each worker repeats its own part of {loader} until stop ends the run. "
+                    "If these numbers count steps, as for a schedule, write `for step in range(run.step, "
+                    f"{loader.stop})` inside laconic.sync."
                 )
         del caller  # A frame keeps its variables alive, and so this generator after a break.
         if loop.ended:
@@ -114,7 +125,8 @@ class Steps:
     def _on_left(self) -> None:
         if self.loop.ended or self.loop.state.is_in(Phase.LEFT, Phase.FAILED):
             return
-        if source.is_raising(sys._getframe(1)):  # After an exchange, a checkpoint would count the whole pass as trained.
+        # After an exchange, a checkpoint would count the whole pass as trained.
+        if source.is_raising(sys._getframe(1)):
             self._has_raised, self.loop.left_by = True, "An exception"
         else:
             in_closing_generator(lambda: self.loop.average(waits=False))

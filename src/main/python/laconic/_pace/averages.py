@@ -1,7 +1,8 @@
 """Makes the EMAs of a script with `pace="own"` decay for the other workers' steps, too.
 
-Suppose an iteration has moved an EMA by 1 % of its distance to the weights, and three batches before it went to other workers.
-Laconic then repeats that update three times, in one pass. It measures the 1 % on a sample, so the EMA may be of any library.
+Suppose an iteration has moved an EMA by 1 % of its distance to the weights, and three batches before it went to other
+workers. Laconic then repeats that update three times, in one pass. It measures the 1 % on a sample, so the EMA may be
+of any library.
 """
 
 from __future__ import annotations
@@ -41,7 +42,10 @@ class Average:
         return type(self._owner).__name__
 
     def pairs(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
-        """Each tensor, and the trained parameter that it follows. A script may replace the tensors of a list or dict."""
+        """Each tensor, and the trained parameter that it follows.
+
+        A script may replace the tensors of a list or dict.
+        """
         return self._pairs if isinstance(self._mirror, torch.nn.Module) else self._mirrors.pairs(self._mirror)
 
     def watch(self) -> None:
@@ -51,7 +55,10 @@ class Average:
 
     @torch.no_grad()
     def repeat(self, times: int) -> None:
-        """Repeats the script's update since `watch`. It waits for a GPU only until it has seen a first update, and ever more rarely."""
+        """Repeats the script's update since `watch`.
+
+        It waits for a GPU only until it has seen a first update, and ever more rarely.
+        """
         pairs, self._looks = self.pairs(), self._looks + 1
         if not pairs or not self._samples:
             return
@@ -88,7 +95,11 @@ class Averages:
         """Follows the mirrors among these objects and their attributes."""
         for owner in candidates:
             is_plain = issubclass(type(owner), (torch.nn.Module, list, dict))
-            has_state = not is_plain and not issubclass(type(owner), (type, type(torch))) and hasattr(type(owner), "__weakref__")
+            has_state = (
+                not is_plain
+                and not issubclass(type(owner), (type, type(torch)))
+                and hasattr(type(owner), "__weakref__")
+            )
             for mirror in [owner] if is_plain else getattr(owner, "__dict__", {}).values() if has_state else ():
                 pairs = self._mirrors.pairs(mirror)
                 if pairs and not any(pairs[0][0] is mean for each in self.all for mean, _ in each.pairs()[:1]):

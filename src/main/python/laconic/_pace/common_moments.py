@@ -1,7 +1,7 @@
 """Gives the sites of `data="own"` common second moments of Adam.
 
-With their own moments the sites would vote: three tiny gradients would outweigh a large one. A site posts its factors when a round
-opens, and takes the sites' mean when a round closes. `MomentPool.java` computes that mean.
+With their own moments the sites would vote: three tiny gradients would outweigh a large one. A site posts its factors
+when a round opens, and takes the sites' mean when a round closes. `MomentPool.java` computes that mean.
 """
 
 from __future__ import annotations
@@ -35,16 +35,34 @@ PENDING = b"?"
 
 
 class CommonMoments:
-    def __init__(self, connection: Connection, rounds: Rounds, sites: Sites, objects: SavedObjects, moments: SecondMoments, size: int) -> None:
+    def __init__(
+        self,
+        connection: Connection,
+        rounds: Rounds,
+        sites: Sites,
+        objects: SavedObjects,
+        moments: SecondMoments,
+        size: int,
+    ) -> None:
         """size: the number of exchanged values."""
-        self._connection, self._rounds, self._sites, self._objects, self._moments = connection, rounds, sites, objects, moments
+        self._connection, self._rounds, self._sites, self._objects, self._moments = (
+            connection,
+            rounds,
+            sites,
+            objects,
+            moments,
+        )
         self._turns = min(TURNS_MAX, math.ceil(8 * moments.size / size / OF_SIGNS))
         self._steps = self._posted_step = 0
         self._posted_round = -math.inf
         self._share: float | None = None  # this site's, while a post has no answer
 
     def _optimizers(self) -> list[Optimizer]:
-        return [each for each in self._objects.optimizers.values() if any(id(p) in self._moments.places for p in parameters(each))]
+        return [
+            each
+            for each in self._objects.optimizers.values()
+            if any(id(p) in self._moments.places for p in parameters(each))
+        ]
 
     def count_step(self) -> None:
         self._steps += 1
@@ -54,7 +72,12 @@ class CommonMoments:
 
     def post(self) -> None:
         shares, round, steps = self._sites.shares, self._connection.round, self._steps - self._posted_step
-        if not shares or not steps or self._share or 0 <= round - self._posted_round < self._turns * self._rounds.fragments:
+        if (
+            not shares
+            or not steps
+            or self._share
+            or 0 <= round - self._posted_round < self._turns * self._rounds.fragments
+        ):
             return
         adams = list(filter(is_adam, self._optimizers()))
         memories = [1 / (1 - float(settings["betas"][1])) for each in adams for settings in each.param_groups]
@@ -63,8 +86,13 @@ class CommonMoments:
         self._posted_step, self._posted_round = self._steps, round
         factors = np.sum(group.current.all_gather(self._moments.own(adams).numpy()), axis=0)
         if np.isfinite(factors).all():
-            weights = [count * (site == shares.site or site not in self._sites.absent) for site, count in enumerate(shares.counts)]
-            self._connection.call({"ask": "post moments", "site": shares.site, "weights": weights, "round": round}, encoded(factors))
+            weights = [
+                count * (site == shares.site or site not in self._sites.absent)
+                for site, count in enumerate(shares.counts)
+            ]
+            self._connection.call(
+                {"ask": "post moments", "site": shares.site, "weights": weights, "round": round}, encoded(factors)
+            )
             self._share = max(SHARE_MIN, weights[shares.site] / sum(weights))
 
     def take(self) -> None:
@@ -72,7 +100,9 @@ class CommonMoments:
         if self._share:
             reply = self._connection.call({"ask": "common moments", "wait": self._rounds.delay != AUTO})
             if len(reply) == 1 + self._moments.size:
-                self._moments.replace(filter(is_adam, self._optimizers()), torch.from_numpy(decoded(reply)), self._share)
+                self._moments.replace(
+                    filter(is_adam, self._optimizers()), torch.from_numpy(decoded(reply)), self._share
+                )
             if reply != PENDING:
                 self._share = None
 
@@ -88,9 +118,17 @@ def decoded(data: bytes) -> np.ndarray:
 
 
 def _remark(optimizer: Optimizer) -> str:
-    name = type(optimizer).__name__ + " with amsgrad" * any(each.get("amsgrad", False) for each in optimizer.param_groups)
+    name = type(optimizer).__name__ + " with amsgrad" * any(
+        each.get("amsgrad", False) for each in optimizer.param_groups
+    )
     if is_adam(optimizer):
-        return f"The sites share the second moments of {name}, as means of rows and columns. share_moments=False turns that off."
+        return (
+            f"The sites share the second moments of {name}, as means of rows and columns. "
+            "share_moments=False turns that off."
+        )
     if isinstance(optimizer, torch.optim.SGD):
         return f"The sites share no second moments, because {name} has none."
-    return f"The sites cannot share second moments for {name}. If their rows differ much, torch's Adam or AdamW may give a better model."
+    return (
+        f"The sites cannot share second moments for {name}. If their rows differ much, "
+        "torch's Adam or AdamW may give a better model."
+    )

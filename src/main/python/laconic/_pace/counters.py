@@ -1,7 +1,8 @@
 """Says how often a script would have called a `step()` on one GPU, although this worker gets only some of the batches.
 
-Suppose the script calls `schedule.step()` after every fourth of its batches. On one GPU it would have made 25 calls before batch 100.
-One `Counter` does this for the optimizer, which gives the position, and one for each schedule. All fields are saved.
+Suppose the script calls `schedule.step()` after every fourth of its batches. On one GPU it would have made 25 calls
+before batch 100. One `Counter` does this for the optimizer, which gives the position, and one for each schedule. All
+fields are saved.
 """
 
 from __future__ import annotations
@@ -15,7 +16,8 @@ SURE_GAPS = 8
 
 LOOPS_MAX = 16
 
-RENAMED = {"opening": "first_gap", "carries": "gaps_span_passes", "bursts": "batches_with_call"}  # in the states of earlier releases
+# in the states of earlier releases
+RENAMED = {"opening": "first_gap", "carries": "gaps_span_passes", "bursts": "batches_with_call"}
 
 IRREGULAR_GAPS, IRREGULAR_SHARE = 20, 0.3
 """Calls are irregular if so many gaps, and such a share of all gaps, are not the usual one."""
@@ -40,14 +42,18 @@ class Clock:
 
 @dataclass
 class Rhythm:
-    """The calls in one loop of the script. A **gap** is the number of this worker's batches from one call to the next."""
+    """The calls in one loop of the script.
+
+    A **gap** is the number of this worker's batches from one call to the next.
+    """
 
     follows: bool = False  # whether the script makes the call in every step; else only its own calls count
     calls: int = 0
     batches: int = 0  # the sum of all gaps
     batches_with_call: int = 0
     gaps: dict[int, int] = field(default_factory=dict)  # how often each has come inside a pass
-    first_gap: int = 0  # the shortest gap that has begun with a pass. A GradScaler, or a wrapper that fetches ahead, lengthens it
+    # the shortest gap that has begun with a pass. A GradScaler, or a wrapper that fetches ahead, lengthens it
+    first_gap: int = 0
     left_over: int = 0  # this worker's batches after the last call of its last pass
     gaps_span_passes: bool = False  # whether those count for the first gap of the next pass
     is_threaded: bool = False
@@ -56,10 +62,18 @@ class Rhythm:
 
     @property
     def gap(self) -> int:
-        """The shortest gap that is frequent, because a skipped step only lengthens a gap. Without such a gap, the mean."""
-        if self.is_threaded:  # The thread has fetched a few batches ahead. After enough calls, rounding down removes these.
+        """The shortest gap that is frequent, because a skipped step only lengthens a gap.
+
+        Without such a gap, the mean.
+        """
+        # The thread has fetched a few batches ahead. After enough calls, rounding down removes these.
+        if self.is_threaded:
             return max(1, self.batches // max(1, self.calls))
-        seen = {**self.gaps, self.first_gap: self.gaps.get(self.first_gap, 0) + 1} if self.first_gap else self.gaps or {1: 1}
+        seen = (
+            {**self.gaps, self.first_gap: self.gaps.get(self.first_gap, 0) + 1}
+            if self.first_gap
+            else self.gaps or {1: 1}
+        )
         total, shortest = sum(seen.values()), min(seen)
         frequent = [gap for gap, times in seen.items() if (3 if gap == shortest else 2) * times >= total]
         return min(frequent, default=round(sum(gap * times for gap, times in seen.items()) / total))
@@ -77,14 +91,21 @@ class Rhythm:
     @property
     def is_irregular(self) -> bool:
         total = sum(self.gaps.values())
-        return self.follows and not self.is_threaded and total - self.gaps.get(self.gap, 0) >= max(IRREGULAR_GAPS, IRREGULAR_SHARE * total)
+        return (
+            self.follows
+            and not self.is_threaded
+            and total - self.gaps.get(self.gap, 0) >= max(IRREGULAR_GAPS, IRREGULAR_SHARE * total)
+        )
 
     def count(self, batches: int = 0) -> int:
         """The calls of the ended passes, and of so many further batches."""
         if not self.follows:
             return self.calls
         gap = self.gap
-        whole = sum((length if self.gaps_span_passes else length - length % gap) * passes for length, passes in self.ended.items())
+        whole = sum(
+            (length if self.gaps_span_passes else length - length % gap) * passes
+            for length, passes in self.ended.items()
+        )
         return (whole + batches) // gap * self.burst
 
 
@@ -102,8 +123,17 @@ class Counter:
 
     @staticmethod
     def restored(saved: dict[str, Any]) -> Counter:
-        rhythms = {loop: Rhythm(**{RENAMED.get(key, key): each[key] for key in each}) for loop, each in saved["rhythms"].items()}
-        return Counter(saved["base"], rhythms, saved["origin"], saved["calls"], **{key: saved.get(key, False) for key in ("is_stretched", "is_placed")})
+        rhythms = {
+            loop: Rhythm(**{RENAMED.get(key, key): each[key] for key in each})
+            for loop, each in saved["rhythms"].items()
+        }
+        return Counter(
+            saved["base"],
+            rhythms,
+            saved["origin"],
+            saved["calls"],
+            **{key: saved.get(key, False) for key in ("is_stretched", "is_placed")},
+        )
 
     def rhythm(self, clock: Clock) -> Rhythm:
         if clock.loop not in self.rhythms:
@@ -112,10 +142,13 @@ class Counter:
 
     def at(self, clock: Clock, index: int) -> int:
         """The count before a batch of the pass."""
-        return self.base + sum(each.count(max(0, index - self.origin) * (loop == clock.loop)) for loop, each in self.rhythms.items())
+        return self.base + sum(
+            each.count(max(0, index - self.origin) * (loop == clock.loop)) for loop, each in self.rhythms.items()
+        )
 
     def now(self, clock: Clock, before_step: bool = False) -> int:
-        """The count for the batch in hand. before_step: whether a call is still to come, so that the count must stay below the pass's end."""
+        """The count for the batch in hand. before_step: whether a call is still to come, so that the count must stay
+        below the pass's end."""
         rhythm = self.rhythm(clock)
         if not rhythm.follows:
             return self.at(clock, 0)
@@ -131,7 +164,12 @@ class Counter:
     def owes_call(self, clock: Clock) -> bool:
         """Whether the script has not made the calls of all its batches, as while a wrapper holds the last ones."""
         rhythm = self.rhythm(clock)
-        return rhythm.follows and clock.has_loader and not self.origin and self.calls < clock.batches // rhythm.gap * rhythm.burst
+        return (
+            rhythm.follows
+            and clock.has_loader
+            and not self.origin
+            and self.calls < clock.batches // rhythm.gap * rhythm.burst
+        )
 
     def note(self, calls: int, clock: Clock, is_in_step: bool) -> None:
         """The script has made these calls. is_in_step: false if they may belong to a periodic event."""
@@ -139,12 +177,21 @@ class Counter:
         if not rhythm.follows and not self.calls and clock.cycles and not clock.accumulation:
             self.origin, self.called_at = clock.index, clock.cycle_began
         if self.called_at != clock.batches or not clock.is_open:
-            rhythm.whole_burst, rhythm.batches_with_call, self.in_hand = rhythm.mean_burst, rhythm.batches_with_call + 1, 0
+            rhythm.whole_burst, rhythm.batches_with_call, self.in_hand = (
+                rhythm.mean_burst,
+                rhythm.batches_with_call + 1,
+                0,
+            )
         if self.called_at < clock.batches and not clock.accumulation:
             self._note_gap(rhythm, clock.batches - self.called_at, clock)
         self.cycle = clock.cycles
         rhythm.follows |= is_in_step and (not self.origin or self.calls > 0)
-        rhythm.calls, self.calls, self.in_hand, self.called_at = rhythm.calls + calls, self.calls + calls, self.in_hand + calls, clock.batches
+        rhythm.calls, self.calls, self.in_hand, self.called_at = (
+            rhythm.calls + calls,
+            self.calls + calls,
+            self.in_hand + calls,
+            clock.batches,
+        )
 
     def _note_gap(self, rhythm: Rhythm, gap: int, clock: Clock) -> None:
         rhythm.batches += gap

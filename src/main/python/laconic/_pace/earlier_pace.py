@@ -20,7 +20,11 @@ def converted(saved: dict[str, Any], position: Position, is_trainer: bool) -> di
     steps = lanes.get(STEPS, {"reached": 0})
     if STEPS in lanes:
         is_current = steps["settled"] // PASS == steps["current"] and steps["reached"]
-        lanes[STEPS] = {"current": 0, "reached": steps["reached"], "settled": steps["settled"] % PASS if is_current else began}
+        lanes[STEPS] = {
+            "current": 0,
+            "reached": steps["reached"],
+            "settled": steps["settled"] % PASS if is_current else began,
+        }
     reached = steps["reached"] - began if steps["reached"] else lanes.get(FIRST_LOADER, steps)["reached"]
     is_open = bool(reached or position.batches)
     clock = Clock("", None if is_open else 0, is_open=is_open, index=max(0, reached - 1))
@@ -30,7 +34,9 @@ def converted(saved: dict[str, Any], position: Position, is_trainer: bool) -> di
     for name, each in saved["schedules"].items():
         if each["advances"] and each["advanced_at"] >= saved["own_steps"] - 2:
             ratio = max(1, round(each["advances"] / max(1, saved["own_steps"] - each["own_steps"])))
-            schedules[name] = asdict(Counter(each["count"] + ratio * (began - each["position"]), {"": Rhythm(True, first_gap=gap)}))
+            schedules[name] = asdict(
+                Counter(each["count"] + ratio * (began - each["position"]), {"": Rhythm(True, first_gap=gap)})
+            )
     timeline = {
         "clock": asdict(clock),
         "first": began if steps["reached"] or is_trainer else None,

@@ -18,11 +18,16 @@ ASK_SECONDS = 0.1
 """A loop without a limit tells each step, but waits for a reply only this often. A reply may take a millisecond."""
 
 WAIT_ROUNDS = 2
-"""A loop takes a step after so many rounds in any case. So a loop that is far ahead slows down, and never stands still."""
+"""A loop takes a step after so many rounds in any case.
+
+So a loop that is far ahead slows down, and never stands still.
+"""
 
 
 class EqualSteps:
-    def __init__(self, connection: Connection, rounds: Rounds, channel: DealChannel | None, step: Callable[[], int]) -> None:
+    def __init__(
+        self, connection: Connection, rounds: Rounds, channel: DealChannel | None, step: Callable[[], int]
+    ) -> None:
         """channel: None in a group's followers, and in a worker that is alone."""
         self._connection, self._rounds, self._channel, self._step = connection, rounds, channel, step
         self._ask_at = 0.0
@@ -45,7 +50,12 @@ class EqualSteps:
         if not self._channel:
             return False
         worker = {"host": socket.gethostname(), "isAwaited": not connection.state.missed}
-        stride = {**worker, "round": connection.round, "steps": max(rounds.steps, rounds.reported_steps), "fragments": rounds.fragments}
+        stride = {
+            **worker,
+            "round": connection.round,
+            "steps": max(rounds.steps, rounds.reported_steps),
+            "fragments": rounds.fragments,
+        }
         if time.monotonic() < self._ask_at:
             self._channel.tell("step", LANE, floor=self._step(), stride=stride)
             return False

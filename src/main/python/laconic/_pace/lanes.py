@@ -23,13 +23,17 @@ PASS = 1 << 32
 """A dealer's number is its pass times this, plus its number within the pass."""
 
 STEPS, FIRST_LOADER = 0, 1
-"""The lane of `run.steps`, whose numbers are the steps of all its loops in one pass; and the lane of the outermost `run.shard`."""
+"""The lane of `run.steps`, whose numbers are the steps of all its loops in one pass; and the lane of the outermost
+`run.shard`."""
 
 IDLE_SECONDS = 0.5
 """After so long a wait for a number, the loop takes part in rounds without steps."""
 
 SETTLING_TURNS = 100
-"""A pass counts as settled so long after its end. A number that a script has given back by `break` may never be trained."""
+"""A pass counts as settled so long after its end.
+
+A number that a script has given back by `break` may never be trained.
+"""
 
 LEDGER = "settled", "trained", "left_out", "by_site"
 """The fields of a lane that the dealer sets. `Ledger.java` describes them."""
@@ -40,7 +44,10 @@ Dealt = tuple[int, int]
 
 @dataclass
 class Lane:
-    """Lane 0 is `run.steps`. Each loader that the script reads at the same time has a further one. The fields are saved."""
+    """Lane 0 is `run.steps`.
+
+    Each loader that the script reads at the same time has a further one. The fields are saved.
+    """
 
     current: int = 0  # the open pass, or else the next one
     reached: int = 0  # the index after the highest one that the script has received in that pass
@@ -53,8 +60,15 @@ class Lane:
 
 
 class Lanes:
-    def __init__(self, connection: Connection, rounds: Rounds, channel: DealChannel | None, position: Callable[[], dict[str, float]]) -> None:
-        """channel: None in a group's followers. position: for the progress line, which goes on while the rounds wait."""
+    def __init__(
+        self,
+        connection: Connection,
+        rounds: Rounds,
+        channel: DealChannel | None,
+        position: Callable[[], dict[str, float]],
+    ) -> None:
+        """channel: None in a group's followers. position: for the progress line, which goes on while the rounds
+        wait."""
         self._connection, self._rounds, self._channel, self._position = connection, rounds, channel, position
         self.sites: Sites | None = None  # with `data="own"`
         self._highest = -1  # of the dealer's numbers that the script has received
@@ -65,8 +79,10 @@ class Lanes:
         self.found: dict[int, int] = {}  # by lane, the count of numbers in the pass, as the dealer knows it; else 0
         self._turns: dict[int, int] = {}  # by lane, the last number that was drawn in turn
         self._received: dict[int, int] = {}  # by lane, how many of the dealer's numbers this process has received
-        self._travelling: deque[tuple[int, dict[int, int]]] = deque()  # the merge by which these counts are in the common model
-        self._unsent: dict[int, deque[int]] = {}  # by lane, the last of those numbers, which are not in the common model yet
+        # the merge by which these counts are in the common model
+        self._travelling: deque[tuple[int, dict[int, int]]] = deque()
+        # by lane, the last of those numbers, which are not in the common model yet
+        self._unsent: dict[int, deque[int]] = {}
         self._in_step: set[Dealt] = set()  # those that the script has received since its last step
         self._floors: dict[int, int] = {}  # by lane, the dealer's first number of the open pass
         self.suspects: set[Dealt] = set()  # the drawn numbers that were in an accident
@@ -93,34 +109,53 @@ class Lanes:
 
     @property
     def finished_site(self) -> str | None:
-        """The name of a site that has left its block, once this one is a step further. By then a common `break` would have come."""
+        """The name of a site that has left its block, once this one is a step further.
+
+        By then a common `break` would have come.
+        """
         sites = self.sites
-        return sites.name(sites.finished[0]) if sites and sites.finished and self._highest >= sites.finished[1] else None
+        return (
+            sites.name(sites.finished[0]) if sites and sites.finished and self._highest >= sites.finished[1] else None
+        )
 
     def enter(self, lane: int, number: int) -> None:
-        """Makes a pass the lane's current one, unless it is that already. A trainer that trains longer enters its last pass again."""
+        """Makes a pass the lane's current one, unless it is that already.
+
+        A trainer that trains longer enters its last pass again.
+        """
         if self[lane].current > number and self[lane].ended // PASS == number:
             self[lane].settled = min(self[lane].settled, self[lane].ended)
         if self[lane].current != number:
             self[lane].current, self[lane].reached = number, 0
 
     def draw(self, lane: int, floor: int, count: int | None, together: int) -> int | None:
-        """The next number of the lane's pass, from `floor` on and below `count`; None if the pass or the run is over."""
+        """The next number of the lane's pass, from `floor` on and below `count`; None if the pass or the run is
+        over."""
         if self._rounds.delay != AUTO:
-            return self._draw_in_turn(lane, max(floor, -(-self[lane].reached // together), self[lane].settled - self[lane].current * PASS), count)
+            return self._draw_in_turn(
+                lane,
+                max(floor, -(-self[lane].reached // together), self[lane].settled - self[lane].current * PASS),
+                count,
+            )
         if group.current.size > 1 and not self.is_training_thread:
-            raise UsageError('with pace="own" and several processes, read run.shard(…) in the training\'s thread, not in another one')
+            raise UsageError(
+                'with pace="own" and several processes, read run.shard(…) in the training\'s thread, not in another one'
+            )
         first, since = self[lane].current * PASS, time.monotonic()
         self._open(lane)
         self._floors.setdefault(lane, first + floor)
         with self._rounds.waiting(self.is_training_thread):
             while not self._connection.ended:
-                reply = self._ask("draw", lane, since, floor=first + floor, limit=NO_LIMIT if count is None else first + count)
+                reply = self._ask(
+                    "draw", lane, since, floor=first + floor, limit=NO_LIMIT if count is None else first + count
+                )
                 number, found = int(reply.get("number", WAIT)), reply.get("limit", NO_LIMIT)
                 self.found[lane] = 0 if found == NO_LIMIT else found - first
                 self.suspects.update([(lane, number)] * reply.get("suspect", False))
                 if number == OVER and self.is_training_thread and self.may_exchange:
-                    self.on_over(lane, partial(self._is_settled, lane, first + (self.found[lane] or count or PASS), self._merges))
+                    self.on_over(
+                        lane, partial(self._is_settled, lane, first + (self.found[lane] or count or PASS), self._merges)
+                    )
                 if number != WAIT:
                     return None if number == OVER else number - first
                 if self._connection.channel.disconnected:
@@ -133,7 +168,10 @@ class Lanes:
     def _ask(self, do: str, lane: int, since: float, **fields: Any) -> dict[str, Any]:
         def asked() -> dict[str, Any]:
             assert self._channel
-            return {**self._channel.ask(do, lane, **vars(self[lane]), **fields), "is_late": time.monotonic() - since > IDLE_SECONDS}
+            return {
+                **self._channel.ask(do, lane, **vars(self[lane]), **fields),
+                "is_late": time.monotonic() - since > IDLE_SECONDS,
+            }
 
         reply = group.current.from_leader(asked)
         if reply.get("settled", 0) > self[lane].settled:
@@ -151,7 +189,8 @@ class Lanes:
         floor = max(floor, self._turns.get(lane, -1) + 1)
         if self.shares:
             return self._draw_own(lane, floor, count, self.shares)
-        first = 0 if lane == 0 else self[lane].current  # Another worker begins each pass, so that all get equally many batches.
+        # Another worker begins each pass, so that all get equally many batches.
+        first = 0 if lane == 0 else self[lane].current
         self._turns[lane] = number = floor + (sharing.worker - first - floor) % sharing.workers
         return number if count is None or number < count else None
 
@@ -201,7 +240,13 @@ class Lanes:
             self.enter(lane, self[lane].current + 1)
         self._turns.pop(lane, None)
         # An error leaves a pass as `break` does. A site gives up its rows of that pass only if its script goes on.
-        self._tell("close", lane, with_next=bool(self.sites) and count is None, floor=self[lane].current * PASS, **vars(self[lane]))
+        self._tell(
+            "close",
+            lane,
+            with_next=bool(self.sites) and count is None,
+            floor=self[lane].current * PASS,
+            **vars(self[lane]),
+        )
 
     def give_back(self, lane: int, most: int, **fields: list[int]) -> None:
         """Has the last numbers that the script has received dealt again, unless they are in the common model."""
@@ -218,10 +263,18 @@ class Lanes:
         """The script's last steps are lost."""
         self.left_out |= left_out
         for lane in self._received:
-            self.give_back(lane, PASS, suspects=[n for at, n in suspects if at == lane], bad=[n for at, n in left_out if at == lane])
+            self.give_back(
+                lane,
+                PASS,
+                suspects=[n for at, n in suspects if at == lane],
+                bad=[n for at, n in left_out if at == lane],
+            )
 
     def on_meeting(self, is_last: bool) -> None:
-        """All workers' steps are in the common model. Waits a moment for the dealer's count of the passes that have ended."""
+        """All workers' steps are in the common model.
+
+        Waits a moment for the dealer's count of the passes that have ended.
+        """
         for lane, each in self._lanes.items():
             if self._rounds.delay != AUTO:
                 each.settled = max(each.settled, each.ended)
@@ -238,7 +291,8 @@ class Lanes:
         self._tell("merged", lane, count=count)
 
     def leave(self, has_finished: bool) -> None:
-        for lane in self._lanes if self._rounds.delay == AUTO else ():  # A script that has resumed behind its loop has drawn nothing.
+        # A script that has resumed behind its loop has drawn nothing.
+        for lane in self._lanes if self._rounds.delay == AUTO else ():
             self._open(lane)
             self._tell_site(lane, finished=self._highest + 1 if has_finished else -1)
             self._tell("leave", lane, **vars(self[lane]))
@@ -283,10 +337,16 @@ class Lanes:
 
     def has_left_pass(self) -> bool:
         """Whether the script has done so since the last merge."""
-        return any((self[lane].current, self[lane].ended) != (then.current, then.ended) for lane, then in self._at_merge.items())
+        return any(
+            (self[lane].current, self[lane].ended) != (then.current, then.ended)
+            for lane, then in self._at_merge.items()
+        )
 
     def unsettle(self) -> None:
-        """Forgets what was settled since the last merge. Those numbers may be only in a model that this worker lacks."""
+        """Forgets what was settled since the last merge.
+
+        Those numbers may be only in a model that this worker lacks.
+        """
         for lane, then in self._at_merge.items():
             vars(self[lane]).update({key: vars(then)[key] for key in LEDGER})
 
@@ -302,7 +362,8 @@ class Lanes:
         """The script reads its open passes anew, so the numbers in its loaders go back."""
         self._lanes, self._turns, self._floors = {lane: Lane(**each) for lane, each in saved.items()}, {}, {}
         for lane, each in self._lanes.items():
-            if "trained" not in saved[lane]:  # Releases up to d744de27 have not counted. The count begins with the open pass.
+            # Releases up to d744de27 have not counted. The count begins with the open pass.
+            if "trained" not in saved[lane]:
                 each.trained = max(0, each.settled - max(each.ended, each.current * PASS))
         for lane in self._received:
             self._tell("close", lane, floor=0)

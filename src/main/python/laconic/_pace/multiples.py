@@ -1,4 +1,5 @@
-"""Implements `run.every`: tells a script of each multiple that the run's position has reached, although the position may jump."""
+"""Implements `run.every`: tells a script of each multiple that the run's position has reached, although the position
+may jump."""
 
 from __future__ import annotations
 
@@ -21,7 +22,9 @@ class Multiples:
         if type(interval) is not int or interval < 1:
             raise UsageError(f"run.every got {interval!r}: it takes a whole number of steps, from 1")
         passed = max(before - before % interval, self._told_earlier.get(interval, 0))
-        told = self._calls.setdefault((interval, line), min(passed, self.told[interval]) if interval in self._inherited else passed)
+        told = self._calls.setdefault(
+            (interval, line), min(passed, self.told[interval]) if interval in self._inherited else passed
+        )
         self.told.setdefault(interval, told)  # A state may be saved between the first multiple's step and its call.
         if is_in_pass:
             self._in_pass.add((interval, line))
@@ -34,14 +37,27 @@ class Multiples:
         self._in_pass, self._told_earlier = set(), dict(self.told)
 
     def behind(self, position: int, multiples: int) -> int | None:
-        """The interval of a call in the pass that lacks so many multiples up to a position. An `if` hears of one in each iteration."""
-        told = [(key[0], max(self._calls[key], self._inherited.get(key[0], 0))) for key in self._in_pass if key in self._calls]
-        return min((interval for interval, last in told if interval > 1 and last + multiples * interval <= position), default=None)
+        """The interval of a call in the pass that lacks so many multiples up to a position.
+
+        An `if` hears of one in each iteration.
+        """
+        told = [
+            (key[0], max(self._calls[key], self._inherited.get(key[0], 0)))
+            for key in self._in_pass
+            if key in self._calls
+        ]
+        return min(
+            (interval for interval, last in told if interval > 1 and last + multiples * interval <= position),
+            default=None,
+        )
 
     def restore(self, told: dict[int, int]) -> None:
         self.told, self._inherited, self._calls, self.last = dict(told), dict(told), {}, None
 
     def skip_to(self, multiple: int) -> None:
-        """The last true call has met workers that were at this multiple. A worker that stayed behind would wait at every step."""
+        """The last true call has met workers that were at this multiple.
+
+        A worker that stayed behind would wait at every step.
+        """
         if self.last and multiple > self.last[1]:
             self._inherited[self.last[0]] = self.told[self.last[0]] = multiple - multiple % self.last[0]

@@ -30,7 +30,10 @@ class Pass:
     batches: int = 0  # this worker's
 
     def length(self, end: int) -> int:
-        """Its batches up to an index. A trainer takes a step with its last few batches, so they count as a whole accumulation."""
+        """Its batches up to an index.
+
+        A trainer takes a step with its last few batches, so they count as a whole accumulation.
+        """
         return max(0, end - self.offset + -end % (self.accumulation or 1))
 
 
@@ -92,7 +95,10 @@ class OwnPace:
                 self.close(dealt)
 
     def _open_steps(self, phase: int, stop: int, loop: str) -> Pass:
-        """The workers leave a loop by `break` at different numbers. The next loop takes up those that none has trained."""
+        """The workers leave a loop by `break` at different numbers.
+
+        The next loop takes up those that none has trained.
+        """
         first = self._first_step()
         if not self._is_in_steps() and (self.phases.last not in self.phases.broken or self.timeline.first is None):
             self.phases.floor = first
@@ -107,22 +113,39 @@ class OwnPace:
         dealt = self._begin(Pass(lane, self._deal(lane, shard.count())), f"{loop} {shard.count()}", None)
         return _reading(dealt, shard, address, load)
 
-    def open_epoch(self, shard: Shard, address: Address, load: Load, epoch: int, steps: range, accumulation: int) -> Pass:
-        """As `open` for a trainer, which knows its place. steps: from the epoch's first one to the end of the training."""
+    def open_epoch(
+        self, shard: Shard, address: Address, load: Load, epoch: int, steps: range, accumulation: int
+    ) -> Pass:
+        """As `open` for a trainer, which knows its place. steps: from the epoch's first one to the end of the
+        training."""
         self.lanes.enter(FIRST_LOADER, epoch)
         deal = self._deal(FIRST_LOADER, shard.count(), accumulation, len(steps) * accumulation)
-        return _reading(self._begin(Pass(FIRST_LOADER, deal, 0, accumulation), "trainer", steps.start), shard, address, load)
+        return _reading(
+            self._begin(Pass(FIRST_LOADER, deal, 0, accumulation), "trainer", steps.start), shard, address, load
+        )
 
     def _deal(self, lane: int, length: int | None, together: int = 1, stop: int | None = None) -> Deal:
-        return Deal(lambda *wanted: self.lanes.draw(lane, *wanted), length, together, stop, lambda: self.lanes.found.get(lane, 0))
+        return Deal(
+            lambda *wanted: self.lanes.draw(lane, *wanted),
+            length,
+            together,
+            stop,
+            lambda: self.lanes.found.get(lane, 0),
+        )
 
     def _begin(self, dealt: Pass, loop: str, first: int | None) -> Pass:
         self._open[dealt.lane] = dealt
-        if dealt.lane == min(self._open) <= FIRST_LOADER and (dealt.lane == STEPS or dealt.accumulation or not self._is_in_steps()):
+        if dealt.lane == min(self._open) <= FIRST_LOADER and (
+            dealt.lane == STEPS or dealt.accumulation or not self._is_in_steps()
+        ):
             if self._leading:  # The script has begun to read a loader before its loop over `run.steps`.
                 self._tell("end", 0, False)
             self._leading, end = dealt, dealt.deal.end and dealt.length(dealt.deal.end)
-            self._tell("begin", asdict(Clock(loop, end, dealt.accumulation, not self.lanes.is_training_thread, dealt.lane != STEPS)), first)
+            self._tell(
+                "begin",
+                asdict(Clock(loop, end, dealt.accumulation, not self.lanes.is_training_thread, dealt.lane != STEPS)),
+                first,
+            )
         return dealt
 
     def _tell(self, *event: Any) -> None:
@@ -156,7 +179,9 @@ class OwnPace:
 
     def count_step(self) -> None:
         if not self.timeline.clock:
-            raise UsageError('pace="own" deals run.steps(n) or run.shard(loader), and the script has taken a step outside of both')
+            raise UsageError(
+                'pace="own" deals run.steps(n) or run.shard(loader), and the script has taken a step outside of both'
+            )
         self.timeline.count_step()
 
     def upcoming(self) -> int:
@@ -165,17 +190,25 @@ class OwnPace:
         dealt, clock = self._leading, self.timeline.clock
         if not dealt or not clock or clock.is_threaded:
             return self._position.step
-        if self.lanes.shares and not dealt.deal.is_over:  # A draw might wait for a site that waits for this one at a meeting.
-            following = self.lanes.shares.following(-(-max(dealt.offset, self.lanes[dealt.lane].reached) // dealt.deal.together))
+        # A draw might wait for a site that waits for this one at a meeting.
+        if self.lanes.shares and not dealt.deal.is_over:
+            following = self.lanes.shares.following(
+                -(-max(dealt.offset, self.lanes[dealt.lane].reached) // dealt.deal.together)
+            )
             end = following * dealt.deal.together
             return max(self._position.step, self.timeline.step_at(dealt.length(min(end, dealt.deal.end or end))))
         index = dealt.deal.upcoming()
         if index is None and not self._is_whole(dealt):
             return self._position.step
-        return max(self._position.step, self.timeline.step_at(self._length(dealt) if index is None else index - dealt.offset))
+        return max(
+            self._position.step, self.timeline.step_at(self._length(dealt) if index is None else index - dealt.offset)
+        )
 
     def _is_whole(self, dealt: Pass) -> bool:
-        """Whether the workers have drawn all of a pass. The dealer also ends a pass that another worker has left by `break`."""
+        """Whether the workers have drawn all of a pass.
+
+        The dealer also ends a pass that another worker has left by `break`.
+        """
         found, deal = self.lanes.found.get(dealt.lane, 0), dealt.deal
         return deal.is_over and not self.lanes.has_ended and not (deal.end and 0 < found * deal.together < deal.end)
 

@@ -1,6 +1,8 @@
-"""Compares the workers' optimizers under `pace="own"`: their settings at the first step, and their learning rates throughout.
+"""Compares the workers' optimizers under `pace="own"`: their settings at the first step, and their learning rates
+throughout.
 
-A worker notes its rate at **marks**, which are positions in a geometric series. So it also sees a rate that the script sets itself.
+A worker notes its rate at **marks**, which are positions in a geometric series. So it also sees a rate that the script
+sets itself.
 """
 
 from __future__ import annotations
@@ -24,21 +26,37 @@ from laconic.errors import UsageError
 MARKS_IN_OCTAVE, FIRST_COMPARISON = 16, 32
 
 DRIFTED = (
-    "The workers have had different learning rates at one time. Compute the rate from run.step, and give a schedule such as ReduceLROnPlateau"
-    " the same number in all workers: run.mean(loss), or a validation loss of the common model."
+    "The workers have had different learning rates at one time. Compute the rate from run.step, "
+    "and give a schedule such as ReduceLROnPlateau the same number in all workers: run.mean(loss), "
+    "or a validation loss of the common model."
 )
 DIFFERENT = (
-    "The sites have had different learning rates at one time, so some weigh more than others. Give all sites the same rate, and compute it"
-    " from run.step and len(run.shard(loader)), not from a site's own loader or loss."
+    "The sites have had different learning rates at one time, so some weigh more than others. "
+    "Give all sites the same rate, and compute it from run.step and len(run.shard(loader)), "
+    "not from a site's own loader or loss."
 )
 SPENT = f"The learning rate has fallen to zero long before the end of the training. To span the run, {REMEDY}."
 
 
 class RateComparison:
-    def __init__(self, connection: Connection, peers: Peers, sites: Sites | None, objects: SavedObjects, exchanged: Container[int]) -> None:
-        self._connection, self._peers, self._sites, self._objects, self._exchanged = connection, peers, sites, objects, exchanged
+    def __init__(
+        self,
+        connection: Connection,
+        peers: Peers,
+        sites: Sites | None,
+        objects: SavedObjects,
+        exchanged: Container[int],
+    ) -> None:
+        self._connection, self._peers, self._sites, self._objects, self._exchanged = (
+            connection,
+            peers,
+            sites,
+            objects,
+            exchanged,
+        )
         self._recent: deque[tuple[int, float]] = deque(maxlen=4)  # this worker's last steps, with their rates
-        self._marks: dict[str, tuple[float, float]] = {}  # the lowest and the highest rate of the two steps on each side
+        # the lowest and the highest rate of the two steps on each side
+        self._marks: dict[str, tuple[float, float]] = {}
         self._peak, self._last_moved, self._due = 0.0, 0, FIRST_COMPARISON
         self._is_admitted = "LACONIC_MAY_DIFFER" in os.environ  # with --allow-different
 
@@ -49,12 +67,18 @@ class RateComparison:
             if name := next((name for name in settings if settings[name] != theirs.get(name, settings[name])), None):
                 self._peers.publish("settings", None)
                 found = f"{name} is {settings[name]} in worker {worker}, but {theirs[name]} in worker {other}"
-                print(f"laconic: {found}", file=sys.stderr, flush=True)  # The error goes to the first machine, but this one may need the edit.
-                self._connection.fail(UsageError(f"{found}: give all machines the same settings, also in the files that the script reads"))
+                # The error goes to the first machine, but this one may need the edit.
+                print(f"laconic: {found}", file=sys.stderr, flush=True)
+                self._connection.fail(
+                    UsageError(f"{found}: give all machines the same settings, also in the files that the script reads")
+                )
 
     def count_step(self, position: int) -> None:
-        groups = [group for each in self._objects.optimizers.values() for group in exchanged_groups(each, self._exchanged)]
-        rate = highest_rate([each for each in groups if self._sites or not torch.is_tensor(each.get("lr"))])  # A tensor may be on a GPU.
+        groups = [
+            group for each in self._objects.optimizers.values() for group in exchanged_groups(each, self._exchanged)
+        ]
+        # A tensor may be on a GPU.
+        rate = highest_rate([each for each in groups if self._sites or not torch.is_tensor(each.get("lr"))])
         self._recent.append((position, rate))
         self._peak, self._last_moved = max(self._peak, rate), position if rate else self._last_moved
         (steps, rates), shares = zip(*self._recent), self._sites and self._sites.shares
@@ -64,7 +88,9 @@ class RateComparison:
             self._connection.warn_once(SPENT)
         marks = range(_mark(steps[1]), _mark(steps[2]))
         # An absent site, or a slow worker, may have missed a peak between two of its steps.
-        if marks and (shares.before(steps[-1]) - shares.before(steps[0]) <= len(steps) if shares else len(set(rates)) == 1):
+        if marks and (
+            shares.before(steps[-1]) - shares.before(steps[0]) <= len(steps) if shares else len(set(rates)) == 1
+        ):
             self._marks.update(dict.fromkeys(map(str, marks), (min(rates), max(rates))))
             self._peers.publish("rates", self._marks)
 

@@ -1,4 +1,5 @@
-"""Implements `scale_lr=True`: multiplies the learning rate during each optimizer step, so that schedules and saved states never see it."""
+"""Implements `scale_lr=True`: multiplies the learning rate during each optimizer step, so that schedules and saved
+states never see it."""
 
 from __future__ import annotations
 
@@ -23,7 +24,8 @@ class RateScale:
         """trained: only the optimizers of these tensors are scaled."""
         self._connection, self._trained = connection, set(map(id, trained))
         self._stepping: Optimizer | None = None
-        self._rates: list[tuple[dict[str, Any], Any, Any]] = []  # each group of that optimizer, its own rate, and the scaled one
+        # each group of that optimizer, its own rate, and the scaled one
+        self._rates: list[tuple[dict[str, Any], Any, Any]] = []
         self._printed, self._unlike_steps = 0.0, 0
 
     def apply(self, optimizer: Optimizer, step: int) -> None:
@@ -32,7 +34,11 @@ class RateScale:
         if self._stepping or not any(id(p) in self._trained for each in groups for p in each["params"]):
             return
         if any(each.get("lr") is None for each in groups):
-            self._connection.fail(UsageError(f"scale_lr=True needs a learning rate, and {type(optimizer).__name__} has none: leave it out"))
+            self._connection.fail(
+                UsageError(
+                    f"scale_lr=True needs a learning rate, and {type(optimizer).__name__} has none: leave it out"
+                )
+            )
         factor = min(FACTOR_MAX, math.sqrt(self._connection.effective_workers))
         self._stepping, self._rates = optimizer, [(each, each["lr"], each["lr"] * factor) for each in groups]
         for each, _, scaled in self._rates:
@@ -40,7 +46,10 @@ class RateScale:
         self._tell(factor, step)
 
     def restore(self, optimizer: Optimizer) -> None:
-        """Call it first after a step. Call it first before a step, too, because the last step may have raised an error."""
+        """Call it first after a step.
+
+        Call it first before a step, too, because the last step may have raised an error.
+        """
         if optimizer is self._stepping:
             for each, own, scaled in self._rates:
                 each["lr"] = own if each["lr"] is scaled else each["lr"]
@@ -51,4 +60,6 @@ class RateScale:
         if self._connection.sharing.worker == 0 and (not self._printed or self._unlike_steps >= NEWS_STEPS):
             self._printed, workers = factor, self._connection.effective_workers
             reason = f"the run has {workers:.2g} effective worker{'s' * (workers >= 1.05)}"
-            self._connection.tell({"remark": f"scale_lr multiplies the learning rate by {factor:.3g} at step {step}: {reason}."})
+            self._connection.tell(
+                {"remark": f"scale_lr multiplies the learning rate by {factor:.3g} at step {step}: {reason}."}
+            )

@@ -26,7 +26,10 @@ class _Followed:
 
 
 class Schedules:
-    """A schedule follows the position while the script steps it in every step. Other schedules stay as the script steps them."""
+    """A schedule follows the position while the script steps it in every step.
+
+    Other schedules stay as the script steps them.
+    """
 
     def __init__(self, objects: SavedObjects, warn: Callable[[str], None], sites: SiteSchedules | None = None) -> None:
         self._objects, self._warn, self._sites = objects, warn, sites
@@ -54,14 +57,16 @@ class Schedules:
         return {name: each for name, each in unwrapped.items() if schedulers.counts_steps(each)}
 
     def find(self, clock: Clock, counts: Counts | None = None) -> None:
-        """Follows the schedulers that the script has made since. counts: at the beginning of a pass; None inside one."""
+        """Follows the schedulers that the script has made since. counts: at the beginning of a pass; None inside
+        one."""
         self._snapshots.clear()
         if self.has_new:
             self.has_new = False
             self._objects.search_again(always=counts is not None)
         for new in [each for each in self._named().values() if each not in self._followed]:
             for scheduler, each in self._followed.items():
-                if scheduler.optimizer is new.optimizer and not clock.batches:  # The script's next step shows whether it is replaced.
+                # The script's next step shows whether it is replaced.
+                if scheduler.optimizer is new.optimizer and not clock.batches:
                     each.counter.stop(clock, schedulers.count(scheduler))
             seen = (counts or {}).get(id(new), _counts(new))
             self._followed[new] = _Followed(Counter(seen[0]), seen)
@@ -73,7 +78,10 @@ class Schedules:
             self._followed[named[name]].counter.is_stretched = True
 
     def hand_over(self) -> bool:
-        """Leaves the schedules to a trainer that steps them for all workers' steps. Returns false if one needs stretching instead."""
+        """Leaves the schedules to a trainer that steps them for all workers' steps.
+
+        Returns false if one needs stretching instead.
+        """
         is_handed = not any(each.is_stretched for each in self.counters)
         for counter in self.counters:
             counter.is_placed |= is_handed
@@ -106,7 +114,8 @@ class Schedules:
         return {id(each): _counts(each) for each in self._objects.schedulers if schedulers.counts_steps(each)}
 
     def observe(self, clock: Clock | None, is_in_pass: bool, is_in_step: bool, up_to: Counts | None = None) -> None:
-        """Notes the script's calls since the last time. up_to: the `counts` of an earlier moment, whose later calls are to wait."""
+        """Notes the script's calls since the last time. up_to: the `counts` of an earlier moment, whose later calls are
+        to wait."""
         for scheduler, each in self._followed.items():
             before = each.seen
             each.seen = _counts(scheduler) if up_to is None else max(before, up_to.get(id(scheduler), before))
@@ -119,26 +128,40 @@ class Schedules:
                 each.counter.note(moved, clock, is_in_step)
 
     def end_cycle(self, clock: Clock) -> None:
-        """The script has finished a batch with an optimizer step. A schedule without a call since the step before has stopped."""
+        """The script has finished a batch with an optimizer step.
+
+        A schedule without a call since the step before has stopped.
+        """
         for scheduler, each in self._followed.items():
             counter = each.counter
             if counter.cycle != clock.cycles and not counter.is_placed:
                 counter.stop(clock, self._last_count(scheduler, counter, clock))
 
     def _last_count(self, scheduler: Any, counter: Counter, clock: Clock) -> int:
-        """The last call on one GPU lies between this worker's last two steps. Only the schedule's own end can say where."""
+        """The last call on one GPU lies between this worker's last two steps.
+
+        Only the schedule's own end can say where.
+        """
         rhythm, count, end = counter.rhythm(clock), counter.at(clock, clock.index), schedulers.end(scheduler)
         if not rhythm.follows:
             return count
         if end and counter.at(clock, clock.cycle_index) <= end <= count:
             for other in self.counters:
-                if other is not counter and other.calls and (other.rhythm(clock).batches_with_call == 1 or other.origin > clock.cycle_index):
-                    other.origin, other.rhythm(clock).follows = (clock.index // rhythm.gap - count + end) * rhythm.gap, True
+                if (
+                    other is not counter
+                    and other.calls
+                    and (other.rhythm(clock).batches_with_call == 1 or other.origin > clock.cycle_index)
+                ):
+                    other.origin, other.rhythm(clock).follows = (
+                        (clock.index // rhythm.gap - count + end) * rhythm.gap,
+                        True,
+                    )
             return end
         if counter.calls:
             self._warn(
-                f"The script stops stepping {type(scheduler).__name__} inside its loop. With pace=\"own\" a worker cannot see at which step,"
-                " so the learning rate may be some steps off. Write SequentialLR(optimizer, [first, second], milestones=[…])."
+                f"The script stops stepping {type(scheduler).__name__} inside its loop. "
+                'With pace="own" a worker cannot see at which step, so the learning rate may be some steps off. '
+                "Write SequentialLR(optimizer, [first, second], milestones=[…])."
             )
         return count if counter.calls > 1 else counter.at(clock, 0) + counter.calls
 
@@ -146,7 +169,10 @@ class Schedules:
         return any(each.owes_call(clock) for each in self.counters)
 
     def move(self, clock: Clock, before_step: bool, may_undo: bool = True) -> None:
-        """A repeated step must not move a schedule. So a snapshot undoes the script's call, unless `may_undo` is false."""
+        """A repeated step must not move a schedule.
+
+        So a snapshot undoes the script's call, unless `may_undo` is false.
+        """
         moved = {scheduler: each for scheduler, each in self._followed.items() if not each.counter.is_placed}
         targets = {scheduler: self._target(scheduler, clock, before_step) for scheduler in moved}
         for scheduler in targets if before_step else ():
@@ -161,7 +187,9 @@ class Schedules:
 
     def _undo(self, targets: dict[Any, int]) -> None:
         """Returns to the newest snapshot that is not beyond these counts, or else to the oldest one."""
-        while len(self._snapshots) > 1 and any(count > target for count, target in zip(self._snapshots[-1].counts, targets.values())):
+        while len(self._snapshots) > 1 and any(
+            count > target for count, target in zip(self._snapshots[-1].counts, targets.values())
+        ):
             self._snapshots.pop()
         if self._snapshots and self._snapshots[-1].counts != list(map(schedulers.count, targets)):
             self._snapshots[-1].restore()
@@ -174,7 +202,9 @@ class Schedules:
             self._snapshots.append(schedulers.Snapshot(moved))
 
     def saved(self) -> dict[str, dict[str, Any]]:
-        return {name: asdict(self._followed[each].counter) for name, each in self._named().items() if each in self._followed}
+        return {
+            name: asdict(self._followed[each].counter) for name, each in self._named().items() if each in self._followed
+        }
 
     def restore(self, counters: dict[str, Counter]) -> None:
         self._restored = counters

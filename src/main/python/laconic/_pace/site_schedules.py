@@ -1,7 +1,7 @@
 """Finds out whose steps a schedule counts under `data="own"`.
 
-Sites with 30 and 10 batches train 2 epochs. A schedule of 80 steps counts the steps of all sites. Schedules of 60 and 20 steps count
-each site's own batches, and are **stretched** over the 80 steps.
+Sites with 30 and 10 batches train 2 epochs. A schedule of 80 steps counts the steps of all sites. Schedules of 60 and
+20 steps count each site's own batches, and are **stretched** over the 80 steps.
 """
 
 from __future__ import annotations
@@ -31,9 +31,17 @@ REMEDY = "make the schedule inside the block, from len(run.shard(loader)), which
 
 
 class SiteSchedules:
-    def __init__(self, connection: Connection, peers: Peers, sites: Sites, status: Status, exchanged: Container[int]) -> None:
+    def __init__(
+        self, connection: Connection, peers: Peers, sites: Sites, status: Status, exchanged: Container[int]
+    ) -> None:
         """exchanged: the ids of these parameters. Local ones may have rates of their own."""
-        self._connection, self._peers, self._sites, self._status, self._exchanged = connection, peers, sites, status, exchanged
+        self._connection, self._peers, self._sites, self._status, self._exchanged = (
+            connection,
+            peers,
+            sites,
+            status,
+            exchanged,
+        )
         self._knows_pooled_length = False
         self._told: set[str] = set()
 
@@ -56,33 +64,49 @@ class SiteSchedules:
         """All sites call it before the run's first step."""
         mine = {name: self._facts(each) for name, each in named.items()}
         found = [each for each in self._peers.gather("schedules", mine) if each]
-        return [name for name in mine if self._is_own(name, [each[name] for each in found if name in each] or [mine[name]])]
+        return [
+            name for name in mine if self._is_own(name, [each[name] for each in found if name in each] or [mine[name]])
+        ]
 
     def _facts(self, scheduler: Any) -> dict[str, Any]:
         own, pooled = self._epoch()
         steps = self._status.steps or (self._status.epochs or 0) * pooled
         groups = exchanged_groups(scheduler.optimizer, self._exchanged)
-        rates = _tried(scheduler, groups or scheduler.optimizer.param_groups, min(steps or TRIED_WITHOUT_END, TRIED_MAX))
+        rates = _tried(
+            scheduler, groups or scheduler.optimizer.param_groups, min(steps or TRIED_WITHOUT_END, TRIED_MAX)
+        )
         end, lengths = min(steps or pooled, TRIED_MAX) * own // pooled, schedulers.lengths(scheduler)
-        is_spent = min(rates[max(0, end - own) : end + 2]) <= min(rates[end:]) < max(rates[: end + 1]) if end < len(rates) else False
+        is_spent = (
+            min(rates[max(0, end - own) : end + 2]) <= min(rates[end:]) < max(rates[: end + 1])
+            if end < len(rates)
+            else False
+        )
         in_epochs = own > 1 and any(each % own == 0 for each in lengths) and max(lengths) <= end
         near = [rates[max(0, at - 1) : at + 2] or [0] for at in (end * mark // MARKS for mark in range(MARKS))]
         return {
             "pooled": [*lengths, *(rates[int(len(rates) ** (mark / MARKS)) - 1] for mark in range(MARKS + 1))],
             "stretched": [(min(each), max(each)) for each in near],
-            "is_short": bool(own and steps and not self._knows_pooled_length and (in_epochs or is_spent and steps <= TRIED_MAX)),
+            "is_short": bool(
+                own and steps and not self._knows_pooled_length and (in_epochs or is_spent and steps <= TRIED_MAX)
+            ),
             "is_local": not groups,
         }
 
     def _is_own(self, name: str, facts: list[dict[str, Any]]) -> bool:
         are_equally_large = len({each["steps"] for each in self._sites.roster}) == 1
-        if all(math.isclose(a, b, rel_tol=1e-6, abs_tol=1e-15) for each in facts for a, b in zip(each["pooled"], facts[0]["pooled"])):
+        if all(
+            math.isclose(a, b, rel_tol=1e-6, abs_tol=1e-15)
+            for each in facts
+            for a, b in zip(each["pooled"], facts[0]["pooled"])
+        ):
             return are_equally_large and facts[0]["is_short"]
         if not are_equally_large and _agree([each["stretched"] for each in facts]):
             return True
         if not facts[0]["is_local"]:
             remedy = "the same arguments" if self._knows_pooled_length else f"the same rate, and {REMEDY}"
-            self._connection.fail(UsageError(f"{name} would give the sites different learning rates at one time: give all sites {remedy}"))
+            self._connection.fail(
+                UsageError(f"{name} would give the sites different learning rates at one time: give all sites {remedy}")
+            )
         return False
 
     def tell(self, scheduler: Any, count: int, is_stretched: bool) -> None:
@@ -94,7 +118,9 @@ class SiteSchedules:
             self._connection.tell({"remark": f"The schedule {name} {how} the steps of all sites."})
         end = getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None)
         if end and not is_stretched and count > 1.25 * end:
-            self._connection.warn_once(f"The training goes on after the {end} steps of {name}. To span the run, {REMEDY}.")
+            self._connection.warn_once(
+                f"The training goes on after the {end} steps of {name}. To span the run, {REMEDY}."
+            )
 
 
 def exchanged_groups(optimizer: Any, exchanged: Container[int]) -> list[dict[str, Any]]:
@@ -117,8 +143,14 @@ def _tried(scheduler: Any, groups: list[dict[str, Any]], steps: int) -> list[flo
 
 
 def _agree(curves: list[list[list[float]]]) -> bool:
-    """A curve has the lowest and the highest rate around each mark. A script that accumulates ends where the rate has fallen to zero."""
-    lows, highs = [max(low for low, _ in each) for each in zip(*curves)], [min(high for _, high in each) for each in zip(*curves)]
+    """A curve has the lowest and the highest rate around each mark.
+
+    A script that accumulates ends where the rate has fallen to zero.
+    """
+    lows, highs = (
+        [max(low for low, _ in each) for each in zip(*curves)],
+        [min(high for _, high in each) for each in zip(*curves)],
+    )
     for low, high, peak in zip(lows, highs, accumulate(lows, max)):
         if low - high > TOLERANCE * max(lows):
             return False

@@ -22,7 +22,9 @@ HELD_MAX = 16
 class Timeline:
     """The position is the step that the batch in hand would be on one machine. It jumps, and never goes back."""
 
-    def __init__(self, position: Position, schedules: Schedules, averages: Averages, warn: Callable[[str], None]) -> None:
+    def __init__(
+        self, position: Position, schedules: Schedules, averages: Averages, warn: Callable[[str], None]
+    ) -> None:
         self._position, self.schedules, self.averages, self._warn = position, schedules, averages, warn
         self.clock: Clock | None = None  # of the open pass, or else of the last one
         self.first: int | None = None  # the position at the beginning of that pass, if each of its numbers is a step
@@ -34,7 +36,10 @@ class Timeline:
         self._events: deque[tuple[Any, ...]] = deque()
 
     def queue(self, *event: Any) -> None:
-        """Takes `("begin", clock, first)`, `("batch", index)` or `("end", length, is_whole)`. Any thread may call this."""
+        """Takes `("begin", clock, first)`, `("batch", index)` or `("end", length, is_whole)`.
+
+        Any thread may call this.
+        """
         self._events.append((*event, self.schedules.counts()) if event[0] == "begin" else event)
 
     def update(self) -> None:
@@ -48,17 +53,29 @@ class Timeline:
 
     def _observe(self) -> None:
         """Calls that have followed a queued beginning belong to that pass."""
-        clock, counts = self.clock, next((each[-1] for each in list(self._events) if each[0] == "begin" and each[1]["is_threaded"]), None)
+        clock, counts = (
+            self.clock,
+            next((each[-1] for each in list(self._events) if each[0] == "begin" and each[1]["is_threaded"]), None),
+        )
         is_in_step = bool(clock and (clock.is_open or clock.is_threaded and clock.cycles)) and not self._is_in_event
         self.schedules.observe(clock, self.is_in_iteration, is_in_step, counts)
 
     def _begin(self, fields: dict[str, Any], first: int | None, counts: Counts) -> None:
         clock, last = Clock(**fields), self.clock
-        # After a restart the script resumes its pass, perhaps in another line. A trainer that trains longer resumes an ended pass.
+        # After a restart the script resumes its pass, perhaps in another line. A trainer that trains longer resumes an
+        # ended pass.
         if last and (first == self.first if clock.accumulation else last.is_open):
             for counter in self._steps, *self.schedules.counters:
-                counter.rhythms = {clock.loop if loop == last.loop else loop: each for loop, each in counter.rhythms.items()}
-            last.loop, last.end, last.accumulation, last.is_open, self.first = clock.loop, clock.end, clock.accumulation, True, first
+                counter.rhythms = {
+                    clock.loop if loop == last.loop else loop: each for loop, each in counter.rhythms.items()
+                }
+            last.loop, last.end, last.accumulation, last.is_open, self.first = (
+                clock.loop,
+                clock.end,
+                clock.accumulation,
+                True,
+                first,
+            )
         else:
             if last:
                 self._leave(last)
@@ -75,10 +92,17 @@ class Timeline:
             counter.end_pass(last)
         if self.first is not None:
             self._steps.set(last, 0, self.step_at(last.end or 0))
-        if self.schedules and self.first is not None and last.end and not last.accumulation and not self._steps.rhythm(last).follows:
+        if (
+            self.schedules
+            and self.first is not None
+            and last.end
+            and not last.accumulation
+            and not self._steps.rhythm(last).follows
+        ):
             self._warn(
-                f"A worker has taken no step in run.steps({self.first + last.end}), so its learning rate may lack the schedule of that loop."
-                " Write one loop, with SequentialLR(optimizer, [first, second], milestones=[…])."
+                f"A worker has taken no step in run.steps({self.first + last.end}), "
+                "so its learning rate may lack the schedule of that loop. Write one loop, "
+                "with SequentialLR(optimizer, [first, second], milestones=[…])."
             )
 
     def _receive(self, index: int) -> None:
@@ -92,7 +116,9 @@ class Timeline:
         if not clock.is_threaded:
             # During an accumulation a schedule may be one call ahead. The next step's batch makes up for that.
             gap = self._steps.rhythm(clock).gap
-            self.schedules.move(clock, True, may_undo=bool(clock.accumulation) or (clock.batches - clock.cycle_began) % gap == 0)
+            self.schedules.move(
+                clock, True, may_undo=bool(clock.accumulation) or (clock.batches - clock.cycle_began) % gap == 0
+            )
             self.averages.watch()
 
     def _end(self, length: int, is_whole: bool) -> None:
@@ -106,7 +132,9 @@ class Timeline:
             self._reach(self.step_at(length))
         if not clock.is_threaded:
             self.has_stepped = False
-            self.schedules.move(clock, before_step=is_whole and not clock.accumulation and self.schedules.owe_calls(clock))
+            self.schedules.move(
+                clock, before_step=is_whole and not clock.accumulation and self.schedules.owe_calls(clock)
+            )
 
     def _end_cycle(self, clock: Clock) -> None:
         if self.has_stepped:
@@ -121,7 +149,11 @@ class Timeline:
     def step_at(self, index: int) -> int:
         """The position before a batch of the pass."""
         assert self.clock
-        return self._steps.at(self.clock, index) if self.first is None else self.first + index // (self.clock.accumulation or 1)
+        return (
+            self._steps.at(self.clock, index)
+            if self.first is None
+            else self.first + index // (self.clock.accumulation or 1)
+        )
 
     @property
     def batches_in_step(self) -> float:
@@ -131,7 +163,10 @@ class Timeline:
 
     @property
     def optimizer_steps(self) -> int:
-        """On one GPU so far. That is less than the position if `run.steps` counts batches that the script accumulates."""
+        """On one GPU so far.
+
+        That is less than the position if `run.steps` counts batches that the script accumulates.
+        """
         return self._steps.now(self.clock) if self.clock else 0
 
     @property
@@ -167,17 +202,20 @@ class Timeline:
         self.has_stepped, self._late_steps = self._has_batch(clock), 0 if clock.is_open else self._late_steps + 1
         if not self.has_stepped:
             self._warn(
-                'The script takes steps outside run.steps and run.shard. With pace="own" every worker takes all of them, and they do not'
-                " move the position. Write `for step in run.steps(…)`."
+                'The script takes steps outside run.steps and run.shard. With pace="own" every worker takes all of '
+                "them, and they do not move the position. Write `for step in run.steps(…)`."
             )
             return
         self._steps.note(1, clock, is_in_step=True)
         self.schedules.tell(clock)
         self._reach(self._steps.now(clock) if self.first is None else self.step_at(clock.index) + clock.is_open)
-        if any(each.rhythm(clock).is_irregular for each in [*self.schedules.counters, *[self._steps] * (self.first is None)]):
+        if any(
+            each.rhythm(clock).is_irregular
+            for each in [*self.schedules.counters, *[self._steps] * (self.first is None)]
+        ):
             self._warn(
-                'The script steps after unequal numbers of batches, so with pace="own" its schedule and run.step are only estimates. To'
-                " accumulate, write `for i, batch in enumerate(…)` and `if (i + 1) % 4 == 0:`."
+                'The script steps after unequal numbers of batches, so with pace="own" its schedule and run.step are '
+                "only estimates. To accumulate, write `for i, batch in enumerate(…)` and `if (i + 1) % 4 == 0:`."
             )
 
     def finish(self) -> None:
@@ -193,7 +231,11 @@ class Timeline:
 
     def restore(self, saved: dict[str, Any]) -> None:
         saved = copy.deepcopy(saved)
-        self.clock, self.first, self._steps = saved["clock"] and Clock(**saved["clock"]), saved["first"], Counter.restored(saved["steps"])
+        self.clock, self.first, self._steps = (
+            saved["clock"] and Clock(**saved["clock"]),
+            saved["first"],
+            Counter.restored(saved["steps"]),
+        )
         self.before, self.has_stepped = self._position.step, False
         if self.clock:  # The script's accumulation begins anew.
             self.clock.batches = self.clock.cycle_began = 0

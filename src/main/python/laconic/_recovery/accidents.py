@@ -1,7 +1,9 @@
-"""Decides what becomes of a worker whose state is not finite, of its lost steps, and of the batch that has caused the accident.
+"""Decides what becomes of a worker whose state is not finite, of its lost steps, and of the batch that has caused the
+accident.
 
-A report finds an accident some steps late, so the dealer gives all unsent batches to another worker as **suspects**. That worker looks at
-its whole state before and after each of them. A suspect that spoils it, too, is left out, and neither accident counts against its worker.
+A report finds an accident some steps late, so the dealer gives all unsent batches to another worker as **suspects**.
+That worker looks at its whole state before and after each of them. A suspect that spoils it, too, is left out, and
+neither accident counts against its worker.
 """
 
 from __future__ import annotations
@@ -20,12 +22,28 @@ ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
 """A worker is given up at its third accident, unless it has taken so many sound steps between two of them."""
 
 BLAMES_MAX, STEPS_FOR_BLAME = 8, 10
-"""A worker may blame so many accidents on batches, and one more for so many sound steps. In a diverged run every batch looks bad."""
+"""A worker may blame so many accidents on batches, and one more for so many sound steps.
+
+In a diverged run every batch looks bad.
+"""
 
 
 class Accidents:
-    def __init__(self, connection: Connection, rounds: Rounds, soundness: Soundness, last_saved: Callable[[], SavedState], position: Position) -> None:
-        self._connection, self._rounds, self._soundness, self._last_saved, self._position = connection, rounds, soundness, last_saved, position
+    def __init__(
+        self,
+        connection: Connection,
+        rounds: Rounds,
+        soundness: Soundness,
+        last_saved: Callable[[], SavedState],
+        position: Position,
+    ) -> None:
+        self._connection, self._rounds, self._soundness, self._last_saved, self._position = (
+            connection,
+            rounds,
+            soundness,
+            last_saved,
+            position,
+        )
         self.lanes: Lanes | None = None  # with `pace="own"`
         self.lost_steps = 0  # those that nobody takes again
         self._turn: deque[int] = deque()  # the steps of each round in the last turn
@@ -41,7 +59,10 @@ class Accidents:
 
     @property
     def is_retired(self) -> bool:
-        """Whether the other workers take this one's steps from now on. Without a dealer, the server leaves out its reports instead."""
+        """Whether the other workers take this one's steps from now on.
+
+        Without a dealer, the server leaves out its reports instead.
+        """
         return self._dealer is not None and self._is_given_up
 
     def before_suspect(self) -> None:
@@ -49,7 +70,10 @@ class Accidents:
         self._was_spoiled = not self._soundness.is_all_sound()
 
     def has_step_spoiled(self) -> bool:
-        """Call it after each step. It waits for a GPU, and so looks only after a suspect or a recent accident. If true, report at once."""
+        """Call it after each step.
+
+        It waits for a GPU, and so looks only after a suspect or a recent accident. If true, report at once.
+        """
         if lanes := self._dealer:
             batches, was_spoiled, self._was_spoiled = lanes.take_step(), self._was_spoiled, False
             if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._soundness.is_all_sound():
@@ -77,7 +101,9 @@ class Accidents:
         elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
             self._blames -= 1
             lanes.give_back_all(set(), left_out=bad)
-            self._connection.warn(f"The run leaves out {', '.join(map(_name, sorted(bad)))}, which has twice given a NaN or an infinity.")
+            self._connection.warn(
+                f"The run leaves out {', '.join(map(_name, sorted(bad)))}, which has twice given a NaN or an infinity."
+            )
         else:
             suspects = culprits or lanes.unsent()
             lanes.give_back_all(suspects, left_out=set())
@@ -91,15 +117,28 @@ class Accidents:
         lanes, was_given_up = self.lanes, self._is_given_up
         earlier = [each for each in self._accidents[-BLAMES_MAX:] if not (lanes and each & lanes.left_out)]
         counted = 1 + sum(not lanes or all(number < lanes[lane].settled for lane, number in each) for each in earlier)
-        self._accidents, self._is_given_up = [*earlier, suspects], counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX
-        found = f"Worker {self._connection.sharing.worker} has a NaN or an infinity in its weights or moments at step {self._position.step}"
+        self._accidents, self._is_given_up = (
+            [*earlier, suspects],
+            counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX,
+        )
+        found = (
+            f"Worker {self._connection.sharing.worker} has a NaN or an infinity in its weights or moments at step "
+            f"{self._position.step}"
+        )
         if not self._is_given_up:
             self._connection.warn(f"{found}. It has returned to the common model and to sound moments, and {fate}.")
         elif not was_given_up:
             fate = "It gets no more steps" if self._dealer else "Its updates are left out from now on"
-            self._connection.warn(f"{found}, after {len(earlier)} such accidents. {fate}: look at its data, its GPU, and the learning rate.")
+            self._connection.warn(
+                f"{found}, after {len(earlier)} such accidents. {fate}: look at its data, its GPU, "
+                "and the learning rate."
+            )
 
 
 def _name(batch: Dealt) -> str:
     lane, number = batch
-    return f"the batch of step {number}" if lane == STEPS else f"batch {number % PASS} of pass {number // PASS} (both count from 0)"
+    return (
+        f"the batch of step {number}"
+        if lane == STEPS
+        else f"batch {number % PASS} of pass {number // PASS} (both count from 0)"
+    )

@@ -30,12 +30,12 @@ COST = 50
 """The pause between periodic saves is at least this many times as long as the last save took."""
 
 SavedState = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of the weights,
-and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's other processes.
-`places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and `pace` that of `OwnPace`.
-`loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`. A site also saves its `local` tensors, and its number as a `worker`.
-With a delay also the steps `taken` in that round, the fragments that are `unsent`, the `surplus` of `Meetings`, and beside a checkpoint
-the worker's own `model`.
+"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of
+the weights, and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's
+other processes. `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and
+`pace` that of `OwnPace`. `loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`. A site also
+saves its `local` tensors, and its number as a `worker`. With a delay also the steps `taken` in that round, the
+fragments that are `unsent`, the `surplus` of `Meetings`, and beside a checkpoint the worker's own `model`.
 """
 
 WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
@@ -50,14 +50,21 @@ def position_of(saved: SavedState) -> Position:
 
 
 def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
-    """The optimizers' moments wait on the host. A return may compare several states, and a GPU may have room for only one."""
+    """The optimizers' moments wait on the host.
+
+    A return may compare several states, and a GPU may have room for only one.
+    """
 
     def moments(saved: SavedState) -> list[Any]:
-        return [each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each]
+        return [
+            each.get("state") for each in saved["states"].values() if isinstance(each, dict) and "param_groups" in each
+        ]
 
     saved: SavedState = _device.load(path, devices, moments, maps)
     # Only this machine's own processes have made these bytes: a state from a peer cannot hold the type `bytes`.
-    saved["followers_drawn"] = [pickle.loads(each) if type(each) is bytes else each for each in saved.get("followers_drawn", ())]
+    saved["followers_drawn"] = [
+        pickle.loads(each) if type(each) is bytes else each for each in saved.get("followers_drawn", ())
+    ]
     return saved
 
 
@@ -66,20 +73,26 @@ def _beside_checkpoints(path: str) -> dict[int, str]:
 
 
 def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
-    """Orders states by how well they fit a round. An earlier state is better than a later one, whose steps the model lacks."""
+    """Orders states by how well they fit a round.
+
+    An earlier state is better than a later one, whose steps the model lacks.
+    """
     return saved["round"] <= round, -abs(saved["round"] - round)
 
 
 class StateFiles:
     """A worker's saved states: the newest periodic one, and one beside each of the run's last two checkpoints.
 
-    The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any group can read it.
-    The training stands still until the system's cache has the bytes. A thread then waits for the disk, and gives the file its name.
-    If `may_overlap` is set, that thread also writes the bytes of a large state.
+    The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any
+    group can read it. The training stands still until the system's cache has the bytes. A thread then waits for the
+    disk, and gives the file its name. If `may_overlap` is set, that thread also writes the bytes of a large state.
     """
 
-    def __init__(self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False) -> None:
-        """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may be read."""
+    def __init__(
+        self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False
+    ) -> None:
+        """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may
+        be read."""
         self._path, self._warn, self._is_sharded, self._any_rank = path, warn, is_sharded, any_rank
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
@@ -90,7 +103,8 @@ class StateFiles:
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
-        """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states of lost rounds.
+        """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states
+        of lost rounds.
 
         A machine may have had another rank before. So any worker's state serves, but this worker's own is preferred.
         """
@@ -112,20 +126,31 @@ class StateFiles:
 
     def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        found: SavedState | None = _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
-        # At its own pace a loop saves which steps are in the model. So its state from the report of a round still fits that round's model.
+        found: SavedState | None = (
+            _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
+        )
+        # At its own pace a loop saves which steps are in the model. So its state from the report of a round still fits
+        # that round's model.
         if beside and not (found and max(beside) < found["round"] <= round + bool(found.get("pace"))):
             found = _read(beside[max(beside)], devices, self._is_sharded)
         return found
 
     def _other_workers(self) -> list[str]:
         """The paths of the other ranks that have states in a cluster's folder."""
-        files = glob.glob(os.path.join(glob.escape(os.path.dirname(str(self._path))), "worker-*.state*")) if self._any_rank else []
+        files = (
+            glob.glob(os.path.join(glob.escape(os.path.dirname(str(self._path))), "worker-*.state*"))
+            if self._any_rank
+            else []
+        )
         return sorted({file.rpartition(".state")[0] + ".state" for file in files} - {str(self._path)})
 
     def is_due(self) -> bool:
         """Whether it is time for a periodic save."""
-        return bool(self._path) and time.monotonic() >= self._next and not (self._completing and self._completing.is_alive())
+        return (
+            bool(self._path)
+            and time.monotonic() >= self._next
+            and not (self._completing and self._completing.is_alive())
+        )
 
     def is_quick(self) -> bool:
         """Whether a departing worker has time for a save. The others wait for it meanwhile."""
@@ -166,7 +191,10 @@ class StateFiles:
         """Saves the state of a run that has ended, in place of this worker's other states."""
         self.save_beside_checkpoint(saved)
         if self._path and not self._is_failing and not group.current.process:
-            for file in [self._path, *(file for round, file in _beside_checkpoints(self._path).items() if round != saved["round"])]:
+            for file in [
+                self._path,
+                *(file for round, file in _beside_checkpoints(self._path).items() if round != saved["round"]),
+            ]:
                 with suppress(FileNotFoundError):
                     os.remove(file)
 
@@ -184,7 +212,10 @@ class StateFiles:
             self._completing.join()
 
     def _write(self, saved: SavedState, path: str, then: Callable[[bool], None]) -> None:
-        """Writes atomically. then: learns whether that has worked. After a failure the training continues, and the next save tries again."""
+        """Writes atomically. then: learns whether that has worked.
+
+        After a failure the training continues, and the next save tries again.
+        """
         try:
             unwritten = live_state.detached(saved) if self.may_overlap and not self._is_sharded else None
             if not unwritten:
@@ -211,7 +242,9 @@ class StateFiles:
         with open(f"{self._path}.new", "wb") as file, _without_checksums():
             torch.save(saved, file)
 
-    def _complete(self, earlier: threading.Thread | None, unwritten: SavedState | None, path: str, then: Callable[[bool], None]) -> None:
+    def _complete(
+        self, earlier: threading.Thread | None, unwritten: SavedState | None, path: str, then: Callable[[bool], None]
+    ) -> None:
         if earlier:
             earlier.join()
         try:
@@ -234,21 +267,28 @@ class StateFiles:
             if self.is_private and not isinstance(why, OSError):
                 print(f"The state cannot be saved: {why}", file=sys.stderr)
                 why = "its output has the error"
-            self._warn(f"What the training loop needs after a crash cannot be saved{_room(path)}: {why}. Each later save tries again.")
+            self._warn(
+                f"What the training loop needs after a crash cannot be saved{_room(path)}: {why}. "
+                "Each later save tries again."
+            )
         self._is_failing = True
 
 
 def _without_checksums() -> AbstractContextManager[Any]:
     """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
     with suppress(ImportError):
-        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch("save.compute_crc32", False)
+        patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch(
+            "save.compute_crc32", False
+        )
         return patch
     return nullcontext()
 
 
 def _room(path: str) -> str:
     with suppress(OSError):
-        return f" in {os.path.dirname(path)}, where {shutil.disk_usage(os.path.dirname(path)).free / 1e6:.0f} MB are free"
+        return (
+            f" in {os.path.dirname(path)}, where {shutil.disk_usage(os.path.dirname(path)).free / 1e6:.0f} MB are free"
+        )
     return ""
 
 

@@ -1,6 +1,7 @@
 """Lets a thread save a large optimizer's moments while the script trains on. A copy of them would need too much memory.
 
-The saved moments are then of several steps, as those that a returning worker copies. So this is only for runs that no one can repeat exactly.
+The saved moments are then of several steps, as those that a returning worker copies. So this is only for runs that no
+one can repeat exactly.
 """
 
 from __future__ import annotations
@@ -20,9 +21,19 @@ COPIED_MAX = 64 << 20
 
 
 def detached(saved: dict[str, Any]) -> dict[str, Any] | None:
-    """A copy of a state that shares the optimizers' moments. None if these are small, or if the other tensors are large."""
-    states = [each for name in saved.get("groups", ()) for each in saved["states"].get(name, {}).get("state", {}).values()]
-    moments = {id(each[key]): each[key] for each in states for key in MOMENTS if isinstance(each, dict) and type(each.get(key)) is torch.Tensor}
+    """A copy of a state that shares the optimizers' moments.
+
+    None if these are small, or if the other tensors are large.
+    """
+    states = [
+        each for name in saved.get("groups", ()) for each in saved["states"].get(name, {}).get("state", {}).values()
+    ]
+    moments = {
+        id(each[key]): each[key]
+        for each in states
+        for key in MOMENTS
+        if isinstance(each, dict) and type(each.get(key)) is torch.Tensor
+    }
     if _bytes(moments) <= COPIED_MAX:
         return None
     others: dict[int, torch.Tensor] = {}
@@ -41,7 +52,9 @@ def detached(saved: dict[str, Any]) -> dict[str, Any] | None:
 
     rest = io.BytesIO()
     Writer(rest).dump(saved)
-    if _bytes(others) > COPIED_MAX or not _device.allow_threads(_device.devices_of([*moments.values(), *others.values()])):
+    if _bytes(others) > COPIED_MAX or not _device.allow_threads(
+        _device.devices_of([*moments.values(), *others.values()])
+    ):
         return None
     return dict(Reader(io.BytesIO(rest.getvalue())).load())
 

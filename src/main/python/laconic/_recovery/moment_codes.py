@@ -13,10 +13,16 @@ import numpy as np
 import torch
 
 ZERO = "zero"
-"""For Adam's first moment. It forgets in about ten steps, so a copy would be stale on arrival. Zero only shortens the first steps."""
+"""For Adam's first moment.
+
+It forgets in about ten steps, so a copy would be stale on arrival. Zero only shortens the first steps.
+"""
 
 LOGARITHM = "logarithm"
-"""For Adam's second moment. Each block has its lowest logarithm and a step in float32, and a byte for each value. Only zero gets the byte 0."""
+"""For Adam's second moment.
+
+Each block has its lowest logarithm and a step in float32, and a byte for each value. Only zero gets the byte 0.
+"""
 
 BLOCK = 256
 

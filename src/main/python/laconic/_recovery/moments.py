@@ -34,12 +34,18 @@ RECENT_ROUNDS, RECENT_TURNS = 50, 30
 
 
 def are_recent(saved_round: int, round: int, fragments: int) -> bool:
-    """Whether a worker keeps its own moments, and copies none. Moments change fastest early in a run, so turns count only in its later half."""
+    """Whether a worker keeps its own moments, and copies none.
+
+    Moments change fastest early in a run, so turns count only in its later half.
+    """
     return round - saved_round <= max(RECENT_ROUNDS, min(RECENT_TURNS * fragments, saved_round))
 
 
 def answer(optimizers: Mapping[str, Optimizer], request: bytes) -> bytes:
-    """The values of a list of parts, or the layout for an empty list. No bytes for a state that is not plain tensors and numbers."""
+    """The values of a list of parts, or the layout for an empty list.
+
+    No bytes for a state that is not plain tensors and numbers.
+    """
     parts: list[Part] = json.loads(request)
     if not parts:
         return _layout(optimizers)
@@ -58,7 +64,10 @@ def _own_values(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[
     """For each part, where this process's share begins in it, and the values."""
     tensors = _tensors(optimizers, parts)
     with _device.own_streams(_device.devices_of(tensors)):
-        shares = [_share(each, start, stop if sharded.is_first_holder(each) else start) for each, (*_, start, stop) in zip(tensors, parts)]
+        shares = [
+            _share(each, start, stop if sharded.is_first_holder(each) else start)
+            for each, (*_, start, stop) in zip(tensors, parts)
+        ]
         return [(at, _device.to_host(values)) for at, values in shares]
 
 
@@ -70,7 +79,9 @@ def _tensors(optimizers: Mapping[str, Optimizer], parts: list[Part]) -> list[tor
 def _share(tensor: torch.Tensor, start: int, stop: int) -> tuple[int, torch.Tensor]:
     """What this process has of a range in a tensor, after its place in that range."""
     first = sharded.offset(tensor)
-    return max(0, first - start), sharded.local(tensor).detach().reshape(-1)[max(0, start - first) : max(0, stop - first)]
+    return max(0, first - start), sharded.local(tensor).detach().reshape(-1)[
+        max(0, start - first) : max(0, stop - first)
+    ]
 
 
 def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
@@ -86,7 +97,16 @@ def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
                 own = scalars[name]["state"].setdefault(index, {})
                 is_plain = type(sharded.local(value)) is torch.Tensor and value.layout == torch.strided
                 if is_plain and (value.numel() > 1 or sharded.is_sharded(value)):
-                    tensors.append([name, index, key, moment_codes.choose(state, key, p), list(value.shape), str(value.dtype).partition(".")[2]])
+                    tensors.append(
+                        [
+                            name,
+                            index,
+                            key,
+                            moment_codes.choose(state, key, p),
+                            list(value.shape),
+                            str(value.dtype).partition(".")[2],
+                        ]
+                    )
                 elif is_plain or value is None or isinstance(value, (int, float, str)):
                     own[key] = value
                 else:
@@ -95,10 +115,16 @@ def _layout(optimizers: Mapping[str, Optimizer]) -> bytes:
         return transfer.encode({"scalars": scalars, "tensors": tensors})
 
 
-def copy(call: Callable[[bytes], bytes], optimizers: Mapping[str, Optimizer], old: Mapping[str, Any], tell: Callable[[str], None]) -> Moments | None:
+def copy(
+    call: Callable[[bytes], bytes],
+    optimizers: Mapping[str, Optimizer],
+    old: Mapping[str, Any],
+    tell: Callable[[str], None],
+) -> Moments | None:
     """Fetches another worker's moments. None if that worker has none to give, or is lost meanwhile.
 
-    call: reaches its `answer`. old: this worker's stale moments, which are overwritten to save memory. tell: gets the progress.
+    call: reaches its `answer`. old: this worker's stale moments, which are overwritten to save memory. tell: gets the
+        progress.
     """
     reply = call(b"[]")
     if not reply:
@@ -109,7 +135,9 @@ def copy(call: Callable[[bytes], bytes], optimizers: Mapping[str, Optimizer], ol
     held = {(name, index): p for name, each in optimizers.items() for index, p in enumerate(parameters(each))}
     for name, index, key, code, shape, kind in layout["tensors"]:
         stale = old.get(name, {}).get("state", {}).get(index, {}).get(key)
-        moments[name]["state"][index][key] = tensor = _room(stale, held.get((name, index)), torch.Size(shape), getattr(torch, kind))
+        moments[name]["state"][index][key] = tensor = _room(
+            stale, held.get((name, index)), torch.Size(shape), getattr(torch, kind)
+        )
         if code == moment_codes.ZERO:
             tensor.zero_()
         else:
@@ -151,7 +179,9 @@ def _pieces(tensors: list[Part]) -> Iterator[tuple[list[Part], int]]:
         yield parts, size
 
 
-def _with_progress(pieces: list[tuple[list[Part], int]], tell: Callable[[str], None]) -> Iterator[tuple[list[Part], int]]:
+def _with_progress(
+    pieces: list[tuple[list[Part], int]], tell: Callable[[str], None]
+) -> Iterator[tuple[list[Part], int]]:
     began, done, total = time.monotonic(), 0, sum(size for _, size in pieces)
     due: float = FIRST_NEWS_SECONDS
     for parts, size in pieces:

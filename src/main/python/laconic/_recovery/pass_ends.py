@@ -1,7 +1,8 @@
 """Lets a saved state lead back into a pass whose last steps still travel.
 
-A step needs a turn to reach the common model. By then the script may be in its next epoch, or behind its loop, and could not repeat that
-step after a stop. So until a pass is settled, a saved state has the script's place from the end of that pass.
+A step needs a turn to reach the common model. By then the script may be in its next epoch, or behind its loop, and
+could not repeat that step after a stop. So until a pass is settled, a saved state has the script's place from the end
+of that pass.
 """
 
 from __future__ import annotations
@@ -33,7 +34,10 @@ class PassEnds:
         self._ends.clear()
 
     def rewound(self, now: SavedState) -> SavedState:
-        """The state with the place of the oldest pass that is not settled. The moments and the dealer's ledgers stay the newest ones."""
+        """The state with the place of the oldest pass that is not settled.
+
+        The moments and the dealer's ledgers stay the newest ones.
+        """
         self._forget_settled()
         if not self._ends or self._ends[0][1]["groups"] != now["groups"]:
             return now

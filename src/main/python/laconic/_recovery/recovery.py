@@ -61,7 +61,13 @@ class Recovery:
         admitted: admission.Admission,
     ) -> None:
         self._connection, self._peers, self._rounds, self._meetings = connection, peers, rounds, meetings
-        self._position, self._objects, self._buffers, self._buffer_rounds, self._copies = position, objects, buffers, buffer_rounds, copies
+        self._position, self._objects, self._buffers, self._buffer_rounds, self._copies = (
+            position,
+            objects,
+            buffers,
+            buffer_rounds,
+            copies,
+        )
         self._state, self._admitted = connection.state, admitted
         self.resumption = Resumption(connection, position, objects, buffers, copies)
         self.norms = FrozenNorms(peers, buffers, buffer_rounds)
@@ -72,8 +78,10 @@ class Recovery:
         self._files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), connection.warn, self._is_sharded)
         self._save_again: SavedState | None = None
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
-        self._read: tuple[int, SavedState | None] | None = None  # the round for which `prepare` has read the own state, and that state
-        self._prepared: tuple[Mapping[str, Any], str] | None = None  # the moments that `prepare` has chosen, and whose they are
+        # the round for which `prepare` has read the own state, and that state
+        self._read: tuple[int, SavedState | None] | None = None
+        # the moments that `prepare` has chosen, and whose they are
+        self._prepared: tuple[Mapping[str, Any], str] | None = None
         self._saved_step = 0  # of this worker's newest state
         self.merged_step = 0  # at which the newest model has come
         self.skipped = 0  # the steps that this process has left out to catch up
@@ -82,7 +90,8 @@ class Recovery:
         self.pace: OwnPace | None = None
         self.sites: Sites | None = None
         self.kept: list[str] | None = None  # if not None, these objects and all moments stay with this worker
-        self.salt: tuple[int, ...] = ()  # makes a site's noise new in each process: equal noise in two updates would cancel
+        # makes a site's noise new in each process: equal noise in two updates would cancel
+        self.salt: tuple[int, ...] = ()
         self.multiples, self._pass_ends = Multiples(), PassEnds()
         self._older: SavedState | None = None  # this worker's state of another round, while it looks for a better one
         peers.topics.update(moments=self._state_for_peer, older=self._older_for_peer)
@@ -142,7 +151,9 @@ class Recovery:
 
     def _mirrors_in_states(self) -> dict[str, str]:
         """For each mirror that is saved with an object of the script's `state`, the name of that object."""
-        owners = {name: name if name in self._objects.named else name.rpartition(".")[0] for name in self._buffers.mirrors}
+        owners = {
+            name: name if name in self._objects.named else name.rpartition(".")[0] for name in self._buffers.mirrors
+        }
         return {name: owner for name, owner in owners.items() if owner in self._objects.named}
 
     def _has_current_state(self) -> bool:
@@ -155,7 +166,11 @@ class Recovery:
         return self._has_current_state() and self._saves
 
     def save_periodically(self) -> None:
-        due = group.current.from_leader(self._files.is_due) if self._objects.sharded or self._is_sharded else self._files.is_due()
+        due = (
+            group.current.from_leader(self._files.is_due)
+            if self._objects.sharded or self._is_sharded
+            else self._files.is_due()
+        )
         if due and not self._state.is_in(Phase.DEPARTING):
             self._save()
 
@@ -170,13 +185,23 @@ class Recovery:
             self._files.save_periodically(self._saved)
 
     def save_beside_checkpoint(self, with_model: bool = True) -> None:
-        """with_model: false if the checkpoint has only the common model. The JVM then learns when the checkpoint is complete."""
-        drawn = group.current.gather(pickle.dumps(self.rng_states or generators.states()))  # A pipe would share a tensor's memory.
+        """with_model: false if the checkpoint has only the common model.
+
+        The JVM then learns when the checkpoint is complete.
+        """
+        # A pipe would share a tensor's memory.
+        drawn = group.current.gather(pickle.dumps(self.rng_states or generators.states()))
         if self.consolidate():
             model = self._rounds.saved() if with_model else None
             waiting = {"averaging": self._meetings.is_averaging, "unfrozen": self._buffer_rounds.unfrozen}
-            own = {"round": self._connection.round, "model": model and {**model, **waiting}, "followers_drawn": drawn[1:]}
-            self._files.save_beside_checkpoint({**self._saved(), **own}, None if with_model else self._telling_kept(self._connection.round))
+            own = {
+                "round": self._connection.round,
+                "model": model and {**model, **waiting},
+                "followers_drawn": drawn[1:],
+            }
+            self._files.save_beside_checkpoint(
+                {**self._saved(), **own}, None if with_model else self._telling_kept(self._connection.round)
+            )
             self._save_again = own if self._position.unfinished == "epoch" else None
 
     def save_last(self, round: int) -> None:
@@ -184,20 +209,34 @@ class Recovery:
         if self._state.target and self.pace:  # This process has taken no step, but the others may have.
             self.pace.lanes.renew_ledgers(self.resumption.restored["pace"]["lanes"])
         if self.consolidate() or self._state.target and self._saves:
-            self._files.save_last({**(self.resumption.restored if self._state.target else self._saved()), "round": round, "model": None, "taken": 0, "unsent": 0})
+            self._files.save_last(
+                {
+                    **(self.resumption.restored if self._state.target else self._saved()),
+                    "round": round,
+                    "model": None,
+                    "taken": 0,
+                    "unsent": 0,
+                }
+            )
 
     def save_at_stop(self, request: Request) -> None:
-        """The rounds stand still, and the JVM has written the model of a round. Saves nothing if the last periodic state fits that model better.
+        """The rounds stand still, and the JVM has written the model of a round. Saves nothing if the last periodic
+        state fits that model better.
 
-        A script at its own pace has trained on. Its unsent steps are dealt again, but only within their pass, and with the later schedule.
+        A script at its own pace has trained on. Its unsent steps are dealt again, but only within their pass, and with
+        the later schedule.
         """
         step, round = self.merged_step, request["round"]
-        has_run_ahead = self.pace and (self.pace.lanes.has_left_pass() or self._position.step - step > step - self._saved_step)
+        has_run_ahead = self.pace and (
+            self.pace.lanes.has_left_pass() or self._position.step - step > step - self._saved_step
+        )
         if not group.current.from_leader(lambda: bool(has_run_ahead)) and self.consolidate():
             if self.pace:
                 self.pace.lanes.unsettle()
             saved = {**self._saved(), "round": round, "model": None, "taken": 0, "unsent": 0}
-            self._files.save_beside_checkpoint(saved, partial(self._connection.tell, {"kept": round, "kept_step": step}))
+            self._files.save_beside_checkpoint(
+                saved, partial(self._connection.tell, {"kept": round, "kept_step": step})
+            )
         self._files.wait()
 
     def last_saved(self) -> SavedState:
@@ -213,13 +252,19 @@ class Recovery:
         self._save_kept()
 
     def _save_kept(self) -> None:
-        """A worker that is returning saves the state that it has restored. One that has missed rounds saves again when it has caught up."""
+        """A worker that is returning saves the state that it has restored.
+
+        One that has missed rounds saves again when it has caught up.
+        """
         if self._kept_round is None or not self._state.joined:
             return
         if not self._state.target:
             self.save_beside_checkpoint(with_model=False)
         elif self._saves:
-            self._files.save_beside_checkpoint({**self.resumption.restored, "round": self._kept_round, "model": None}, self._telling_kept(self._kept_round))
+            self._files.save_beside_checkpoint(
+                {**self.resumption.restored, "round": self._kept_round, "model": None},
+                self._telling_kept(self._kept_round),
+            )
         if self._state.target or not self._state.missed:
             self._kept_round = None
 
@@ -231,7 +276,8 @@ class Recovery:
         self._save_again = None
 
     def _state_for_peer(self, request: Request) -> SavedState | None:
-        resuming = self._state.target and self.resumption.restored["round"] == self._connection.round  # as when all workers restart
+        # as when all workers restart
+        resuming = self._state.target and self.resumption.restored["round"] == self._connection.round
         if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._has_current_state() or resuming):
             return {"left": True} if self._state.is_in(Phase.LEFT) else None
         saved: SavedState = {**(self.resumption.restored if resuming else self._current()), **checkpoint.WITHOUT_RANK}
@@ -243,18 +289,33 @@ class Recovery:
         return saved
 
     def _older_for_peer(self, _: Request) -> SavedState | None:
-        """For a worker without any state, if nobody has that of the open round. Else it would begin at step 0, and others might follow it."""
+        """For a worker without any state, if nobody has that of the open round.
+
+        Else it would begin at step 0, and others might follow it.
+        """
         saved = self._older or self.resumption.restored
         return {**saved, **checkpoint.WITHOUT_RANK} if saved and self._connection.sharing.split != "own" else None
 
     def moments_for_peer(self, request: bytes) -> bytes:
-        """Answers in the side channel's thread. Empty if there are weight copies: they need all their bits, and the same step's weights."""
-        if not self._has_current_state() or self._state.is_in(Phase.LEFT) or self._copies or self._objects.sharded or self.kept is not None:
+        """Answers in the side channel's thread.
+
+        Empty if there are weight copies: they need all their bits, and the same step's weights.
+        """
+        if (
+            not self._has_current_state()
+            or self._state.is_in(Phase.LEFT)
+            or self._copies
+            or self._objects.sharded
+            or self.kept is not None
+        ):
             return b""
         return moments.answer(self._objects.optimizers, request) if _device.allow_threads(self._peers.devices) else b""
 
     def prepare(self, request: Request) -> dict[str, Any]:
-        """Reads this worker's state, and copies a peer's moments if its own are too old. Replies whether the script must start anew."""
+        """Reads this worker's state, and copies a peer's moments if its own are too old.
+
+        Replies whether the script must start anew.
+        """
         connection, round = self._connection, request["round"]
         connection.sharing = connection.sharing._replace(worker=request["worker"])
         if self._state.is_in(Phase.LEFT, Phase.FAILED) or round <= request.get("first", 0):
@@ -269,7 +330,10 @@ class Recovery:
         else:
             self._use_folder(request.get("folder"), has_begun=True)
             own = self._files.newest(round, self._peers.devices)
-            self._read, is_recent = (round, own), bool(own and moments.are_recent(own["round"], round, own.get("fragments", 1)))
+            self._read, is_recent = (
+                (round, own),
+                bool(own and moments.are_recent(own["round"], round, own.get("fragments", 1))),
+            )
         self._prepared = (own["states"], "its own") if own and is_recent else None
         if not is_recent:
             self._copy_moments(own)
@@ -279,16 +343,23 @@ class Recovery:
         optimizers = self._objects.optimizers
         for peer in () if self._objects.sharded or self.kept is not None else self._peers.others:
             old = stale["states"] if stale else object_states.states_of(optimizers)
-            if copied := moments.copy(partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress):
+            if copied := moments.copy(
+                partial(self._connection.call, {"ask": "moments", "worker": peer}), optimizers, old, self._tell_progress
+            ):
                 self._prepared = copied, f"worker {peer}'s"
                 break
 
     def _tell_progress(self, progress: str) -> None:
-        self._connection.tell({"remark": f"Worker {self._connection.sharing.worker} copies the optimizer's moments: {progress}."})
+        self._connection.tell(
+            {"remark": f"Worker {self._connection.sharing.worker} copies the optimizer's moments: {progress}."}
+        )
 
     def _check_return(self, round: int) -> None:
         if self.why_no_return and round > self._connection.first_round:
-            raise UsageError(f"worker {self._connection.sharing.worker} cannot continue the run in round {round}: {self.why_no_return}")
+            raise UsageError(
+                f"worker {self._connection.sharing.worker} cannot continue the run in round {round}: "
+                f"{self.why_no_return}"
+            )
 
     def _use_folder(self, folder: str | None, has_begun: bool) -> None:
         worker, warn = self._connection.sharing.worker, self._connection.warn
@@ -298,7 +369,10 @@ class Recovery:
         else:
             self._identify(os.path.dirname(os.environ.get("LACONIC_LOOP_STATE", "")), may_have_moved=False)
             if folder:
-                warn(f"Worker {worker} cannot write to {folder}, so its state ends with its member. LACONIC_STATE can name another folder.")
+                warn(
+                    f"Worker {worker} cannot write to {folder}, so its state ends with its member. "
+                    "LACONIC_STATE can name another folder."
+                )
         self._files.is_private = self.kept is not None
 
     def _identify(self, folder: str, may_have_moved: bool) -> int:
@@ -308,13 +382,17 @@ class Recovery:
             return worker
         name = self.sites.options.site
         identity = group.current.from_leader(lambda: site_identity.find(folder, name, worker, may_have_moved))
-        connection.sharing, self.salt = connection.sharing._replace(seed=identity.secret), (site_identity.new_secret(connection.round),)
+        connection.sharing, self.salt = (
+            connection.sharing._replace(seed=identity.secret),
+            (site_identity.new_secret(connection.round),),
+        )
         return identity.number
 
     def join(self, returning: bool, folder: str | None, compare_start: Callable[[], None]) -> None:
         """Restores the state for this process's first round.
 
-        returning: whether this process replaces one that has died during the run. folder: of the run's states on a cluster.
+        returning: whether this process replaces one that has died during the run. folder: of the run's states on a
+            cluster.
         """
         connection, rounds = self._connection, self._rounds
         worker, round = connection.sharing.worker, connection.round
@@ -332,17 +410,34 @@ class Recovery:
             self.sites.index, self.sites.steps = own.get("site"), own.get("site_steps") or 0
         if self.salt and own:
             own = {**own, **checkpoint.WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
-        if (self.kept or self._buffers.local.patterns) and not own and round > connection.first_round and (returning or not connection.sampled):
-            connection.warn(f"Worker {worker} has no saved state, so its local tensors and its own part of state= begin anew.")
-        exact = round == connection.first_round or bool(own and own["round"] == round) or connection.sampled and not returning
+        if (
+            (self.kept or self._buffers.local.patterns)
+            and not own
+            and round > connection.first_round
+            and (returning or not connection.sampled)
+        ):
+            connection.warn(
+                f"Worker {worker} has no saved state, so its local tensors and its own part of state= begin anew."
+            )
+        exact = (
+            round == connection.first_round
+            or bool(own and own["round"] == round)
+            or connection.sampled
+            and not returning
+        )
         if own and exact:
             self._restore(own)
         self._older = own
         compare_start()
         recent = own["states"] if own and moments.are_recent(own["round"], round, own.get("fragments", 1)) else None
-        if self._is_sharded and not (exact or recent or self._prepared):  # An exact copy would be whole in each process.
+        # An exact copy would be whole in each process.
+        if self._is_sharded and not (exact or recent or self._prepared):
             self._copy_moments(own)
-        if not exact and not self._copy_peer(recent, lambda _: True, own) and (own or not self._copy_peer(None, lambda _: True, topic="older")):
+        if (
+            not exact
+            and not self._copy_peer(recent, lambda _: True, own)
+            and (own or not self._copy_peer(None, lambda _: True, topic="older"))
+        ):
             self._state.on_missed_rounds()
             if own:
                 self._restore(own)
@@ -366,7 +461,9 @@ class Recovery:
     def _merge_restored(self, model: Mapping[str, Any]) -> None:
         """The script has this worker's own model again, from before the merge."""
         self.resumption.load()
-        self._buffer_rounds.unfrozen = {name: value.to(self._buffers[name].device) for name, value in model["unfrozen"].items()}
+        self._buffer_rounds.unfrozen = {
+            name: value.to(self._buffers[name].device) for name, value in model["unfrozen"].items()
+        }
         if model["averaging"]:
             self._meetings.publish(self._connection.round)
             self._meetings.average()
@@ -376,7 +473,10 @@ class Recovery:
             self._rounds.merge()
 
     def catch_up(self, is_ahead: Callable[[Position], bool]) -> bool:
-        """If this worker has missed rounds, takes the state of a worker that is ahead. Returns whether there is a new `target`."""
+        """If this worker has missed rounds, takes the state of a worker that is ahead.
+
+        Returns whether there is a new `target`.
+        """
         is_due, step = self._state.missed and self._state.is_in(Phase.TRAINING), self._position.step
         if is_due:
             self._state.on("catch up")
@@ -389,10 +489,18 @@ class Recovery:
             self.skipped += self._position.step - step
         return is_due and self._state.target is not None
 
-    def _copy_peer(self, own: Mapping[str, Any] | None, is_ahead: Callable[[Position], bool], stored: SavedState | None = None, topic: str = "moments") -> bool:
-        """Restores another worker's state. Returns whether one had a state, or the others have finished. A peer that has begun anew has none.
+    def _copy_peer(
+        self,
+        own: Mapping[str, Any] | None,
+        is_ahead: Callable[[Position], bool],
+        stored: SavedState | None = None,
+        topic: str = "moments",
+    ) -> bool:
+        """Restores another worker's state. Returns whether one had a state, or the others have finished. A peer that
+        has begun anew has none.
 
-        own: this worker's states, if their optimizer moments are recent enough to keep. stored: a new process's own saved state.
+        own: this worker's states, if their optimizer moments are recent enough to keep. stored: a new process's own
+            saved state.
         """
         connection, rounds = self._connection, self._rounds
         worker, finished = connection.sharing.worker, False
@@ -400,7 +508,12 @@ class Recovery:
         for peer in self._peers.others:
             saved = self._peers.fetch(peer, topic, own is None, self._peers.devices)
             finished |= bool(saved and "left" in saved)
-            if not saved or "left" in saved or stored and checkpoint.position_of(saved).step == 0 < checkpoint.position_of(stored).step:
+            if (
+                not saved
+                or "left" in saved
+                or stored
+                and checkpoint.position_of(saved).step == 0 < checkpoint.position_of(stored).step
+            ):
                 continue
             saved.update(checkpoint.WITHOUT_RANK)
             if not is_ahead(checkpoint.position_of(saved)):
@@ -411,13 +524,20 @@ class Recovery:
                 saved = site_state.completed(saved, stored or self._own_part(), self.kept)
             self._restore(saved)
             self._meetings.restored_step = self._position.step
-            self._announce(saved["round"], peer, whose if "without_moments" in saved or self.kept is not None else "that worker's")
+            self._announce(
+                saved["round"], peer, whose if "without_moments" in saved or self.kept is not None else "that worker's"
+            )
             # The peer has replied at the end of its round. Until that round this worker sends no change.
-            while connection.round < saved["round"] <= connection.round + connection.sharing.workers and not connection.ended:
+            while (
+                connection.round < saved["round"] <= connection.round + connection.sharing.workers
+                and not connection.ended
+            ):
                 rounds.exchange_now()
-            while self.pace and saved.get("averaging") and self._meetings.keeps_waiting(peer, saved):  # The script may evaluate that meeting's model.
+            # The script may evaluate that meeting's model.
+            while self.pace and saved.get("averaging") and self._meetings.keeps_waiting(peer, saved):
                 rounds.exchange_now()
-            keeps_step = rounds.delay and not (self.pace and rounds.delay == AUTO)  # Else the peer's steps would count twice.
+            # Else the peer's steps would count twice.
+            keeps_step = rounds.delay and not (self.pace and rounds.delay == AUTO)
             rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken
             return True
         if finished:
@@ -429,16 +549,30 @@ class Recovery:
         return finished
 
     def _own_part(self) -> SavedState:
-        """What `site_state.completed` needs of the script's present objects. Moments that a group has divided begin anew."""
+        """What `site_state.completed` needs of the script's present objects.
+
+        Moments that a group has divided begin anew.
+        """
         objects = self._objects
-        own = {**({} if objects.sharded else objects.optimizers), **{name: objects.named[name] for name in self.kept or ()}}
+        own = {
+            **({} if objects.sharded else objects.optimizers),
+            **{name: objects.named[name] for name in self.kept or ()},
+        }
         copies = self._copies.saved(objects.optimizers) if self._copies else None
-        return {"states": object_states.states_of(own), "copies": copies, "requires_grad": [p.requires_grad for p in objects.tensors]}
+        return {
+            "states": object_states.states_of(own),
+            "copies": copies,
+            "requires_grad": [p.requires_grad for p in objects.tensors],
+        }
 
     def _announce(self, round: int, peer: int, whose: str) -> None:
-        """A worker that was prepared without any state of its own is a late machine, which is no reason for a warning."""
+        """A worker that was prepared without any state of its own is a late machine, which is no reason for a
+        warning."""
         worker = self._connection.sharing.worker
-        place = f"in round {round} at step {self._position.step}, as worker {peer} does, with {whose} moments of the optimizer."
+        place = (
+            f"in round {round} at step {self._position.step}, as worker {peer} does, "
+            f"with {whose} moments of the optimizer."
+        )
         if self._read and not self._read[1]:
             self._connection.tell({"remark": f"Worker {worker} takes part from now on. It begins {place}"})
         elif not self.skipped:  # A slow worker may miss every deadline.
@@ -456,15 +590,24 @@ class Recovery:
         self._saved_step = self.merged_step = target.step
         self._meetings.surplus = saved.get("surplus", 0)
         if bool(self.sites) != (saved.get("sites") is not None):
-            raise UsageError(f'the run began {"without" if self.sites else "with"} data="own": set that back, or begin a new run')
+            raise UsageError(
+                f'the run began {"without" if self.sites else "with"} data="own": set that back, or begin a new run'
+            )
         if self.sites:
             self.sites.roster = saved["sites"] or self.sites.roster
         if bool(self.pace) != bool(saved.get("pace")):
             began = "without" if self.pace else "with"
-            raise UsageError(f'the run began {began} pace="own", which counts steps otherwise: continue it {began} that, or begin a new run')
+            raise UsageError(
+                f'the run began {began} pace="own", which counts steps otherwise: continue it {began} that, '
+                "or begin a new run"
+            )
         if self.pace:
-            self.pace.restore(earlier_pace.converted(saved["pace"], target, "trainer" in saved["states"] and not target.passes))
-        self._admitted.restore(saved["loaders"] if "loaders" in saved else admission.of_verdicts(target.verdicts, bool(target.batches)))
+            self.pace.restore(
+                earlier_pace.converted(saved["pace"], target, "trainer" in saved["states"] and not target.passes)
+            )
+        self._admitted.restore(
+            saved["loaders"] if "loaders" in saved else admission.of_verdicts(target.verdicts, bool(target.batches))
+        )
         self._objects.newest_first = saved.get("newest_first", False)
         self.multiples.restore(saved.get("multiples", {}))
         self._objects.places.restore(saved.get("places", ()))
@@ -489,6 +632,12 @@ class Recovery:
             self._buffer_rounds.load_for_round()
 
     def _keep_averaged_mirrors(self) -> None:
-        """Stores the averaged mirrors in the restored state. Else the next load would replace an EMA's mean by the saved worker's own."""
+        """Stores the averaged mirrors in the restored state.
+
+        Else the next load would replace an EMA's mean by the saved worker's own.
+        """
         owners = {name: self._objects.named[name] for name in self._mirrors_in_states().values()}
-        self.resumption.restored["states"] = {**self.resumption.restored["states"], **copy.deepcopy(object_states.states_of(owners))}
+        self.resumption.restored["states"] = {
+            **self.resumption.restored["states"],
+            **copy.deepcopy(object_states.states_of(owners)),
+        }

@@ -1,7 +1,8 @@
 """Takes a script from its first line to the position of a loaded state.
 
-On that way the script runs lines that have run before the stop, and may step a schedule or make an optimizer. It reports each place that
-it passes. This module alone decides there whether the saved states are loaded again, and whether the script has arrived.
+On that way the script runs lines that have run before the stop, and may step a schedule or make an optimizer. It
+reports each place that it passes. This module alone decides there whether the saved states are loaded again, and
+whether the script has arrived.
 """
 
 from __future__ import annotations
@@ -21,13 +22,16 @@ from laconic._script.saved_objects import SavedObjects
 
 
 class Resumption:
-    def __init__(self, connection: Connection, position: Position, objects: SavedObjects, buffers: Buffers, copies: WeightCopies) -> None:
+    def __init__(
+        self, connection: Connection, position: Position, objects: SavedObjects, buffers: Buffers, copies: WeightCopies
+    ) -> None:
         self._connection, self._state, self._position = connection, connection.state, position
         self._objects, self._buffers, self._copies = objects, buffers, copies
         self.settings = OptimizerSettings(objects)
         self.restored: SavedState = {}  # until the script has arrived
         self.pace: OwnPace | None = None
-        self.may_freeze = True  # false if the script may have unfrozen a layer for the iteration in which it gets its state
+        # false if the script may have unfrozen a layer for the iteration in which it gets its state
+        self.may_freeze = True
         self._remarks: list[dict[str, str]] = []  # on the last `load`
         self._has_read_step = self._leaves_epoch = False
 
@@ -51,11 +55,14 @@ class Resumption:
         if self.pace:
             self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
-        stretched = self.pace.timeline.schedules.stretched() if self.pace else []  # Another site's state has another length.
+        # Another site's state has another length.
+        stretched = self.pace.timeline.schedules.stretched() if self.pace else []
         if edited := [name for name in object_states.edited(objects.all, states) if name not in stretched]:
             said.append(f"The run goes on with the script's new length of {short_list(edited)}.")
         self._remarks = [{"remark": each} for each in dict.fromkeys(said)]
-        self._remarks += [{"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}] * bool(failed)
+        self._remarks += [
+            {"warning": f"Worker {self._connection.sharing.worker} has no saved state that fits {short_list(failed)}."}
+        ] * bool(failed)
 
     def _load_new_objects(self) -> None:
         if self._objects.search_again():
@@ -85,7 +92,10 @@ class Resumption:
             self._load_new_objects()
 
     def on_dealt_steps(self, has_begun: bool) -> None:
-        """has_begun: whether this loop over `run.steps` had begun before the stop. Else its schedule has no saved state."""
+        """has_begun: whether this loop over `run.steps` had begun before the stop.
+
+        Else its schedule has no saved state.
+        """
         if not has_begun:
             self._arrive()
         elif self._state.target:
@@ -101,7 +111,8 @@ class Resumption:
         self._leaves_epoch = False
 
     def on_pass(self, index: int) -> tuple[int | None, tuple[Any, ...] | None]:
-        """Returns the batches of the pass that were done before the restart, None for all; and the generators' states after them."""
+        """Returns the batches of the pass that were done before the restart, None for all; and the generators' states
+        after them."""
         self._begin_training()
         target = self._state.target
         if target and self._leaves_epoch:
@@ -131,7 +142,9 @@ class Resumption:
     def on_step(self) -> None:
         target, worker = self._state.target, self._connection.sharing.worker
         if target and target.epoch and not target.passes:
-            self._connection.warn(f"Worker {worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard.")
+            self._connection.warn(
+                f"Worker {worker} repeats the beginning of epoch {target.epoch[1]}, which has no run.shard."
+            )
         elif target and not target.passes and not self._has_read_step and not self._objects.named:
             self._connection.warn(
                 f"Worker {worker} continues after step {target.step}, but its script does not read run.step. So it"

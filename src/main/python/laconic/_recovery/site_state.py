@@ -1,4 +1,5 @@
-"""Divides a saved state into what a site keeps, and what a returning site takes from a peer: the position, the rates and the schedules."""
+"""Divides a saved state into what a site keeps, and what a returning site takes from a peer: the position, the rates
+and the schedules."""
 
 from __future__ import annotations
 
@@ -32,7 +33,11 @@ def _is_schedule(value: Any) -> bool:
 def own_modules(objects: SavedObjects) -> list[str]:
     """With `problem.split = own`: the modules of `state=` that a worker trains for itself."""
     outside = set(map(id, objects.outside.values()))
-    return [name for name, each in objects.named.items() if isinstance(each, torch.nn.Module) and outside & set(map(id, each.parameters()))]
+    return [
+        name
+        for name, each in objects.named.items()
+        if isinstance(each, torch.nn.Module) and outside & set(map(id, each.parameters()))
+    ]
 
 
 def for_peer(saved: SavedState, kept: Container[str]) -> SavedState:
@@ -60,4 +65,9 @@ def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> Saved
     if _has_log(states) and _has_log(own["states"]):
         states["trainer"]["state"]["log_history"] = own["states"]["trainer"]["state"]["log_history"]
     requires_grad = (peers if len(peers["requires_grad"]) == len(own["requires_grad"]) else own)["requires_grad"]
-    return {**peers, **{key: own.get(key, empty) for key, empty in KEPT.items()}, "states": states, "requires_grad": requires_grad}
+    return {
+        **peers,
+        **{key: own.get(key, empty) for key, empty in KEPT.items()},
+        "states": states,
+        "requires_grad": requires_grad,
+    }

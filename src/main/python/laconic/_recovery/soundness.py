@@ -23,12 +23,16 @@ class Soundness:
     def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
         """Create this object before any training."""
         self._exchange, self._objects, self._buffers, self._averages = exchange, objects, buffers, averages
-        self._eager = {name for name, each in objects.optimizers.items() if each.state}  # These make their state only once, as Adagrad.
+        # These make their state only once, as Adagrad.
+        self._eager = {name for name, each in objects.optimizers.items() if each.state}
         self._maxima: list[float] = []
         self._looks = 0
 
     def look_at_moments(self, downloads: _device.Downloads) -> None:
-        """Each report takes another parameter. An infinite second moment leaves the weights finite, but stops their training."""
+        """Each report takes another parameter.
+
+        An infinite second moment leaves the weights finite, but stops their training.
+        """
         states = [state for each in self._objects.optimizers.values() for state in each.state.values()]
         self._looks, self._maxima = self._looks + 1, []
         for tensor in _moments(states[self._looks % len(states)]) if states else ():
@@ -37,17 +41,31 @@ class Soundness:
 
     def is_report_sound(self) -> bool:
         """Call it after the report's downloads."""
-        return all(self._exchange.trained.on_holders(lambda: self._exchange.is_finite and all(map(math.isfinite, self._maxima))))
+        return all(
+            self._exchange.trained.on_holders(
+                lambda: self._exchange.is_finite and all(map(math.isfinite, self._maxima))
+            )
+        )
 
     def is_all_sound(self) -> bool:
         """Looks at all weights and moments."""
         trained = self._exchange.trained
-        moments = [moment for each in self._objects.optimizers.values() for state in each.state.values() for moment in _moments(state)]
-        return all(trained.on_holders(lambda: _are_finite(each.sum(dtype=torch.float32) for each in [*trained.tensors(), *moments])))
+        moments = [
+            moment
+            for each in self._objects.optimizers.values()
+            for state in each.state.values()
+            for moment in _moments(state)
+        ]
+        return all(
+            trained.on_holders(
+                lambda: _are_finite(each.sum(dtype=torch.float32) for each in [*trained.tensors(), *moments])
+            )
+        )
 
     @torch.no_grad()
     def heal(self, saved: Mapping[str, Any]) -> None:
-        """Loads the common model, and replaces all else that is not finite. saved: this worker's last saved state; empty for none."""
+        """Loads the common model, and replaces all else that is not finite. saved: this worker's last saved state;
+        empty for none."""
         self._exchange.restart()
         for name, optimizer in self._objects.optimizers.items():
             self._heal_moments(optimizer, saved.get("states", {}).get(name, {}).get("state", {}), name in self._eager)
@@ -65,7 +83,10 @@ class Soundness:
                 tensor.fill_(name.endswith("var"))
 
     def _heal_moments(self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool) -> None:
-        """A parameter gets its saved moments. Without sound ones it begins anew, so that Adam corrects their bias again."""
+        """A parameter gets its saved moments.
+
+        Without sound ones it begins anew, so that Adam corrects their bias again.
+        """
         inner = getattr(optimizer, "optim", optimizer)  # of a ZeroRedundancyOptimizer
         for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
             if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
@@ -75,7 +96,12 @@ class Soundness:
             if all(group.current.all_gather(is_sound)) if sharded.is_sharded(p) else is_sound:
                 continue
             if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
-                state.update({key: sharded.assign(state[key], each) if torch.is_tensor(state[key]) else each for key, each in earlier.items()})
+                state.update(
+                    {
+                        key: sharded.assign(state[key], each) if torch.is_tensor(state[key]) else each
+                        for key, each in earlier.items()
+                    }
+                )
             elif is_eager:
                 for each in _moments(state):
                     each.zero_()
@@ -84,7 +110,11 @@ class Soundness:
 
 
 def _moments(state: Any) -> list[torch.Tensor]:
-    values = [each for value in state.values() for each in _device.inner_tensors(sharded.local(value))] if isinstance(state, dict) else ()
+    values = (
+        [each for value in state.values() for each in _device.inner_tensors(sharded.local(value))]
+        if isinstance(state, dict)
+        else ()
+    )
     return [each for each in values if torch.is_tensor(each) and each.is_floating_point() and _device.is_plain(each)]
 
 

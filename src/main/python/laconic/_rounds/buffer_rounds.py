@@ -1,7 +1,7 @@
 """Decides which buffers go with a report, and when a training loop loads the workers' combined buffers.
 
-Small buffers go to this worker's JVM in every round, and cross the network only when a worker needs them. Large ones, such as an
-EMA, stay in the script until a meeting, an evaluation or the model file needs them.
+Small buffers go to this worker's JVM in every round, and cross the network only when a worker needs them. Large ones,
+such as an EMA, stay in the script until a meeting, an evaluation or the model file needs them.
 """
 
 from __future__ import annotations
@@ -28,7 +28,10 @@ MESSAGE_BYTES = 1 << 31
 """The JVM holds a worker's buffers in one array."""
 
 COPIED_BYTES = 16 << 10
-"""The bytes of the first worker's buffers that may be copied for each training step. Larger buffers are copied less often."""
+"""The bytes of the first worker's buffers that may be copied for each training step.
+
+Larger buffers are copied less often.
+"""
 
 DELAYED_STEPS = 16
 """The fewest steps between two such copies in a loop with a delay, because the loop waits for each copy."""
@@ -37,7 +40,9 @@ Occasion = Literal["round", "meeting", "end"]
 
 
 class BufferRounds:
-    def __init__(self, connection: Connection, rounds: Rounds, buffers: Buffers, copies: WeightCopies, evaluates: bool) -> None:
+    def __init__(
+        self, connection: Connection, rounds: Rounds, buffers: Buffers, copies: WeightCopies, evaluates: bool
+    ) -> None:
         """evaluates: whether the script has a function `evaluate`."""
         self._connection, self._rounds, self._buffers, self._copies = connection, rounds, buffers, copies
         self._evaluate_every = int(os.environ.get("LACONIC_EVALUATE_EVERY", "1")) if evaluates else 0
@@ -60,7 +65,11 @@ class BufferRounds:
         evaluated = self._evaluate_every and round % self._evaluate_every == 0
         if occasion == "meeting" or evaluated or buffers.size(shared) - buffers.size(trained) <= SMALL_BYTES:
             return shared
-        return trained + self._copied(round) + [name for name in (buffers.statistics if self.needs_statistics else ()) if name in shared]
+        return (
+            trained
+            + self._copied(round)
+            + [name for name in (buffers.statistics if self.needs_statistics else ()) if name in shared]
+        )
 
     def _copied(self, round: int) -> list[str]:
         """The buffers that are copied from the first worker before this round."""
@@ -73,7 +82,9 @@ class BufferRounds:
         buffers, round = self._buffers, self._connection.round + 1
         looked = buffers.look(downloads, round if occasion == "round" else None)
         entries: dict[str, bytes] = {}
-        group.current.on_leader(lambda: buffers.pack(self._chosen(round, occasion), self._connection.sharing.worker, downloads, entries))
+        group.current.on_leader(
+            lambda: buffers.pack(self._chosen(round, occasion), self._connection.sharing.worker, downloads, entries)
+        )
 
         def publish() -> None:
             looked()
@@ -89,28 +100,40 @@ class BufferRounds:
         for name in self._buffers.changed:
             if sharded.is_sharded(self._buffers[name]):
                 raise UsageError(
-                    f"the sharded tensor {name} changes, and is not exchanged: let all trained layers require a gradient when the training"
-                    " begins, and compute an EMA from saved models"
+                    f"the sharded tensor {name} changes, and is not exchanged: "
+                    "let all trained layers require a gradient when the training begins, "
+                    "and compute an EMA from saved models"
                 )
 
     def _check_size(self) -> None:
-        """Checks the message's size. Only changed tensors count: a frozen reference model looks like an EMA, but never travels."""
+        """Checks the message's size.
+
+        Only changed tensors count: a frozen reference model looks like an EMA, but never travels.
+        """
         buffers = self._buffers
-        if buffers.packed_size(buffers.changed) >= MESSAGE_BYTES > buffers.packed_size(buffers.without(buffers.changed, self.only_at_end)):
+        if (
+            buffers.packed_size(buffers.changed)
+            >= MESSAGE_BYTES
+            > buffers.packed_size(buffers.without(buffers.changed, self.only_at_end))
+        ):
             names = ", ".join(self.only_at_end)  # Release 024cb729 has trained such scripts.
-            self._connection.warn(f"The EMA {names} is not averaged, because at most 2 GiB can travel. Each worker keeps its own.")
+            self._connection.warn(
+                f"The EMA {names} is not averaged, because at most 2 GiB can travel. Each worker keeps its own."
+            )
             buffers.forget(self.only_at_end)
         if buffers.packed_size(buffers.changed) >= MESSAGE_BYTES:
             raise UsageError(
-                f"the tensors that travel without compression, such as {max(buffers.changed, key=lambda name: buffers[name].numel())},"
-                " exceed 2 GiB: compute an EMA from saved models, let all trained layers require a gradient when the training"
-                " begins, and register a large buffer with persistent=False"
+                "the tensors that travel without compression, such as "
+                f"{max(buffers.changed, key=lambda name: buffers[name].numel())}, exceed 2 GiB: "
+                "compute an EMA from saved models, let all trained layers require a gradient when the training "
+                "begins, and register a large buffer with persistent=False"
             )
         if self._averages_copies and buffers.packed_size(buffers.changed) + self._copies.packed_size() >= MESSAGE_BYTES:
             self._averages_copies = False
             self._connection.warn(
-                "The optimizer's copies of the weights will not be averaged at the end, because at most 2 GiB can travel."
-                " Each worker keeps its own, so a schedule-free optimizer's eval() gives each worker another model."
+                "The optimizer's copies of the weights will not be averaged at the end, "
+                "because at most 2 GiB can travel. Each worker keeps its own, "
+                "so a schedule-free optimizer's eval() gives each worker another model."
             )
 
     def publish(self, round: int, occasion: Occasion, entries: dict[str, bytes]) -> None:
@@ -125,19 +148,35 @@ class BufferRounds:
 
     def _packed(self, names: list[str], occasion: Occasion, entries: dict[str, bytes]) -> bytes:
         downloads = _device.Downloads()
-        self._buffers.pack([name for name in names if name not in entries], self._connection.sharing.worker, downloads, entries)
+        self._buffers.pack(
+            [name for name in names if name not in entries], self._connection.sharing.worker, downloads, entries
+        )
         downloads.wait()
         offsets = self._copies.offsets() if occasion == "end" and self._averages_copies else ()
-        return b"".join([*(entries[name] for name in names), *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets)])
+        return b"".join(
+            [
+                *(entries[name] for name in names),
+                *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets),
+            ]
+        )
 
     def reply(self, request: Request) -> bytes:
-        """Packs all changed tensors for the JVM, after their round. By that round the JVM leaves out a worker that stopped earlier."""
-        return struct.pack(">q", min(request["tensors"], self._connection.round)) + self._packed(self._buffers.changed, "end", {})
+        """Packs all changed tensors for the JVM, after their round.
+
+        By that round the JVM leaves out a worker that stopped earlier.
+        """
+        return struct.pack(">q", min(request["tensors"], self._connection.round)) + self._packed(
+            self._buffers.changed, "end", {}
+        )
 
     def is_behind(self, occasion: Occasion) -> bool:
         """Whether the last report lacks what the occasion needs, as when the script has changed a buffer since."""
         modified = [name for name in self._buffers.look_now() if not name.endswith(COUNTER)]
-        return bool(modified) if occasion == "end" else bool(self._buffers.without(modified, self.only_at_end)) or not self._complete
+        return (
+            bool(modified)
+            if occasion == "end"
+            else bool(self._buffers.without(modified, self.only_at_end)) or not self._complete
+        )
 
     def _combined(self) -> dict[str, packing.Entry]:
         return packing.unpacked(self._connection.call({"ask": "mean", "round": self._connection.round}))
@@ -150,7 +189,9 @@ class BufferRounds:
             return
         since = {name: buffers[name].detach() - value for name, value in self.unfrozen.items() if name in buffers}
         entries = self._combined()
-        buffers.load_entries({name: entries[name] for name in trained + copied if name in entries and entries[name].worker != worker})
+        buffers.load_entries(
+            {name: entries[name] for name in trained + copied if name in entries and entries[name].worker != worker}
+        )
         for name in since.keys() & entries.keys():
             buffers[name].detach().add_(since[name])
 
@@ -159,5 +200,7 @@ class BufferRounds:
         self._buffers.load_entries({name: entries[name] for name in self._buffers.statistics if name in entries})
 
     def load_for_meeting(self) -> None:
-        if (self._buffers.without(self._buffers.changed, self.only_at_end) or self._may_lack_steps) and not self._connection.ended:
+        if (
+            self._buffers.without(self._buffers.changed, self.only_at_end) or self._may_lack_steps
+        ) and not self._connection.ended:
             self._buffers.load_entries(self._combined())

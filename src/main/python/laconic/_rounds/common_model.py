@@ -1,4 +1,5 @@
-"""Evaluates, exports and finally installs the common model in a training loop, by loading it into the script's own model."""
+"""Evaluates, exports and finally installs the common model in a training loop, by loading it into the script's own
+model."""
 
 from __future__ import annotations
 
@@ -28,7 +29,13 @@ class CommonModel:
     """Handles a loop's requests about the common model. Their bytes are the workers' combined buffers."""
 
     def __init__(
-        self, connection: Connection, rounds: Rounds, exchange: Exchange, model: torch.nn.Module, buffers: Buffers, evaluate: Evaluate | None
+        self,
+        connection: Connection,
+        rounds: Rounds,
+        exchange: Exchange,
+        model: torch.nn.Module,
+        buffers: Buffers,
+        evaluate: Evaluate | None,
     ) -> None:
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
         self._model, self._buffers, self._evaluate = model, buffers, evaluate
@@ -80,14 +87,24 @@ class CommonModel:
             self._export(request, path, with_local=True)
             print(f"This site's model, with its local tensors, is in {path}")
         except OSError as error:
-            self._connection.warn(f"The model file of {self.site()} cannot be written: {error.strerror}. LACONIC_SITE_MODELS can name another folder.")
+            self._connection.warn(
+                f"The model file of {self.site()} cannot be written: {error.strerror}. "
+                "LACONIC_SITE_MODELS can name another folder."
+            )
 
     @contextmanager
     def _common_weights(self) -> Iterator[dict[str, torch.Tensor]]:
-        """Loads the common parameters for the `with` block. A sharded model has no room for them, so they are yielded instead."""
+        """Loads the common parameters for the `with` block.
+
+        A sharded model has no room for them, so they are yielded instead.
+        """
         if self._exchange.trained.is_sharded:
             wholes = self._exchange.common_on_disk()
-            yield {name: wholes[id(p)] for name, p in model_file.unwrapped(self._model).state_dict(keep_vars=True).items() if id(p) in wholes}
+            yield {
+                name: wholes[id(p)]
+                for name, p in model_file.unwrapped(self._model).state_dict(keep_vars=True).items()
+                if id(p) in wholes
+            }
             return
         with self._rounds.preserving_own_model():
             self._exchange.load()

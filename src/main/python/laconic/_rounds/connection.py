@@ -1,7 +1,8 @@
-"""A training loop's end of the protocol with the JVM: the open round, the dispatch of other requests, notices and errors.
+"""A training loop's end of the protocol with the JVM: the open round, the dispatch of other requests, notices and
+errors.
 
-The JVM requests a round's local steps, and the script's own code takes them. Between two rounds this process handles all other
-requests. `laconic.process` in the Java sources lists them.
+The JVM requests a round's local steps, and the script's own code takes them. Between two rounds this process handles
+all other requests. `laconic.process` in the Java sources lists them.
 """
 
 from __future__ import annotations
@@ -47,7 +48,16 @@ class Connection:
         self.begin = begin = self.receive()
         worker = int(os.environ.get("LACONIC_RANK", "-1"))  # An attached process learns its number in its first round.
         processes = group.current.process, group.current.size
-        self.sharing = Sharing(worker, begin["workers"], begin["split"], begin.get("alpha"), begin["seed"], *processes, 0, group.usual_size())
+        self.sharing = Sharing(
+            worker,
+            begin["workers"],
+            begin["split"],
+            begin.get("alpha"),
+            begin["seed"],
+            *processes,
+            0,
+            group.usual_size(),
+        )
 
     @property
     def ended(self) -> bool:
@@ -59,10 +69,15 @@ class Connection:
         self.channel.send(fields)
 
     def next_round(self, wait: bool = True) -> Request | None:
-        """Handles requests until one for steps arrives, and returns it. None if the run is over, or without `wait` if none is there."""
+        """Handles requests until one for steps arrives, and returns it.
+
+        None if the run is over, or without `wait` if none is there.
+        """
         while not self._request and not self.ended and (wait or group.current.from_leader(self.channel.has_line)):
             request = self.receive()
-            sigterm.is_needed |= sigterm.received and bool(request.get("depart") or request.get("keep") or request["do"] == "stop")
+            sigterm.is_needed |= sigterm.received and bool(
+                request.get("depart") or request.get("keep") or request["do"] == "stop"
+            )
             if request["do"] != "steps":
                 self._handle(request)
             elif self.state.is_in(Phase.LEFT, Phase.FAILED):
@@ -79,7 +94,10 @@ class Connection:
         return None if self.ended else self._request
 
     def call(self, request: dict[str, Any], data: bytes = b"") -> bytes:
-        """Asks the JVM, and handles its requests while it waits. So two workers that call each other do not deadlock."""
+        """Asks the JVM, and handles its requests while it waits.
+
+        So two workers that call each other do not deadlock.
+        """
         if not self._handling and not self.next_round():  # The JVM reads only while it waits for a reply.
             return b""
         self.channel.send({"progress": True, **request}, data)
@@ -96,7 +114,9 @@ class Connection:
         if has_departed or self.state.is_in(Phase.DEPARTING):
             self.channel.disconnected = True  # in a follower too, so that no process tries to leave the run
             raise SystemExit(0)
-        raise SystemExit(1 if self.state.failed else "laconic: the run was interrupted or has failed, so this script ends here")
+        raise SystemExit(
+            1 if self.state.failed else "laconic: the run was interrupted or has failed, so this script ends here"
+        )
 
     def _handle(self, request: Request) -> None:
         outer, self._handling = self._handling, True
@@ -125,7 +145,8 @@ class Connection:
 
     @contextmanager
     def reporting_errors(self) -> Iterator[None]:
-        """Reports an error in the `with` block to the JVM and ends the script, even if the script would catch the error."""
+        """Reports an error in the `with` block to the JVM and ends the script, even if the script would catch the
+        error."""
         try:
             yield
         except Exception as error:  # noqa: BLE001 (the script's evaluate may raise any)
@@ -134,7 +155,10 @@ class Connection:
             self.fail(error)
 
     def fail(self, error: BaseException) -> NoReturn:
-        """Reports an error and exits. The process first waits for the JVM to disconnect, so that it can still export the newest model."""
+        """Reports an error and exits.
+
+        The process first waits for the JVM to disconnect, so that it can still export the newest model.
+        """
         error = group.current.abort(error)
         has_started = not self.state.is_in(Phase.CONNECTED)
         self.state.on("fail")
@@ -142,9 +166,13 @@ class Connection:
             self.next_round()  # An error is a reply, so it needs a request.
         self.state.on("report error")
         if not has_started or not self.channel.is_child:
-            self.channel.send({"error": describe_error(error), **({"refused": True} if isinstance(error, UsageError) else {})})
+            self.channel.send(
+                {"error": describe_error(error), **({"refused": True} if isinstance(error, UsageError) else {})}
+            )
             self.state.on("end")
             raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
-        self.reply({"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR})
+        self.reply(
+            {"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR}
+        )
         self.next_round()
         raise SystemExit(1)

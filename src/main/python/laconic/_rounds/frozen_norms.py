@@ -1,6 +1,7 @@
 """Gives all sites the same pooled statistics when they freeze batch norm.
 
-The sites do not meet for that. The first site at the step pools the last round's statistics, and a gather gives each later site those values.
+The sites do not meet for that. The first site at the step pools the last round's statistics, and a gather gives each
+later site those values.
 """
 
 from __future__ import annotations

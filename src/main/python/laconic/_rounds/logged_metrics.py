@@ -44,7 +44,8 @@ class LoggedMetrics:
         self._on_device.clear()
 
     def take(self) -> dict[str, float]:
-        """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS` rounds."""
+        """Each measurement's mean since the last call, and each counter's rate per second over the last `ROUNDS`
+        rounds."""
         now = time.monotonic()
         since, before = self._earlier[0]
         taken = {name: sum(values) / len(values) for name, values in self._means.items()}

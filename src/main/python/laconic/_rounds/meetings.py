@@ -1,7 +1,7 @@
 """Lets the workers meet at one place of the script, such as `run.average()`, and gives them the common model there.
 
-Workers reach a place after different numbers of steps, as when a GradScaler skips a step in one of them. So the early ones take part
-in rounds without steps until all are there. With each report a worker publishes whether it waits.
+Workers reach a place after different numbers of steps, as when a GradScaler skips a step in one of them. So the early
+ones take part in rounds without steps until all are there. With each report a worker publishes whether it waits.
 """
 
 from __future__ import annotations
@@ -17,22 +17,38 @@ from laconic._rounds.rounds import AUTO, Rounds
 from laconic._script.position import Position
 
 Status = dict[str, Any]
-"""The `round` after a worker's last report, its `step` and `pass`, whether it has `missed` rounds, and the step at which it was
-`restored`. While it waits: the round `since` which it has reported all its steps, whether it `leaves`, and its `mark`.
+"""The `round` after a worker's last report, its `step` and `pass`, whether it has `missed` rounds, and the step at
+which it was `restored`. While it waits: the round `since` which it has reported all its steps, whether it `leaves`, and
+its `mark`.
 """
 
 
 class Meetings:
-    def __init__(self, connection: Connection, peers: Peers, rounds: Rounds, buffers: BufferRounds, position: Position) -> None:
-        self._connection, self._peers, self._rounds, self._buffers, self._position = connection, peers, rounds, buffers, position
+    def __init__(
+        self, connection: Connection, peers: Peers, rounds: Rounds, buffers: BufferRounds, position: Position
+    ) -> None:
+        self._connection, self._peers, self._rounds, self._buffers, self._position = (
+            connection,
+            peers,
+            rounds,
+            buffers,
+            position,
+        )
         self.restored_step: int | None = None
-        """The step at which this process has resumed. It may or may not meet the others there, so nobody waits for it at this step."""
+        """The step at which this process has resumed.
+
+        It may or may not meet the others there, so nobody waits for it at this step.
+        """
         self._open: Occasion = "round"
         self._waiting: Status = {}
         self.surplus = 0  # this worker's steps beyond the others' at the last meeting, as with a longer loader
         self.mark = 0
-        """With `pace="own"`, the step for which this worker comes to a meeting; afterwards the highest of all workers. Else 0."""
-        self.on_met: Callable[[bool], None] = lambda _: None  # all steps are in the common model; learns whether they were the last
+        """With `pace="own"`, the step for which this worker comes to a meeting; afterwards the highest of all workers.
+
+        Else 0.
+        """
+        # all steps are in the common model; learns whether they were the last
+        self.on_met: Callable[[bool], None] = lambda _: None
         self._gathers = 0, 0  # a round, and this worker's gathers in it
 
     @property
@@ -55,13 +71,20 @@ class Meetings:
     def average(self, waits: bool = True, leaves: bool = False) -> None:
         """Gives the script the common model.
 
-        waits: false if the other workers do not come to this place. leaves: whether to wait until all have taken their last step.
+        waits: false if the other workers do not come to this place. leaves: whether to wait until all have taken their
+            last step.
         """
         rounds, connection = self._rounds, self._connection
         with self._opened("meeting"):
             if not connection.ended and not rounds.owed and self._buffers.is_behind("meeting"):
                 rounds.unsent = 1
-            if rounds.delay == AUTO or waits and self._peers.others and not connection.sampled and not connection.state.missed:
+            if (
+                rounds.delay == AUTO
+                or waits
+                and self._peers.others
+                and not connection.sampled
+                and not connection.state.missed
+            ):
                 self._wait_for_others(leaves)
             else:
                 self._send_owed(leaving=0)
@@ -73,11 +96,16 @@ class Meetings:
     def leave(self, needs_report: bool = False) -> None:
         """The script has no more steps. Returns when the run is over.
 
-        needs_report: whether the model file must be written after this call. The last round's file may be written already.
+        needs_report: whether the model file must be written after this call. The last round's file may be written
+            already.
         """
         rounds, connection = self._rounds, self._connection
         with self._opened("end"):
-            if not connection.ended and not rounds.owed and (needs_report or self._buffers.is_behind("end") and not rounds.is_changed()):
+            if (
+                not connection.ended
+                and not rounds.owed
+                and (needs_report or self._buffers.is_behind("end") and not rounds.is_changed())
+            ):
                 rounds.unsent = 1
             if (rounds.delay == AUTO or connection.sharing.dealt_to) and not connection.ended:
                 rounds.undo_changes()
@@ -87,7 +115,9 @@ class Meetings:
             else:
                 self._send_owed(leaving=1)
             self._waiting = {"since": connection.round + 1, "leaves": True}
-            rounds.withdraw(reports=bool(rounds.owed) and not connection.ended and not self._peers.have_finished_first())
+            rounds.withdraw(
+                reports=bool(rounds.owed) and not connection.ended and not self._peers.have_finished_first()
+            )
 
     def depart(self) -> None:
         """From now on this worker counts as arrived at every meeting, once it has reported all its steps."""
@@ -106,7 +136,8 @@ class Meetings:
         return [*(self._position.epoch or ()), self._position.passes]
 
     def _wait_for_others(self, leaves: bool) -> None:
-        """A barrier: takes part in rounds without steps until all workers are here, and have reported all their steps."""
+        """A barrier: takes part in rounds without steps until all workers are here, and have reported all their
+        steps."""
         rounds, connection = self._rounds, self._connection
         if rounds.delay != AUTO and not leaves and not rounds.owed and self._are_all_here():
             return
@@ -117,8 +148,15 @@ class Meetings:
             rounds.exchange_now()
             if not rounds.owed:
                 awaited = self._awaited(leaves)
-                if all("since" in each and each["since"] <= connection.round and each["leaves"] >= leaves for each in awaited):
-                    steps = [each["step"] for each in awaited if "step" in each and not each["leaves"] and not each.get("missed")]
+                if all(
+                    "since" in each and each["since"] <= connection.round and each["leaves"] >= leaves
+                    for each in awaited
+                ):
+                    steps = [
+                        each["step"]
+                        for each in awaited
+                        if "step" in each and not each["leaves"] and not each.get("missed")
+                    ]
                     self.mark = max([self.mark, *(each.get("mark", 0) for each in awaited)])
                     self.surplus = self._position.step - min(steps, default=self._position.step)
                     break
@@ -128,7 +166,9 @@ class Meetings:
         self.publish(round := self._connection.round)
         status, step = dict(enumerate(self._peers.gathered("waiting", brief=True))).get(peer) or {}, self._position.step
         if "since" not in status:  # The peer may have arrived after its last report.
-            return status.get("round") == round == copied["round"] and bool(self._rounds.delay == AUTO or copied["taken"] or copied["unsent"])
+            return status.get("round") == round == copied["round"] and bool(
+                self._rounds.delay == AUTO or copied["taken"] or copied["unsent"]
+            )
         arrivals = [each.get("since", round + 1) for each in self._awaited(leaves=True) if each.get("restored") != step]
         return bool(status["step"] == step and status["round"] >= round and max(arrivals, default=0) > round)
 
@@ -140,22 +180,35 @@ class Meetings:
 
     def _awaited(self, leaves: bool) -> list[Status]:
         """The workers that have reported the last round, without those that are known not to come to this place."""
-        present = [each for each in self._peers.gathered("waiting", brief=True) if each and each["round"] >= self._connection.round]
+        present = [
+            each
+            for each in self._peers.gathered("waiting", brief=True)
+            if each and each["round"] >= self._connection.round
+        ]
         if leaves:
             return present
         if self._position.step == self.restored_step:
             return []
         steps = {self._position.step, *(each.get("step") for each in present if "since" in each)} - {None}
-        return [each for each in present if (self._rounds.delay == AUTO or not each.get("missed")) and not self._was_restored_beyond(each, steps)]
+        return [
+            each
+            for each in present
+            if (self._rounds.delay == AUTO or not each.get("missed")) and not self._was_restored_beyond(each, steps)
+        ]
 
     def _was_restored_beyond(self, other: Status, steps: set[Any]) -> bool:
-        """Whether the other worker has resumed at or after this meeting, and so will not come. steps: those at which workers wait here."""
+        """Whether the other worker has resumed at or after this meeting, and so will not come. steps: those at which
+        workers wait here."""
         restored = other.get("restored")
-        waits_there = "since" in other and other.get("step") == restored  # Else it may already wait at its next meeting.
+        # Else it may already wait at its next meeting.
+        waits_there = "since" in other and other.get("step") == restored
         return restored is not None and (restored in steps and not waits_there or other.get("pass", []) > self._pass())
 
     def gather(self, value: Any) -> list[Any]:
-        """Each worker's value, which JSON must be able to hold; None for a worker that is not at this place. Call it after `average`."""
+        """Each worker's value, which JSON must be able to hold; None for a worker that is not at this place.
+
+        Call it after `average`.
+        """
         return [each and each.get("value") for each in self._gather({"value": value})]
 
     def _gather(self, fields: dict[str, Any]) -> list[Any]:

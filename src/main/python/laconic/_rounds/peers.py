@@ -1,4 +1,5 @@
-"""A training loop's calls to the other workers, relayed by the JVM: gathering values, combining buffers and copying state."""
+"""A training loop's calls to the other workers, relayed by the JVM: gathering values, combining buffers and copying
+state."""
 
 from __future__ import annotations
 
@@ -29,7 +30,10 @@ class Peers:
         self._connection = connection
         self.devices: Sequence[torch.device] = ()  # the accelerators of this process's model
         self.topics: dict[str, Callable[[Request], Any]] = {"chunk": self._chunk, "end": self._end}
-        """What other workers may ask for, by a field of their request. A function returns a state, bytes, or None for nothing."""
+        """What other workers may ask for, by a field of their request.
+
+        A function returns a state, bytes, or None for nothing.
+        """
         self.sharded_topics: Collection[str] = ()  # those whose state all processes of this worker put together
         self._offered: dict[int, IO[bytes]] = {}
 
@@ -39,7 +43,8 @@ class Peers:
         return [worker for worker in range(sharing.workers) if worker != sharing.worker]
 
     def publish(self, key: str, value: Any, brief: bool = False) -> None:
-        """Stores a value in the JVM, where other workers can gather it. brief: whether only this round needs the key."""
+        """Stores a value in the JVM, where other workers can gather it. brief: whether only this round needs the
+        key."""
         self._connection.tell({"publish": key, "brief": brief}, json.dumps(value).encode())
 
     def gather(self, key: str, value: Any, wait: bool = True) -> list[Any]:
@@ -52,14 +57,20 @@ class Peers:
         connection = self._connection
         if not connection.next_round():
             return []
-        values: list[Any] = json.loads(connection.call({"ask": "gather", "key": key, "brief": brief, "round": connection.round if wait else NO_ROUND}))
+        values: list[Any] = json.loads(
+            connection.call(
+                {"ask": "gather", "key": key, "brief": brief, "round": connection.round if wait else NO_ROUND}
+            )
+        )
         return values
 
     def of_others(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """Publishes a value, and returns those that other workers have for the key now."""
         connection = self._connection
         self.publish(key, value)
-        values = json.loads(connection.call({"ask": "values", "key": key, "round": connection.round if wait else NO_ROUND}) or b"[]")
+        values = json.loads(
+            connection.call({"ask": "values", "key": key, "round": connection.round if wait else NO_ROUND}) or b"[]"
+        )
         return [each for worker, each in enumerate(values) if each and worker != connection.sharing.worker]
 
     def stop_all(self) -> None:
@@ -71,7 +82,8 @@ class Peers:
         self.topics[topic] = lambda _: state()
 
     def fetch(self, worker: int, topic: str, argument: Any = True, devices: Sequence[torch.device] = ()) -> Any:
-        """A worker's state for a topic; None if that worker is unreachable or has none. devices: as in `transfer.decode`."""
+        """A worker's state for a topic; None if that worker is unreachable or has none. devices: as in
+        `transfer.decode`."""
         reply = self._call(worker, {topic: argument})
         state = transfer.decode(reply, devices) if reply else None
         if not isinstance(state, dict) or "chunks" not in state:
@@ -89,7 +101,10 @@ class Peers:
         return self._connection.call({"ask": "state", "worker": worker}, data)
 
     def answer(self, request: Request) -> bytes | None:
-        """The reply to another worker's `fetch`: the encoded state, or the number of its chunks. Only a group's leader replies."""
+        """The reply to another worker's `fetch`: the encoded state, or the number of its chunks.
+
+        Only a group's leader replies.
+        """
         topic = next((self.topics[name] for name in request if name in self.topics), None)
         if topic and any(name in request for name in self.sharded_topics):
             whole = sharded.gathered(topic(request))
@@ -129,5 +144,8 @@ class Peers:
                 return False
             finished |= bool(reply)
         if finished:
-            connection.warn(f"Worker {connection.sharing.worker} has missed rounds. It leaves out its last steps: the others have finished.")
+            connection.warn(
+                f"Worker {connection.sharing.worker} has missed rounds. It leaves out its last steps: "
+                "the others have finished."
+            )
         return finished

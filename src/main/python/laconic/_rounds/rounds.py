@@ -26,10 +26,16 @@ AHEAD_ROUNDS, AHEAD_STEPS = 4, 32
 """A loop waits for a late answer after this many rounds' steps plus this many steps."""
 
 AHEAD_SECONDS = 60
-"""With `pace="own"` a loop waits for a late answer only after this time. A round lasts at least the slowest worker's step."""
+"""With `pace="own"` a loop waits for a late answer only after this time.
+
+A round lasts at least the slowest worker's step.
+"""
 
 WARM_UP_ROUNDS, WARM_UP_STEPS = 32, 2
-"""A run's first rounds are slow, and carry little. Sites with data of their own would drift apart, so they take only so many steps in each."""
+"""A run's first rounds are slow, and carry little.
+
+Sites with data of their own would drift apart, so they take only so many steps in each.
+"""
 
 WARM_UP_WAIT_SECONDS = 1
 """Such a site then takes another step, because the round may need a site that waits for this one's batches."""
@@ -42,7 +48,10 @@ class Events(NamedTuple):
 
     is_left_behind: Callable[[], bool]
     collect: Callable[[_device.Downloads], Callable[[], tuple[Numbers, Numbers]]]
-    """Starts collecting a report's data. After the downloads, the returned function gives the logged numbers and the progress."""
+    """Starts collecting a report's data.
+
+    After the downloads, the returned function gives the logged numbers and the progress.
+    """
     heals: Callable[[], bool]
     """Returns whether the last report was not finite, and the worker has a sound state again."""
     reported: Callable[[], None]
@@ -77,7 +86,8 @@ class Rounds:
         if request["residual"] and not request.get("gossip") and self._connection.round == self._connection.first_round:
             self.residual_check = group.current.on_leader(lambda: ResidualCheck(self._exchange.trained.size))
         self.fragments = request["fragments"]
-        self.start_clock()  # A returning worker may report a round before its first step. Its wait so far was no training.
+        # A returning worker may report a round before its first step. Its wait so far was no training.
+        self.start_clock()
         self._open(request, merges=False, observer=self.residual_check.see_initial if self.residual_check else None)
 
     def describe(self, steps: str) -> str:
@@ -85,7 +95,11 @@ class Rounds:
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
         part = f"1/{self.fragments} of the model " if self.fragments > 1 else ""
-        count = f"{self.steps} {steps}" if self.steps > 1 else steps.replace("steps", "step", 1).replace("batches", "batch", 1)
+        count = (
+            f"{self.steps} {steps}"
+            if self.steps > 1
+            else steps.replace("steps", "step", 1).replace("batches", "batch", 1)
+        )
         return f"{part}after every {count}" + (f"; the answer is merged {self.delay} later" if self.delay else "")
 
     def start_clock(self) -> None:
@@ -163,14 +177,19 @@ class Rounds:
     def take_common(self) -> None:
         """Gives the script the common parameters. Call it only when `owed` is 0."""
         if self._request.get("gossip") and not self._has_met:
-            self._connection.tell({"remark": "The peers meet, but in gossip each keeps its own parameters until the training ends."})
+            self._connection.tell(
+                {"remark": "The peers meet, but in gossip each keeps its own parameters until the training ends."}
+            )
         self._has_met = True
         if self._exchange.merges and not self._connection.ended:
             self._exchange.restart(keep_residual=self._request["residual"])
         self._has_common = True
 
     def drop_steps(self) -> None:
-        """Forgets the unreported steps, which the script has overwritten. Its parameters then count as a change of the common ones."""
+        """Forgets the unreported steps, which the script has overwritten.
+
+        Its parameters then count as a change of the common ones.
+        """
         self.taken, self.unsent, self._has_common = 0, 0, True
 
     def undo_changes(self) -> None:
@@ -179,11 +198,19 @@ class Rounds:
             self._exchange.load()
 
     def is_changed(self) -> bool:
-        """Whether the script has changed the common parameters since it got them. Copying master weights is no change."""
-        return (self._has_common or not self._exchange.merges) and not self._exchange.copies.masters and self._exchange.differs()
+        """Whether the script has changed the common parameters since it got them.
+
+        Copying master weights is no change.
+        """
+        return (
+            (self._has_common or not self._exchange.merges)
+            and not self._exchange.copies.masters
+            and self._exchange.differs()
+        )
 
     def withdraw(self, reports: bool) -> None:
-        """Takes no further part, and returns when the run is over. reports: whether the steps of the open round count."""
+        """Takes no further part, and returns when the run is over. reports: whether the steps of the open round
+        count."""
         if self._connection.ended:
             return
         self._connection.state.on("leave")
@@ -203,7 +230,10 @@ class Rounds:
         self._events.reported()
 
     def _close(self) -> None:
-        """Reports the open round. The one wait for a GPU counts as training, because the GPU is still busy with the round's steps."""
+        """Reports the open round.
+
+        The one wait for a GPU counts as training, because the GPU is still busy with the round's steps.
+        """
         connection, exchange = self._connection, self._exchange
         with self._timer.counting("copied"), connection.reporting_errors():
             collected = self._write_report()
@@ -216,7 +246,10 @@ class Rounds:
         connection.round, self.unsent = connection.round + 1, max(0, self.owed - 1)
         connection.tell({"steps": self.taken, "turns": 1 / self.fragments if self.taken else 0, **times, **progress})
         # Such a round may be too short for the script to log anything, or have no steps at all.
-        self._logged = {**(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}), **logged}
+        self._logged = {
+            **(self._logged if self.delay == AUTO or self.fragments > 1 or not self.taken else {}),
+            **logged,
+        }
         self.taken, self.ahead, self._reported_at = 0, True, time.monotonic()
         connection.reply(self._logged)
 
@@ -227,7 +260,8 @@ class Rounds:
         return collected
 
     def merge(self, wait: bool = True, may_report: bool = False) -> None:
-        """Opens the next round with the answer, unless the run is over. may_report: whether the caller then reports a complete round."""
+        """Opens the next round with the answer, unless the run is over. may_report: whether the caller then reports a
+        complete round."""
         if self.ahead and wait and self.taken and not self._connection.channel.has_line():
             with self._timer.counting("trained"):  # A GPU works on while this process waits for the link.
                 _device.synchronize(self._exchange.trained.devices())
@@ -247,12 +281,17 @@ class Rounds:
             if merges:
                 if self.residual_check:
                     self.residual_check.merged(self._exchange.vector, request["changed"])
-                self._exchange.merge(request["changed"], request["report"] if may_report and self.taken >= self.steps else ())
+                self._exchange.merge(
+                    request["changed"], request["report"] if may_report and self.taken >= self.steps else ()
+                )
             else:
                 self._exchange.restart(observer=observer)
 
     def preserving_own_model(self) -> AbstractContextManager[None]:
-        """A `with` block that may load the common model into the script's model. It restores the worker's own if that is still needed."""
+        """A `with` block that may load the common model into the script's model.
+
+        It restores the worker's own if that is still needed.
+        """
         goes_on = self._exchange.merges and not self._connection.state.is_in(Phase.LEFT, Phase.FAILED)
         return self._exchange.preserving() if goes_on or self._exchange.copies else nullcontext()
 
@@ -261,7 +300,10 @@ class Rounds:
         return self._exchange.saved() if self._exchange.merges and self.ahead else None
 
     def restore(self, saved: dict[str, Any]) -> bool:
-        """Resumes from `saved`, just before the merge of this process's first round. Returns whether that round has a merge."""
+        """Resumes from `saved`, just before the merge of this process's first round.
+
+        Returns whether that round has a merge.
+        """
         if self._request["merge"]:
             self._exchange.restore(saved)
             self.ahead = True

@@ -1,4 +1,5 @@
-"""Collects a training loop's progress for the terminal and the web pages: step, epoch, loss, and counts of samples and tokens."""
+"""Collects a training loop's progress for the terminal and the web pages: step, epoch, loss, and counts of samples and
+tokens."""
 
 from __future__ import annotations
 
@@ -46,18 +47,27 @@ class Status:
     def collect(
         self, logged: LoggedMetrics, step: int, trained: TrainedParameters, downloads: _device.Downloads
     ) -> Callable[[int], tuple[dict[str, float], dict[str, float]]]:
-        """Returns a function to call after `downloads.wait`. It gives the open round's logged numbers and status of a worker's processes.
+        """Returns a function to call after `downloads.wait`. It gives the open round's logged numbers and status of a
+        worker's processes.
 
         That function takes the worker's number, and refuses processes whose models differ.
         """
         logged.download(downloads)
         samples = [torch.zeros(0, device="cpu")]
-        for tensor in [as_real(p.detach()) for p in trained.parameters if group.current.size > 1 and not sharded.is_sharded(p)]:
-            downloads.add(tensor.reshape(-1)[:: tensor.numel() // COMPARED | 1].to(torch.float32, copy=True), samples.append)
+        for tensor in [
+            as_real(p.detach()) for p in trained.parameters if group.current.size > 1 and not sharded.is_sharded(p)
+        ]:
+            downloads.add(
+                tensor.reshape(-1)[:: tensor.numel() // COMPARED | 1].to(torch.float32, copy=True), samples.append
+            )
 
         def of_worker(worker: int) -> tuple[dict[str, float], dict[str, float]]:
             means = logged.take()
-            status = {**self.position(step), **self.take_counts(logged.counts), **({"loss": means["loss"]} if "loss" in means else {})}
+            status = {
+                **self.position(step),
+                **self.take_counts(logged.counts),
+                **({"loss": means["loss"]} if "loss" in means else {}),
+            }
             if group.current.size == 1:
                 return means, status
             all_means, statuses, models = zip(*group.current.gather((means, status, torch.cat(samples).numpy())))
@@ -74,4 +84,7 @@ class Status:
 def _combined(numbers: tuple[dict[str, Any], ...]) -> dict[str, float]:
     """Counts and rates are added, and all else is averaged."""
     values = {name: [each[name] for each in numbers if name in each] for one in numbers for name in one}
-    return {name: sum(each) / (1 if name in COUNTS or name.endswith("_per_s") else len(each)) for name, each in values.items()}
+    return {
+        name: sum(each) / (1 if name in COUNTS or name.endswith("_per_s") else len(each))
+        for name, each in values.items()
+    }

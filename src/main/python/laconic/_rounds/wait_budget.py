@@ -13,7 +13,10 @@ SHARE = 0.06
 """The share of its training time that a loop may spend on such waits."""
 
 STEPS_SAVED = 3
-"""The budget holds up to this many steps. A stall uses one in vain, and the workers then need another to align again."""
+"""The budget holds up to this many steps.
+
+A stall uses one in vain, and the workers then need another to align again.
+"""
 
 
 class WaitBudget:

@@ -1,6 +1,8 @@
-"""The state machine of a worker's process. Other modules report events to it and ask it questions; only this file changes it.
+"""The state machine of a worker's process. Other modules report events to it and ask it questions; only this file
+changes it.
 
-An undisturbed worker goes CONNECTED, RESTORING, TRAINING, LEFT, ENDED. After a restart it passes RESUMING before TRAINING.
+An undisturbed worker goes CONNECTED, RESTORING, TRAINING, LEFT, ENDED. After a restart it passes RESUMING before
+TRAINING.
 """
 
 from __future__ import annotations
@@ -50,7 +52,10 @@ class WorkerState:
         self.target: Position | None = None
         """The position of the loaded state, until the script has reached it."""
         self.missed = False
-        """Whether the others have gone on without this worker. It trains on until its script comes to a place where it can catch up."""
+        """Whether the others have gone on without this worker.
+
+        It trains on until its script comes to a place where it can catch up.
+        """
         self.stopping = False
         """Whether a trainer has asked all workers to stop early."""
 
@@ -77,7 +82,10 @@ class WorkerState:
 
     @property
     def joined(self) -> bool:
-        """Whether this process has the run's state. After an error it may have that of half a step, which is neither saved nor copied."""
+        """Whether this process has the run's state.
+
+        After an error it may have that of half a step, which is neither saved nor copied.
+        """
         return self._last_in_run in (RESUMING, TRAINING) and not self.is_in(FAILING, FAILED, ABORTED)
 
     @property

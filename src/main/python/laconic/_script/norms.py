@@ -21,7 +21,9 @@ class Norms:
         layers = [layer for each in modules_of(model) for layer in each.modules()]
         self._layers = [each for each in layers if all(getattr(each, name, None) is not None for name in STATISTICS)]
         if not self._layers:
-            raise UsageError("run.freeze_norms needs a layer with running statistics, such as BatchNorm2d, and the model has none")
+            raise UsageError(
+                "run.freeze_norms needs a layer with running statistics, such as BatchNorm2d, and the model has none"
+            )
 
     def freeze(self) -> None:
         """Replaces each layer's `train`, because a compiled model would not notice a new hook."""

@@ -44,7 +44,8 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
         elif name in states and name not in replayed:
             try:
                 _load(each, states[name])
-            except (ValueError, KeyError, RuntimeError) as error:  # as for an optimizer that got more parameters in a skipped epoch
+            except (ValueError, KeyError, RuntimeError) as error:
+                # as for an optimizer that got more parameters in a skipped epoch
                 if _device.is_out_of_memory(error):
                     raise
                 failed.append(name)
@@ -58,7 +59,11 @@ def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
 
 def edited(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
     """The schedules whose length the script has changed. Their saved states would bring the old length back."""
-    return [name for name, each in objects.items() if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))]
+    return [
+        name
+        for name, each in objects.items()
+        if schedulers.counts_steps(each) and schedulers.is_edited(each, states.get(name, {}))
+    ]
 
 
 def _load(each: Any, state: Any) -> None:
@@ -71,8 +76,13 @@ def _load(each: Any, state: Any) -> None:
 
 
 def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
-    """torch rounds a loaded state to its parameter's type. Float32 master weights of a 16-bit model get their bits back here."""
-    sizes = [[len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))]
+    """torch rounds a loaded state to its parameter's type.
+
+    Float32 master weights of a 16-bit model get their bits back here.
+    """
+    sizes = [
+        [len(each["params"]) for each in groups] for groups in (optimizer.param_groups, saved.get("param_groups", ()))
+    ]
     pages = _device.is_paged(optimizer) and "move_to_device" in inspect.signature(optimizer.load_state_dict).parameters
     old = dict(optimizer.state) if pages else {}  # bitsandbytes never frees paged memory, so it is used again.
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
@@ -82,22 +92,33 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
             if sharded.is_sharded(p) and index in saved["state"]:
                 saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
-    optimizer.load_state_dict({**saved, "state": dict(saved["state"])} if "state" in saved else saved, **{"move_to_device": False} if pages else {})
+    optimizer.load_state_dict(
+        {**saved, "state": dict(saved["state"])} if "state" in saved else saved,
+        **{"move_to_device": False} if pages else {},
+    )
     for index, p in enumerate(parameters(optimizer)):
         for key, loaded in (optimizer.state.get(p) or {}).items():
             value = saved.get("state", {}).get(index, {}).get(key)
             if isinstance(value, torch.Tensor) and isinstance(loaded, torch.Tensor) and value.dtype != loaded.dtype:
                 optimizer.state[p][key] = loaded = value.to(loaded.device)
-            if type(loaded) is torch.Tensor and loaded.layout == p.layout == torch.strided and loaded.shape == p.shape and loaded.stride() != p.stride():
+            if (
+                type(loaded) is torch.Tensor
+                and loaded.layout == p.layout == torch.strided
+                and loaded.shape == p.shape
+                and loaded.stride() != p.stride()
+            ):
                 # A fused step pairs moments and weights by their places in memory, which differ with `channels_last`.
                 optimizer.state[p][key] = torch.empty_like(p, dtype=loaded.dtype, device=loaded.device).copy_(loaded)
             if pages and isinstance(loaded, torch.Tensor):
                 optimizer.state[p][key] = _paged(optimizer, p, key, loaded, old.get(p, {}))
-            elif hasattr(optimizer, "_new_buffer") and "exp_avg" in key and type(loaded) is torch.Tensor:  # torchao's travel without their codes.
+            elif hasattr(optimizer, "_new_buffer") and "exp_avg" in key and type(loaded) is torch.Tensor:
+                # torchao's travel without their codes.
                 optimizer.state[p][key] = optimizer._new_buffer(p, key == "exp_avg").copy_(loaded)
 
 
-def _paged(optimizer: Any, p: torch.Tensor, key: str, loaded: torch.Tensor, old: Mapping[str, torch.Tensor]) -> torch.Tensor:
+def _paged(
+    optimizer: Any, p: torch.Tensor, key: str, loaded: torch.Tensor, old: Mapping[str, torch.Tensor]
+) -> torch.Tensor:
     """bitsandbytes would load paged moments into the GPU's own memory."""
     if key not in ("state1", "state2") or loaded.shape != p.shape:
         return loaded.to(p.device)
@@ -111,5 +132,11 @@ def finish_schedules(found: list[Any], position: Position, is_dealt: bool) -> No
     for scheduler in filter(schedulers.counts_steps, found):
         count = schedulers.count(scheduler)
         lags_step = position.unfinished == "iteration" and count == position.step - 1 and not is_dealt
-        if lags_step or position.epoch and position.skips_epoch() and count == position.epoch[1] and position.unfinished != "nothing":
+        if (
+            lags_step
+            or position.epoch
+            and position.skips_epoch()
+            and count == position.epoch[1]
+            and position.unfinished != "nothing"
+        ):
             schedulers.advance(scheduler, count + 1)

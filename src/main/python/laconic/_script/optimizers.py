@@ -1,4 +1,5 @@
-"""Finds and names the script's optimizers and schedulers among the process's objects, so that they are saved without being listed."""
+"""Finds and names the script's optimizers and schedulers among the process's objects, so that they are saved without
+being listed."""
 
 from __future__ import annotations
 
@@ -42,19 +43,28 @@ def add_group_once(optimizer: Optimizer, group: dict[str, Any]) -> None:
 def in_process() -> tuple[list[Optimizer], list[Any]]:
     """All optimizers, and all schedulers, that are not part of another one.
 
-    Searching all objects is a guess. Released scripts rely on it: `laconic.steps` gets no optimizer, and no interface gets schedulers.
+    Searching all objects is a guess. Released scripts rely on it: `laconic.steps` gets no optimizer, and no interface
+    gets schedulers.
     """
     gc.collect()
     kinds = Optimizer, LRScheduler, ReduceLROnPlateau
-    found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]  # `isinstance` would initialize lazy objects.
+    # `isinstance` would initialize lazy objects.
+    found = [each for each in gc.get_objects() if issubclass(type(each), kinds)]
     parts = {id(part) for each in found for part in vars(each).get("_schedulers", ())}
     parts |= {id(vars(each).get("optim")) for each in found if hasattr(each, "consolidate_state_dict")}
-    optimizers = [each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each and id(each) not in parts]
+    optimizers = [
+        each for each in found if isinstance(each, Optimizer) and unwrapped(each) is each and id(each) not in parts
+    ]
     schedulers = [each for each in found if not isinstance(each, Optimizer) and id(each) not in parts]
     return [each for each in optimizers if hasattr(each, "param_groups")], schedulers
 
 
-def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: Iterable[torch.Tensor], age: Callable[[Any], int]) -> dict[str, Any]:
+def named(
+    optimizers: Iterable[Optimizer],
+    schedulers: Iterable[Any],
+    trained: Iterable[torch.Tensor],
+    age: Callable[[Any], int],
+) -> dict[str, Any]:
     """The optimizers of these tensors, and their schedulers, under names that are the same in every process."""
     places = {id(tensor): place for place, tensor in enumerate(trained)}
 
@@ -64,7 +74,10 @@ def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: I
     found: dict[str, Any] = {}
     for optimizer in sorted([each for each in optimizers if order(each)[0]], key=order):
         own = [each for each in schedulers if unwrapped(getattr(each, "optimizer", None)) is optimizer]
-        for each in [optimizer, *sorted(own, key=lambda scheduler: (type(scheduler).__name__, age(scheduler), _settings(scheduler)))]:
+        for each in [
+            optimizer,
+            *sorted(own, key=lambda scheduler: (type(scheduler).__name__, age(scheduler), _settings(scheduler))),
+        ]:
             kind = type(each).__name__
             earlier = sum(type(other).__name__ == kind for other in found.values())
             found[f"{kind} {earlier + 1}" if earlier else kind] = each
@@ -74,11 +87,14 @@ def named(optimizers: Iterable[Optimizer], schedulers: Iterable[Any], trained: I
 def _settings(scheduler: Any) -> str:
     """A sort key for schedulers of one class, from settings that training does not change."""
     values = vars(scheduler).items()
-    return repr([value for key, value in values if isinstance(value, (int, float)) and key[0] != "_" and key != "last_epoch"])
+    return repr(
+        [value for key, value in values if isinstance(value, (int, float)) and key[0] != "_" and key != "last_epoch"]
+    )
 
 
 def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[int, str]:
-    """Names of parameters by their ids, such as `critic.weight`, from the variables of the script and of its callers."""
+    """Names of parameters by their ids, such as `critic.weight`, from the variables of the script and of its
+    callers."""
     names: dict[int, str] = {}
     for variable, value in variables(frame, state):
         if issubclass(type(value), torch.nn.Parameter):
@@ -107,5 +123,8 @@ def untraced(function: Callable[..., Any]) -> Callable[..., Any]:
 
 
 def hook_steps(before: Callable[..., None], after: Callable[..., None]) -> list[Any]:
-    """Has these functions called around each step of any optimizer, outside of what `torch.compile` traces. Returns the hooks' handles."""
+    """Has these functions called around each step of any optimizer, outside of what `torch.compile` traces.
+
+    Returns the hooks' handles.
+    """
     return [register_optimizer_step_pre_hook(untraced(before)), register_optimizer_step_post_hook(untraced(after))]

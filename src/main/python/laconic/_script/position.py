@@ -14,9 +14,13 @@ class Position:
     epoch: tuple[int, int] | None = None  # the number of the call of `run.epochs`, and the epoch's index in it
     passes: int = 0  # the passes begun in this epoch; without `run.epochs`, in the whole run
     passes_before: int = 0  # the passes of the previous epoch
-    batches: dict[int, int] = field(default_factory=dict)  # for each unfinished pass, the batches that the script has received
+    # for each unfinished pass, the batches that the script has received
+    batches: dict[int, int] = field(default_factory=dict)
     unfinished: str | None = None
-    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`. `nothing` after the block."""
+    """`iteration` or `epoch` if the script has yet to run its last lines, such as `schedule.step()`.
+
+    `nothing` after the block.
+    """
     verdicts: list[dict[str, Any]] = field(default_factory=list)  # how each loader is shared; see `comparison`
 
     def skips_epoch(self) -> bool:

@@ -1,4 +1,5 @@
-"""Finds the objects whose state a restarted worker needs: the script's optimizers and schedulers, and those that it names."""
+"""Finds the objects whose state a restarted worker needs: the script's optimizers and schedulers, and those that it
+names."""
 
 from __future__ import annotations
 
@@ -14,7 +15,8 @@ from laconic._data.places import Places
 from laconic._script import object_states, optimizers
 
 SEARCHES_MAX = 20
-"""Limits the searches of the process's objects: each takes a tenth of a second, and a script may make an optimizer for each batch."""
+"""Limits the searches of the process's objects: each takes a tenth of a second, and a script may make an optimizer for
+each batch."""
 
 
 class SavedObjects:
@@ -23,13 +25,18 @@ class SavedObjects:
         self.places = Places(self.named)
         self.schedulers: list[Any] = []
         self.tensors: list[torch.Tensor] = []  # the model's parameters, and those of `outside`
-        self.outside: dict[str, torch.Tensor] = {}  # what an optimizer holds besides the model, by the name of its variable
+        # what an optimizer holds besides the model, by the name of its variable
+        self.outside: dict[str, torch.Tensor] = {}
         self.variable_names: dict[int, str] = {}
         self._found: dict[str, Any] = {}
         self._searches = 0
-        self._made: WeakKeyDictionary[Any, int] = WeakKeyDictionary()  # the order of the schedulers that the block has made
+        # the order of the schedulers that the block has made
+        self._made: WeakKeyDictionary[Any, int] = WeakKeyDictionary()
         self.newest_first = True
-        """Whether the newest scheduler of a class gets the first name, because a restart may not make the older ones. False in a run of f44fc60b."""
+        """Whether the newest scheduler of a class gets the first name, because a restart may not make the older ones.
+
+        False in a run of f44fc60b.
+        """
 
     def note_creation(self, scheduler: Any) -> None:
         self._made[scheduler] = 1 + max(self._made.values(), default=0)
@@ -37,7 +44,9 @@ class SavedObjects:
     @property
     def all(self) -> dict[str, Any]:
         """All objects whose state is saved, by name."""
-        named = {id(optimizers.unwrapped(each) if isinstance(each, Optimizer) else each) for each in self.named.values()}
+        named = {
+            id(optimizers.unwrapped(each) if isinstance(each, Optimizer) else each) for each in self.named.values()
+        }
         return {**{name: each for name, each in self._found.items() if id(each) not in named}, **self.named}
 
     @property
@@ -49,9 +58,14 @@ class SavedObjects:
         return self._searches < SEARCHES_MAX
 
     def find(
-        self, model: torch.nn.Module, caller: FrameType | None, found: tuple[list[Optimizer], list[Any]], masters: list[torch.Tensor]
+        self,
+        model: torch.nn.Module,
+        caller: FrameType | None,
+        found: tuple[list[Optimizer], list[Any]],
+        masters: list[torch.Tensor],
     ) -> None:
-        """found: all optimizers and schedulers of the process. masters: the tensors that optimizers hold in place of the model's."""
+        """found: all optimizers and schedulers of the process. masters: the tensors that optimizers hold in place of
+        the model's."""
         inside = set(map(id, [*model.parameters(), *masters]))
         names = self.variable_names = optimizers.variable_names(caller, self.named)
         held = [p for optimizer in found[0] for p in optimizers.parameters(optimizer)]
@@ -60,11 +74,16 @@ class SavedObjects:
         self._name(*found)
 
     def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
-        self._found = optimizers.named(found, schedulers, self.tensors, lambda each: -self._made.get(each, 0) * self.newest_first)
+        self._found = optimizers.named(
+            found, schedulers, self.tensors, lambda each: -self._made.get(each, 0) * self.newest_first
+        )
         self.schedulers = [each for each in self._found.values() if not isinstance(each, Optimizer)]
 
     def search_again(self, always: bool = False) -> bool:
-        """Searches for optimizers and schedulers again, with `always` even beyond the limit. Returns whether there is a new one."""
+        """Searches for optimizers and schedulers again, with `always` even beyond the limit.
+
+        Returns whether there is a new one.
+        """
         before = WeakSet(self._found.values())
         if always or self.may_search:
             self._searches += not always
@@ -75,18 +94,27 @@ class SavedObjects:
     def groups(self) -> dict[str, list[list[int]]]:
         """For each optimizer and parameter group, the indexes in `tensors`; -1 for another tensor."""
         places = {id(p): place for place, p in enumerate(self.tensors)}
-        return {name: [[places.get(id(p), -1) for p in group["params"]] for group in each.param_groups] for name, each in self.optimizers.items()}
+        return {
+            name: [[places.get(id(p), -1) for p in group["params"]] for group in each.param_groups]
+            for name, each in self.optimizers.items()
+        }
 
     def add_groups(self, saved: Mapping[str, list[list[int]]], states: Mapping[str, Any]) -> None:
-        """Adds the parameter groups that the script has added in the epochs that this process skips. saved: a result of `groups`."""
+        """Adds the parameter groups that the script has added in the epochs that this process skips. saved: a result of
+        `groups`."""
         for name, own in self.groups().items():
             groups = saved.get(name, [])
             if groups[: len(own)] == own and not any(-1 in each for each in groups[len(own) :]):
                 for places, settings in list(zip(groups, states.get(name, {}).get("param_groups", ())))[len(own) :]:
-                    optimizers.add_group_once(self.optimizers[name], {**settings, "params": [self.tensors[place] for place in places]})
+                    optimizers.add_group_once(
+                        self.optimizers[name], {**settings, "params": [self.tensors[place] for place in places]}
+                    )
 
     def consolidate(self) -> None:
-        """Gathers in the leader the state that a ZeroRedundancyOptimizer spreads over a worker's processes. All must call it."""
+        """Gathers in the leader the state that a ZeroRedundancyOptimizer spreads over a worker's processes.
+
+        All must call it.
+        """
         for optimizer in self.sharded:
             optimizer.consolidate_state_dict()
 

@@ -36,14 +36,18 @@ def end(scheduler: Any) -> int | None:
 
 def lengths(scheduler: Any) -> list[int]:
     """The numbers of steps in a schedule's settings, and in those of its parts."""
-    values = [vars(scheduler).get(key) or [] for key in LENGTHS] + [lengths(each) for each in getattr(scheduler, "_schedulers", ())]
+    values = [vars(scheduler).get(key) or [] for key in LENGTHS] + [
+        lengths(each) for each in getattr(scheduler, "_schedulers", ())
+    ]
     return [int(each) for value in values for each in (value if isinstance(value, Iterable) else [value])]
 
 
 def advance(scheduler: Any, target: int) -> None:
-    if target < count(scheduler) == getattr(scheduler, "total_steps", None):  # The script repeats a step after the schedule's last one.
+    # The script repeats a step after the schedule's last one.
+    if target < count(scheduler) == getattr(scheduler, "total_steps", None):
         scheduler.last_epoch = target - 1
-    steps = min(target, getattr(scheduler, "total_steps", None) or target) - count(scheduler)  # OneCycleLR refuses a further step.
+    # OneCycleLR refuses a further step.
+    steps = min(target, getattr(scheduler, "total_steps", None) or target) - count(scheduler)
     if steps > 0 and count(scheduler) == 0:
         with warnings.catch_warnings():
             warnings.simplefilter("ignore")  # torch may not have seen this process's optimizer take a step
@@ -54,7 +58,10 @@ def advance(scheduler: Any, target: int) -> None:
 
 
 def on_creation(notify: Callable[[Any], None]) -> None:
-    """Has a function called whenever the script makes a scheduler. That is much cheaper than a search of all objects."""
+    """Has a function called whenever the script makes a scheduler.
+
+    That is much cheaper than a search of all objects.
+    """
     original = LRScheduler.__init__
 
     @functools.wraps(original)
@@ -72,7 +79,10 @@ class Snapshot:
         self.counts = list(map(count, schedulers))
         self._states = [(each, copied(each.state_dict())) for each in schedulers]
         groups = [group for each in schedulers for group in each.optimizer.param_groups]
-        self._settings = [(group, {key: copied(group[key]) for key in ("lr", "momentum", "betas") if key in group}) for group in groups]
+        self._settings = [
+            (group, {key: copied(group[key]) for key in ("lr", "momentum", "betas") if key in group})
+            for group in groups
+        ]
 
     def restore(self) -> None:
         for scheduler, state in self._states:
@@ -85,7 +95,9 @@ class Snapshot:
 def is_edited(scheduler: Any, saved: Mapping[str, Any]) -> bool:
     """Whether the script now makes this schedule with another length than a saved state has."""
     parts = zip(getattr(scheduler, "_schedulers", ()), saved.get("_schedulers", ()))
-    return any(vars(scheduler).get(key) != saved[key] for key in LENGTHS if key in saved) or any(is_edited(*each) for each in parts)
+    return any(vars(scheduler).get(key) != saved[key] for key in LENGTHS if key in saved) or any(
+        is_edited(*each) for each in parts
+    )
 
 
 def replay(scheduler: Any, saved: Mapping[str, Any]) -> None:
@@ -127,7 +139,9 @@ def set_rates(saved: dict[str, Any], index: int, group: Mapping[str, Any]) -> No
 def refresh(scheduler: Any) -> None:
     """A saved state lacks the function of a `LambdaLR`, so the saved rate may be that of another function."""
     if type(scheduler) is LambdaLR:
-        for group, rate, base, factor in zip(scheduler.optimizer.param_groups, scheduler.get_last_lr(), scheduler.base_lrs, scheduler.lr_lambdas):
+        for group, rate, base, factor in zip(
+            scheduler.optimizer.param_groups, scheduler.get_last_lr(), scheduler.base_lrs, scheduler.lr_lambdas
+        ):
             if group["lr"] == rate:
                 _assign(group, "lr", base * factor(scheduler.last_epoch))
 
@@ -143,4 +157,10 @@ def copied(value: Any, tensors: bool = True) -> Any:
         return value.clone() if tensors else value
     if type(value) is dict:
         return {key: copied(each, tensors) for key, each in value.items()}
-    return [copied(each, tensors) for each in value] if type(value) is list else copy.copy(value) if isinstance(value, dict) else value
+    return (
+        [copied(each, tensors) for each in value]
+        if type(value) is list
+        else copy.copy(value)
+        if isinstance(value, dict)
+        else value
+    )

@@ -33,7 +33,8 @@ def tree(file: str) -> ast.Module:
 
 @cache
 def names_used(script: str) -> frozenset[str]:
-    """Imports, and attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it imports."""
+    """Imports, and attributes such as `laconic.sync` and `.shard`, in a script and in the files of its folder that it
+    imports."""
     names = set()
     for file in files_of(script):
         for node in ast.walk(tree(file)):
@@ -54,19 +55,31 @@ def line_name(file: str, number: int) -> str:
 
 
 def is_in_for_loop(frame: FrameType | None) -> bool:
-    """Whether a `for` statement asks for a generator's next item, also through wrappers. False for `next(…)`. frame: the generator's."""
+    """Whether a `for` statement asks for a generator's next item, also through wrappers.
+
+    False for `next(…)`. frame: the generator's.
+    """
     while frame and (frame.f_code.co_flags & inspect.CO_GENERATOR or frame.f_code.co_name == "__next__"):
         frame = frame.f_back
     return frame is not None and _instruction(frame) == "FOR_ITER"
 
 
 def is_raising(frame: FrameType | None) -> bool:
-    """Whether an exception closes a generator, other than `sys.exit`. Python does not say so, but has the traceback. frame: the generator's."""
+    """Whether an exception closes a generator, other than `sys.exit`.
+
+    Python does not say so, but has the traceback. frame: the generator's.
+    """
     while frame and frame.f_code.co_flags & inspect.CO_GENERATOR and (frame := frame.f_back):
-        if (name := _instruction(frame)) not in ("POP_TOP", "YIELD_VALUE", "RESUME"):  # Else a `break`, or a wrapper that is closed too.
+        # Else a `break`, or a wrapper that is closed too.
+        if (name := _instruction(frame)) not in ("POP_TOP", "YIELD_VALUE", "RESUME"):
             raises_again = "RAISE" in name and not frame.f_code.co_flags & inspect.CO_GENERATOR
             found = [each for each in gc.get_referrers(frame) if isinstance(each, TracebackType)]
-            if lines := [line for each in found if raises_again or each.tb_lasti == frame.f_lasti for line in traceback.format_tb(each)]:
+            if lines := [
+                line
+                for each in found
+                if raises_again or each.tb_lasti == frame.f_lasti
+                for line in traceback.format_tb(each)
+            ]:
                 return not re.search(r"(?<![\w.])(sys\.)?(exit|quit)\(|raise SystemExit", "".join(lines))
     return False
 
@@ -105,7 +118,8 @@ def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
 
 
 def in_loop(frame: FrameType | None) -> bool:
-    """Whether the script is in the body of a loop, such as one over epochs: in this frame, or in one that has called it."""
+    """Whether the script is in the body of a loop, such as one over epochs: in this frame, or in one that has called
+    it."""
     innermost = True
     while frame:
         code = frame.f_code
@@ -121,7 +135,12 @@ def _repeats(node: ast.AST, line: int, innermost: bool, found: bool) -> bool:
     """innermost: whether the line itself has the loop over batches, and not a call that leads to it."""
     for child in ast.iter_child_nodes(node):
         if getattr(child, "lineno", line + 1) <= line <= (getattr(child, "end_lineno", None) or 0):
-            return _repeats(child, line, innermost, not isinstance(child, SCOPES) and (found or _loop_contains(child, line, innermost)))
+            return _repeats(
+                child,
+                line,
+                innermost,
+                not isinstance(child, SCOPES) and (found or _loop_contains(child, line, innermost)),
+            )
         if not hasattr(child, "lineno") and _repeats(child, line, innermost, False):  # such as a case of a match
             return True
     return found
@@ -136,12 +155,17 @@ def _loop_contains(node: ast.AST, line: int, innermost: bool) -> bool:
     if isinstance(node, ast.While):
         return line <= (node.body[-1].end_lineno or 0)
     if isinstance(node, (ast.ListComp, ast.SetComp, ast.DictComp, ast.GeneratorExp)):
-        return not innermost or _calls_steps([each for each in ast.iter_child_nodes(node) if each is not node.generators[0]])
+        return not innermost or _calls_steps(
+            [each for each in ast.iter_child_nodes(node) if each is not node.generators[0]]
+        )
     return False
 
 
 def _calls_steps(nodes: Sequence[ast.AST]) -> bool:
-    """Whether the nodes call `steps`. That distinguishes the loop over epochs from the loop over batches on the same line."""
+    """Whether the nodes call `steps`.
+
+    That distinguishes the loop over epochs from the loop over batches on the same line.
+    """
     called = [each.func for node in nodes for each in ast.walk(node) if isinstance(each, ast.Call)]
     return any(getattr(each, "attr", getattr(each, "id", None)) == "steps" for each in called)
 
@@ -154,7 +178,14 @@ def awaits_global_step(method: Any) -> bool:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
     except (OSError, SyntaxError, TypeError):
         return False
-    names = {"global_step", *(ast.unparse(each.targets[0]) for each in nodes if isinstance(each, ast.Assign) and _reads(each.value, {"global_step"}))}
+    names = {
+        "global_step",
+        *(
+            ast.unparse(each.targets[0])
+            for each in nodes
+            if isinstance(each, ast.Assign) and _reads(each.value, {"global_step"})
+        ),
+    }
     remainders = [each for each in nodes if isinstance(each, ast.BinOp) and isinstance(each.op, ast.Mod)]
     equalities = [each for each in nodes if isinstance(each, ast.Compare) and isinstance(each.ops[0], (ast.Eq, ast.In))]
     return any(_reads(each.left, names) for each in remainders) or any(_reads(each.left, names) for each in equalities)

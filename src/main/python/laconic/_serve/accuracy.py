@@ -23,7 +23,8 @@ class AccuracyCounts(NamedTuple):
 def accuracy_counts(loss: Callable[[Any, Any], Any], outputs: Any, targets: Any) -> AccuracyCounts | None:
     """The counts of a batch; None unless the loss is a classification loss.
 
-    Intercepts calls of torch's losses, because only their arguments give the ignored class and the dimension of the classes.
+    Intercepts calls of torch's losses, because only their arguments give the ignored class and the dimension of the
+    classes.
     """
     with _LossRecorder() as recorder:
         loss(outputs, targets)

@@ -1,7 +1,8 @@
 """Handles the JVM's requests to a model of `laconic.serve`: gradients, local steps, evaluation and export.
 
-A reply depends only on its request. (seed, worker, step) determines a batch's rows, and all random numbers of model and data.
-So any process gives the same reply to a repeated request, and a dead process is replaced without saving or undoing anything.
+A reply depends only on its request. (seed, worker, step) determines a batch's rows, and all random numbers of model and
+data. So any process gives the same reply to a repeated request, and a dead process is replaced without saving or
+undoing anything.
 """
 
 from __future__ import annotations
@@ -20,13 +21,17 @@ from laconic._data.rows import Rows
 from laconic.errors import UsageError
 
 ROWS_COMPARED = 256
-"""The number of training rows that members compare: enough to notice a difference in one row of fifty, and quick to read."""
+"""The number of training rows that members compare: enough to notice a difference in one row of fifty, and quick to
+read."""
 
 T = TypeVar("T")
 
 
 class Model(Protocol):
-    """The interface of a served model: a torch module, or a function over arrays. Its data have the parts `train` and `test`."""
+    """The interface of a served model: a torch module, or a function over arrays.
+
+    Its data have the parts `train` and `test`.
+    """
 
     software: str  # the library that computes, with its version
     device: str  # where it computes; empty if unknown
@@ -48,13 +53,17 @@ class Model(Protocol):
         """Takes one training step and undoes it. Returns the loss, and the length of the step state s."""
 
     def bind(self, x: np.ndarray, g: np.ndarray, s: np.ndarray) -> None:
-        """Writes the initial parameters to x. From now on a request's input is in x and s, and its output in g and s."""
+        """Writes the initial parameters to x.
+
+        From now on a request's input is in x and s, and its output in g and s.
+        """
 
     def gradient(self, rows: np.ndarray) -> float | None:
         """Writes the gradient at x to g, and returns the loss; None if the loss ignores all targets."""
 
     def steps(self, first: int, batches: Iterable[np.ndarray]) -> float | None:
-        """Takes a step per batch, writes x minus the result to g, and returns the mean loss. first: the run's number of the first step."""
+        """Takes a step per batch, writes x minus the result to g, and returns the mean loss. first: the run's number of
+        the first step."""
 
     def measure(self, part: str, batches: Iterable[np.ndarray]) -> Iterator[tuple[int, Mapping[str, float]]]:
         """For each batch: the number of counted targets, and the mean loss and other metrics at x."""
@@ -74,8 +83,12 @@ class RequestHandler:
     def handle(self, request: dict[str, Any]) -> dict[str, Any]:
         """The reply to a request. Its field `do` selects the handler, and its other fields are the arguments."""
         handlers: dict[str, Callable[..., dict[str, Any]]] = {
-            "begin": self.begin, "share": limit_threads, "gradient": self.gradient,
-            "steps": self.steps, "look": self.evaluate, "export": self.export,
+            "begin": self.begin,
+            "share": limit_threads,
+            "gradient": self.gradient,
+            "steps": self.steps,
+            "look": self.evaluate,
+            "export": self.export,
         }
         return handlers[request.pop("do")](**request)
 
@@ -91,7 +104,8 @@ class RequestHandler:
     ) -> dict[str, Any]:
         """Creates the model, writes its initial parameters to x, and describes it.
 
-        steps: whether local steps will be requested. vectors: the file to create for x, g and s. alpha: of split = dirichlet.
+        steps: whether local steps will be requested. vectors: the file to create for x, g and s. alpha: of split =
+            dirichlet.
         """
         check(protocol)
         if split == "own":
@@ -137,7 +151,8 @@ class RequestHandler:
         return _training_reply(self._model.steps(round * count, self._with_progress(batches)), sum(map(len, batches)))
 
     def evaluate(self, part: str, rows: int, worker: int | None = None) -> dict[str, Any]:
-        """Mean metrics over at most `rows` rows of a part: of a worker's share or, without a worker, of the whole part."""
+        """Mean metrics over at most `rows` rows of a part: of a worker's share or, without a worker, of the whole
+        part."""
         self._seed_all(0, 0, 0)
         data = self._rows[part]
         batches = data.batches(data.sample(worker, rows))

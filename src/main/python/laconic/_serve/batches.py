@@ -1,4 +1,5 @@
-"""Loads the rows that Laconic chooses for a served model, with the data set and `collate_fn` of the user's DataLoader."""
+"""Loads the rows that Laconic chooses for a served model, with the data set and `collate_fn` of the user's
+DataLoader."""
 
 from __future__ import annotations
 
@@ -67,7 +68,9 @@ class Batches:
 def _checked_loader(name: str, loader: Any) -> DataLoader[Any]:
     """Returns the loader. Raises a UsageError unless Laconic can choose its rows by number."""
     if not isinstance(loader, DataLoader):
-        raise UsageError(f"{name} is a {type(loader).__name__}: make it a DataLoader, as in DataLoader(data, batch_size=32)")
+        raise UsageError(
+            f"{name} is a {type(loader).__name__}: make it a DataLoader, as in DataLoader(data, batch_size=32)"
+        )
     if isinstance(loader.dataset, IterableDataset):
         raise UsageError(
             f"{name} is a stream (IterableDataset): Laconic chooses rows by number, so it needs __getitem__ and __len__"

@@ -41,7 +41,9 @@ class Function:
         }
         for name, array in self._start.items():
             if array.dtype.kind not in "fiub":
-                raise UsageError(f"start has {array.dtype} as its {name}: give real numbers, and complex ones as two arrays")
+                raise UsageError(
+                    f"start has {array.dtype} as its {name}: give real numbers, and complex ones as two arrays"
+                )
         self.layers = {name: array.shape for name, array in self._start.items()}
         self.software = f"numpy {np.__version__}"
         self.device = ""

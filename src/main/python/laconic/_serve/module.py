@@ -31,7 +31,10 @@ Measure = Callable[[Any, Any], Mapping[str, Any]]
 
 
 class Module:
-    """A torch module with its loss and data. Float32 parameters and gradients on the CPU lie in shared memory. Others are copied."""
+    """A torch module with its loss and data.
+
+    Float32 parameters and gradients on the CPU lie in shared memory. Others are copied.
+    """
 
     def __init__(
         self,
@@ -46,8 +49,8 @@ class Module:
     ) -> None:
         if torch.initial_seed() >= RANDOM_SEED_MIN:
             warnings.warn(
-                "torch is not seeded: unless the model's start is read from a file, each process makes another one, and this run"
-                " cannot be resumed; put torch.manual_seed(1) before the model",
+                "torch is not seeded: unless the model's start is read from a file, each process makes another one, "
+                "and this run cannot be resumed; put torch.manual_seed(1) before the model",
                 stacklevel=2,
             )
         if loss is not None and not callable(loss):
@@ -69,7 +72,8 @@ class Module:
         self._parameters, self.layers = self._trained.parameters, self._trained.layers
         if self._trained.has_float64:
             warnings.warn(
-                "laconic.serve rounds float64 parameters and gradients to float32; laconic.sync with precision.wire = float64 does not",
+                "laconic.serve rounds float64 parameters and gradients to float32; "
+                "laconic.sync with precision.wire = float64 does not",
                 stacklevel=2,
             )
         self._frozen = _frozen(model)
@@ -94,7 +98,8 @@ class Module:
             )
         if self._optimizer and not steps:
             warnings.warn(
-                "the optimizer is not used, because the method takes the steps; local.steps = 1 has the optimizer take them",
+                "the optimizer is not used, because the method takes the steps; "
+                "local.steps = 1 has the optimizer take them",
                 stacklevel=2,
             )
         self._step_state = StepState(self._model, self._optimizer if steps else None)
@@ -228,14 +233,13 @@ class Module:
     def _prepare_for_evaluation(self) -> None:
         """Loads x for an evaluation or export, and recomputes batch norm's statistics unless they are frozen.
 
-        That works as torch.optim.swa_utils.update_bn does. The statistics follow from x and the data, so they are never stored or sent.
+        That works as torch.optim.swa_utils.update_bn does. The statistics follow from x and the data, so they are never
+        stored or sent.
         """
         self._load()
         count, batch_size = self.size("train")
         rows = torch.randperm(count)[: max(STATISTICS_ROWS, batch_size)].numpy()
-        batches = np.array_split(
-            rows, -(-len(rows) // batch_size)
-        )  # avoids a batch of one row, which has no variance
+        batches = np.array_split(rows, -(-len(rows) // batch_size))  # avoids a batch of one row, which has no variance
         self._train()
         momenta = {
             part: part.momentum

@@ -20,8 +20,8 @@ class Schedule:
         self._scheduler = scheduler
         if scheduler is None and "step" in vars(optimizer) and any("initial_lr" in group for group in self._groups):
             raise UsageError(
-                "the optimizer has a schedule, which would stand still: give it to serve, too, as in scheduler=scheduler,"
-                " and it advances with every local step"
+                "the optimizer has a schedule, which would stand still: give it to serve, too, "
+                "as in scheduler=scheduler, and it advances with every local step"
             )
         if scheduler is not None and getattr(scheduler, "optimizer", None) is not optimizer:
             raise UsageError("scheduler is not one of this optimizer: make it with the optimizer that serve gets")

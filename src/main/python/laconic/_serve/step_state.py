@@ -1,4 +1,5 @@
-"""Packs what a served model's steps change besides the parameters, such as buffers and optimiser moments, into one float32 vector."""
+"""Packs what a served model's steps change besides the parameters, such as buffers and optimiser moments, into one
+float32 vector."""
 
 from __future__ import annotations
 
@@ -22,8 +23,8 @@ SAMPLE_STRIDE = 61
 class StepState:
     """The state that a step needs from the previous one: buffers such as codebooks, and a local optimiser's moments.
 
-    It travels with requests and replies as the vector s, so the process is stateless. A part of s that is all zero means the
-    initial state. Batch norm's statistics are not included: they follow from the parameters and the data.
+    It travels with requests and replies as the vector s, so the process is stateless. A part of s that is all zero
+    means the initial state. Batch norm's statistics are not included: they follow from the parameters and the data.
     """
 
     def __init__(self, model: torch.nn.Module, optimizer: torch.optim.Optimizer | None) -> None:
@@ -34,7 +35,8 @@ class StepState:
         self._untouched = {key: (buffer, _device.version(buffer)) for key, buffer in places[0].items()}
 
     def _places(self) -> list[dict[str, Any]]:
-        """The dicts that hold the state: the model's buffers, the optimiser's settings, and its state of each parameter."""
+        """The dicts that hold the state: the model's buffers, the optimiser's settings, and its state of each
+        parameter."""
         statistics = {
             id(buffer)
             for module in self._model.modules()
@@ -45,7 +47,8 @@ class StepState:
             {
                 name: buffer
                 for name, buffer in self._model.named_buffers()
-                if id(buffer) not in statistics and buffer.layout == torch.strided  # Sparse ones are constants, such as a graph's edges.
+                # Sparse ones are constants, such as a graph's edges.
+                if id(buffer) not in statistics and buffer.layout == torch.strided
             }
         ]
         if self._optimizer:

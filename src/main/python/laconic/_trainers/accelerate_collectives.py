@@ -33,14 +33,22 @@ class Collectives:
         passes = self._loaders.open
         if not passes or not passes[-1].trains or owner.is_common and not owner.in_step or owner.loop.ended:
             return owner.gather(name, value)
-        if owner.in_step and torch.is_tensor(value) and value.dim() and (value.nan_to_num() != value.flatten()[:1].nan_to_num()).any():
+        if (
+            owner.in_step
+            and torch.is_tensor(value)
+            and value.dim()
+            and (value.nan_to_num() != value.flatten()[:1].nan_to_num()).any()
+        ):
             owner.refuse(
-                f"the script calls {name} on several numbers before the optimizer's step, where the workers do not meet: call it"
-                " after the step, and do not compute the loss from other workers' rows"
+                f"the script calls {name} on several numbers before the optimizer's step, "
+                "where the workers do not meet: call it after the step, and do not compute the loss from other "
+                "workers' rows"
             )
         if not self._warned and owner.loop.sharing.workers > 1:
             self._warned = True
-            owner.loop.warn(f"During a training pass {name} repeats a worker's own values, because the workers do not meet there.")
+            owner.loop.warn(
+                f"During a training pass {name} repeats a worker's own values, because the workers do not meet there."
+            )
         return owner.within_worker(value) * owner.loop.sharing.workers
 
     def _tensors(self, name: str, tensor: torch.Tensor) -> list[torch.Tensor]:
@@ -76,7 +84,10 @@ class Collectives:
     def _gather_for_metrics(self, gather: Method, input_data: Any, use_gather_object: bool = False) -> Any:
         passes, state = self._loaders.open, self._accelerator.gradient_state
         if passes and passes[-1].by_laconic and not passes[-1].trains and state.end_of_dataloader:
-            self._owner.refuse("gather_for_metrics cannot tell which rows of a stream are padding: evaluate on a data set with row numbers")
+            self._owner.refuse(
+                "gather_for_metrics cannot tell which rows of a stream are padding: "
+                "evaluate on a data set with row numbers"
+            )
         try:
             self._each_tensor(lambda one: one, input_data, error_on_other_type=True)
         except TypeError:

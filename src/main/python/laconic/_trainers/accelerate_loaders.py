@@ -1,7 +1,7 @@
 """Shares the loaders of an Accelerate script among the workers, and follows their passes.
 
-Accelerate itself splits a loader with row numbers, in an order that all workers draw. Laconic splits a stream, and the first loader
-if the run has another `split` than `shuffled`.
+Accelerate itself splits a loader with row numbers, in an order that all workers draw. Laconic splits a stream, and the
+first loader if the run has another `split` than `shuffled`.
 """
 
 from __future__ import annotations
@@ -61,7 +61,9 @@ class Loaders:
 
     def _skip(self, _: Method, dataloader: Any, num_batches: int = 0) -> Any:
         if num_batches:
-            self._owner.refuse("the script resumes with accelerator.skip_first_batches, which Laconic cannot do: leave that out")
+            self._owner.refuse(
+                "the script resumes with accelerator.skip_first_batches, which Laconic cannot do: leave that out"
+            )
         return dataloader
 
     def _length(self, loader: Loader) -> int | None:
@@ -76,7 +78,9 @@ class Loaders:
             return
         owner, original = self._owner, loader.original
         sharing = owner.loop.sharing
-        loader.by_laconic = isinstance(original.dataset, IterableDataset) or sharing.split != "shuffled" and not loader.number
+        loader.by_laconic = (
+            isinstance(original.dataset, IterableDataset) or sharing.split != "shuffled" and not loader.number
+        )
 
         def address() -> tuple[int, ...]:
             return sharing.seed, loader.number, loader.passes
@@ -84,7 +88,9 @@ class Loaders:
         if not loader.by_laconic:
             if split := _split_sampler(loader):
                 whole, order = split.batch_sampler, Shard(original, original, sharing)
-                split.batch_sampler = SizedIterable(whole, lambda: order.common(whole, address()), lambda: length(whole))
+                split.batch_sampler = SizedIterable(
+                    whole, lambda: order.common(whole, address()), lambda: length(whole)
+                )
             return
         if owner.trainer.split_batches:
             owner.refuse("split_batches needs a data set with row numbers, and problem.split = shuffled")
@@ -93,11 +99,20 @@ class Loaders:
 
         def shard() -> Shard:
             is_training = sharing.split == "shuffled" or not loader.number
-            return owner.passes.shard(original) if is_training else shard_of(original, sharing._replace(split="own" if sharing.split == "own" else "shuffled"))
+            return (
+                owner.passes.shard(original)
+                if is_training
+                else shard_of(original, sharing._replace(split="own" if sharing.split == "own" else "shuffled"))
+            )
 
-        loader.prepared.base_dataloader = SizedIterable(original, lambda: shard().batches(address()), lambda: shard().count())
+        loader.prepared.base_dataloader = SizedIterable(
+            original, lambda: shard().batches(address()), lambda: shard().count()
+        )
         if loader.early_length not in (None, length(loader.prepared)):
-            owner.refuse(f"with split = {sharing.split} the loader's length is known only after accelerator.prepare has had the model")
+            owner.refuse(
+                f"with split = {sharing.split} the loader's length is known only after accelerator.prepare has had "
+                "the model"
+            )
 
     def mark_training(self) -> None:
         """Marks the open passes as training passes, because an optimizer has taken a step."""
@@ -105,8 +120,8 @@ class Loaders:
         for loader in [each for each in self.open if not each.trains]:
             if (split := owner.loop.sharing.split) != "shuffled" and loader.number:
                 owner.refuse(
-                    f"split = {split} applies to the first loader that accelerator.prepare gets, and the script trains on loader"
-                    f" {loader.number + 1}: train on one loader, and prepare it first"
+                    f"split = {split} applies to the first loader that accelerator.prepare gets, "
+                    f"and the script trains on loader {loader.number + 1}: train on one loader, and prepare it first"
                 )
             loader.trains = True
             if not loader.by_laconic and owner.is_common:
@@ -117,12 +132,19 @@ class Loaders:
         owner = self._owner
         shard = owner.passes.shard(loader.original)
         if isinstance(shard, Whole) and owner.loop.sharing.workers > 1:
-            owner.refuse("the loader's sampler gives each worker other rows, which Accelerate would split again: set problem.split = own")
+            owner.refuse(
+                "the loader's sampler gives each worker other rows, which Accelerate would split again: "
+                "set problem.split = own"
+            )
         override(shard, count=lambda _: length(loader.prepared))  # for the description of the run
 
     def describe(self) -> str:
         numbers = [str(loader.number + 1) for loader in self._all if loader.trains]
-        return f"the optimizer steps in prepared loader {' and '.join(numbers)} of {len(self._all)}" if numbers else "no prepared loader trains"
+        return (
+            f"the optimizer steps in prepared loader {' and '.join(numbers)} of {len(self._all)}"
+            if numbers
+            else "no prepared loader trains"
+        )
 
     def _batches(self, loader: Loader) -> Iterator[Any]:
         owner = self._owner
@@ -193,10 +215,13 @@ class Loaders:
 def _may_be_raising(frame: FrameType | None) -> bool:
     """Whether an error may have left the script's loop. A meeting would then hide that error.
 
-    A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or assignment, or the
-    loop's own, in which `islice` or `zip` ends. Unlike `source.is_raising` it also holds for `next(iter(loader))`, which one worker may run.
+    A closing generator is not told why. So this checks whether the script's instruction is a `break`, `return` or
+    assignment, or the loop's own, in which `islice` or `zip` ends. Unlike `source.is_raising` it also holds for
+    `next(iter(loader))`, which one worker may run.
     """
-    while frame and (frame.f_globals.get("__name__", "").startswith("laconic.") or "-packages" in frame.f_code.co_filename):
+    while frame and (
+        frame.f_globals.get("__name__", "").startswith("laconic.") or "-packages" in frame.f_code.co_filename
+    ):
         frame = frame.f_back
     ends = "POP_", "RETURN_", "STORE_", "DELETE_", "FOR_ITER", "END_FOR"
     return not frame or not dis.opname[frame.f_code.co_code[frame.f_lasti]].startswith(ends)
@@ -205,4 +230,6 @@ def _may_be_raising(frame: FrameType | None) -> bool:
 def _split_sampler(loader: Loader) -> Any:
     """Accelerate's sampler that takes this process's batches; None with one process."""
     kind = import_module("accelerate.data_loader").BatchSamplerShard
-    return next((each for each in (loader.prepared.batch_sampler, loader.prepared.sampler) if isinstance(each, kind)), None)
+    return next(
+        (each for each in (loader.prepared.batch_sampler, loader.prepared.sampler) if isinstance(each, kind)), None
+    )

@@ -1,7 +1,8 @@
 """Connects the `Accelerator` of Hugging Face's Accelerate to a run, for `laconic.prepare`.
 
-Accelerate counts the processes of all workers, so it splits loaders and steps schedules as under `accelerate launch`. A loader
-trains if an optimizer steps during one of its passes. The workers meet after each such pass, and wherever the script evaluates or saves.
+Accelerate counts the processes of all workers, so it splits loaders and steps schedules as under `accelerate launch`. A
+loader trains if an optimizer steps during one of its passes. The workers meet after each such pass, and wherever the
+script evaluates or saves.
 """
 
 from __future__ import annotations
@@ -31,7 +32,10 @@ WITHIN_WORKER = "gather", "gather_object", "reduce", "pad_across_processes", "br
 
 
 class AccelerateLoop(AccelerateMeetings):
-    """Hooks into an accelerator. The run begins at the first batch, and ends at `end_training` or after the script's last line."""
+    """Hooks into an accelerator.
+
+    The run begins at the first batch, and ends at `end_training` or after the script's last line.
+    """
 
     def __init__(self, accelerator: Any) -> None:
         super().__init__(accelerator)
@@ -70,17 +74,23 @@ class AccelerateLoop(AccelerateMeetings):
                 self._meet_before_save_pretrained(model)
 
     def _watch_unprepared_loaders(self) -> None:
-        """Warns of an evaluation of this worker's own model. A meeting could hang, because one process may evaluate alone."""
+        """Warns of an evaluation of this worker's own model.
+
+        A meeting could hang, because one process may evaluate alone.
+        """
         kind: Any = DataLoader
         iterate, thread = kind.__iter__, threading.current_thread()
 
         def watched(loader: Any) -> Any:
-            evaluates = threading.current_thread() is thread and any(not model.training for model in self._in_training_mode)
+            evaluates = threading.current_thread() is thread and any(
+                not model.training for model in self._in_training_mode
+            )
             if evaluates and not self.is_common and not self._has_warned:
                 self._has_warned = True
                 self.loop.warn(
-                    "The script evaluates a worker's own model, not the common one. Give accelerator.prepare a loader for the"
-                    " evaluation, or call accelerator.wait_for_everyone() in all processes first."
+                    "The script evaluates a worker's own model, not the common one. "
+                    "Give accelerator.prepare a loader for the evaluation, or call accelerator.wait_for_everyone() "
+                    "in all processes first."
                 )
             return iterate(loader)
 
@@ -173,8 +183,8 @@ class AccelerateLoop(AccelerateMeetings):
     def _load_state(self, load: Method, *arguments: Any, **named: Any) -> Any:
         if not self.steps:
             self.refuse(
-                "the script resumes with accelerator.load_state, which Laconic cannot do: to begin with that model, load its"
-                " weights before accelerator.prepare"
+                "the script resumes with accelerator.load_state, which Laconic cannot do: to begin with that model, "
+                "load its weights before accelerator.prepare"
             )
         self.meet("load_state")
         self._loaded = True
@@ -187,12 +197,17 @@ class AccelerateLoop(AccelerateMeetings):
         end()
 
     def _leave(self, leave: Method, *early: str) -> None:
-        """The run ends with the model that the script has, and may have saved. With a delay the last rounds would still move it."""
+        """The run ends with the model that the script has, and may have saved.
+
+        With a delay the last rounds would still move it.
+        """
         loop = self.loop
         loop.peers.offer_under("script ended", lambda: {"ended": True})
         self.count_step()
         if not self.is_common:
-            loop.warn("After its last step the script had a worker's own model. Call accelerator.wait_for_everyone() there.")
+            loop.warn(
+                "After its last step the script had a worker's own model. Call accelerator.wait_for_everyone() there."
+            )
         elif not loop.ended and (loop.rounds.delay or loop.rounds.is_changed()):
             weights = weights_of(loop.model)
             loop.end_with(lambda: weights)
@@ -201,19 +216,23 @@ class AccelerateLoop(AccelerateMeetings):
 
 def _check(accelerator: Any) -> None:
     sharded = getattr(accelerator, "parallelism_config", None)
-    if accelerator.distributed_type in ("DEEPSPEED", "FSDP", "MEGATRON_LM") or sharded and sharded.total_size > sharded.dp_replicate_size:
+    if (
+        accelerator.distributed_type in ("DEEPSPEED", "FSDP", "MEGATRON_LM")
+        or sharded
+        and sharded.total_size > sharded.dp_replicate_size
+    ):
         raise UsageError(SHARDED)
     if accelerator._models or accelerator._optimizers or accelerator._dataloaders:
         raise UsageError(f"{INTERFACE}(accelerator) comes after accelerator.prepare: put it right after Accelerator(…)")
     if accelerator.num_processes != group.current.size:
         raise UsageError(
-            f"the accelerator counts {accelerator.num_processes} processes, and a worker has {group.current.size}: without a GPU"
-            " give it cpu=True"
+            f"the accelerator counts {accelerator.num_processes} processes, and a worker has {group.current.size}: "
+            "without a GPU give it cpu=True"
         )
     used = source.names_used(getattr(sys.modules["__main__"], "__file__", None) or "")
     for name in WITHIN_WORKER:
         if used & {f"accelerate.utils.{name}", f"accelerate.utils.operations.{name}"}:
             raise UsageError(
-                f"the script imports {name} of accelerate.utils, which reaches no other worker: use the accelerator's gather,"
-                " gather_for_metrics or reduce"
+                f"the script imports {name} of accelerate.utils, which reaches no other worker: "
+                "use the accelerator's gather, gather_for_metrics or reduce"
             )

@@ -1,4 +1,5 @@
-"""Begins the run of an Accelerate script, counts its steps, and lets its workers meet: the base of `accelerate_loop`."""
+"""Begins the run of an Accelerate script, counts its steps, and lets its workers meet: the base of
+`accelerate_loop`."""
 
 from __future__ import annotations
 
@@ -72,17 +73,23 @@ class AccelerateMeetings(TrainerLoop):
             return
         self._turn.close()
         if self._trained_models() != self._models:
-            self.refuse("give accelerator.prepare all models and optimizers before the script takes the length of a loader")
+            self.refuse(
+                "give accelerator.prepare all models and optimizers before the script takes the length of a loader"
+            )
         self._add_mirrors()
         loop.why_no_return = NO_RETURN
         self.enter_run(None, {})
         if loop.ended:
             self.refuse(f"worker {loop.sharing.worker} has come after the run's end: {NO_RETURN}")
-        absent = [worker for worker, each in enumerate(loop.peers.gathered("start")) if not each] if loop.peers.others else []
+        absent = (
+            [worker for worker, each in enumerate(loop.peers.gathered("start")) if not each]
+            if loop.peers.others
+            else []
+        )
         if absent:
             self.refuse(
-                f"worker {absent[0]} is absent, and {INTERFACE}(accelerator) needs all workers from the start: give --members one"
-                " number, or use laconic.sync, which takes in late machines"
+                f"worker {absent[0]} is absent, and {INTERFACE}(accelerator) needs all workers from the start: "
+                "give --members one number, or use laconic.sync, which takes in late machines"
             )
         self.after_begin()
 
@@ -93,12 +100,21 @@ class AccelerateMeetings(TrainerLoop):
         """An EMA among the script's variables is averaged at each meeting."""
         held = {id(p) for optimizer in self.trainer._optimizers for p in parameters(optimizer)}
         # A script gives its EMA to no call of Accelerate, so only the frames show it.
-        objects = {name: each for name, each in variables(sys._getframe(), {}) if not issubclass(type(each), (ModuleType, type))}
-        for name, mirror in Mirrors(self._models, held).among(objects).items() if self.loop.sharing.split != "own" else ():
+        objects = {
+            name: each
+            for name, each in variables(sys._getframe(), {})
+            if not issubclass(type(each), (ModuleType, type))
+        }
+        for name, mirror in (
+            Mirrors(self._models, held).among(objects).items() if self.loop.sharing.split != "own" else ()
+        ):
             self.loop.mirrors[name] = mirror
 
     def count_step(self) -> None:
-        """Exchanges if that is due. In a pass this waits for the next batch, so that the script can finish its iteration."""
+        """Exchanges if that is due.
+
+        In a pass this waits for the next batch, so that the script can finish its iteration.
+        """
         if self._uncounted:
             self._uncounted = False
             self.after_step()
@@ -115,8 +131,8 @@ class AccelerateMeetings(TrainerLoop):
         # Without this look at the frames, a script that saves only in its main process would hang.
         if self.trainer.num_processes > 1 and _is_in_main_process(sys._getframe(1)):
             self.refuse(
-                f"only the main process reaches {place}, which needs the common model: call accelerator.wait_for_everyone() in all"
-                " processes before that `if`"
+                f"only the main process reaches {place}, which needs the common model: "
+                "call accelerator.wait_for_everyone() in all processes before that `if`"
             )
         self._meetings_in_a_row = self._meetings_in_a_row + 1 if self._met_at == self.steps - 1 else 0
         if self._meetings_in_a_row == MEETINGS_IN_A_ROW:
@@ -134,27 +150,37 @@ class AccelerateMeetings(TrainerLoop):
             worker = process // group.current.size
             if each[0] != here if each else not self._is_gone(worker):
                 self.refuse(
-                    f"worker {self.loop.sharing.worker} is at {here}, and worker {worker} is at {each[0] if each else 'its end'}:"
-                    " as under accelerate launch, all workers must make the same calls of the accelerator"
+                    f"worker {self.loop.sharing.worker} is at {here}, and worker {worker} is at "
+                    f"{each[0] if each else 'its end'}: as under accelerate launch, "
+                    "all workers must make the same calls of the accelerator"
                 )
         first = next(filter(None, found))  # It stands in for the absent ones, so all workers get the same values.
         return [(each or first)[1] for each in found]
 
     def _is_gone(self, worker: int) -> bool:
-        """Whether an absent worker has departed or died, in contrast to one whose script has ended. Warns once of that worker."""
+        """Whether an absent worker has departed or died, in contrast to one whose script has ended.
+
+        Warns once of that worker.
+        """
         if worker not in self._gone and not self.loop.peers.fetch(worker, "script ended"):
             self._gone.add(worker)
             self.loop.warn(
-                f"Worker {worker} is gone, and the others go on without its rows. In the accelerator's gather and reduce another"
-                " worker's values stand for its values, so an evaluation lacks its rows, too."
+                f"Worker {worker} is gone, and the others go on without its rows. "
+                "In the accelerator's gather and reduce another worker's values stand for its values, "
+                "so an evaluation lacks its rows, too."
             )
         return worker in self._gone
 
 
 def _is_in_main_process(frame: FrameType | None) -> bool:
-    """Whether this frame or a caller is inside `if accelerator.is_main_process`. A worker's other processes would never arrive."""
+    """Whether this frame or a caller is inside `if accelerator.is_main_process`.
+
+    A worker's other processes would never arrive.
+    """
     while frame:
-        if "site-packages" not in frame.f_code.co_filename and frame.f_lineno in _lines_of_main_process(frame.f_code.co_filename):
+        if "site-packages" not in frame.f_code.co_filename and frame.f_lineno in _lines_of_main_process(
+            frame.f_code.co_filename
+        ):
             return True
         frame = frame.f_back
     return False
@@ -165,7 +191,11 @@ def _lines_of_main_process(file: str) -> set[int]:
     lines: set[int] = set()
     for node in ast.walk(ast.parse("".join(linecache.getlines(file)))):
         if isinstance(node, ast.If):
-            tests = node.test.values if isinstance(node.test, ast.BoolOp) and isinstance(node.test.op, ast.And) else [node.test]
+            tests = (
+                node.test.values
+                if isinstance(node.test, ast.BoolOp) and isinstance(node.test.op, ast.And)
+                else [node.test]
+            )
             if any(getattr(test, "attr", None) == "is_main_process" for test in tests):
                 lines.update(range(node.body[0].lineno, (node.body[-1].end_lineno or 0) + 1))
     return lines

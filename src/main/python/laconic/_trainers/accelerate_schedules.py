@@ -1,4 +1,5 @@
-"""Makes Accelerate's schedules reach their end in a script with `laconic.sync` or `laconic.steps`, where Accelerate counts one worker."""
+"""Makes Accelerate's schedules reach their end in a script with `laconic.sync` or `laconic.steps`, where Accelerate
+counts one worker."""
 
 from __future__ import annotations
 
@@ -21,7 +22,11 @@ def step_for_all_workers(loop: Loop, passes: Passes) -> None:
     LACONIC_WORKERS. So does a schedule by epochs, and one whose script has data of its own in each worker.
     """
     script = getattr(sys.modules["__main__"], "__file__", None) or ""
-    if loop.sharing.workers == 1 or loop.sharing.split == "own" or any("LACONIC_WORKERS" in line for line in linecache.getlines(script)):
+    if (
+        loop.sharing.workers == 1
+        or loop.sharing.split == "own"
+        or any("LACONIC_WORKERS" in line for line in linecache.getlines(script))
+    ):
         return
     of_whole_loader = WeakSet(optimizers.in_process()[1])
     is_ambiguous = ".num_processes" in source.names_used(script)
@@ -34,9 +39,10 @@ def step_for_all_workers(loop: Loop, passes: Passes) -> None:
         if repeats and is_ambiguous:
             loop.fail(
                 UsageError(
-                    f"the script prepares a schedule and reads num_processes, which counts one worker with {loop.interface}, so the"
-                    " schedule's length is unclear: use accelerator = laconic.prepare(accelerator) instead, or make the schedule"
-                    " inside laconic.sync with the length of run.shard(loader)"
+                    "the script prepares a schedule and reads num_processes, "
+                    f"which counts one worker with {loop.interface}, so the schedule's length is unclear: "
+                    "use accelerator = laconic.prepare(accelerator) instead, "
+                    "or make the schedule inside laconic.sync with the length of run.shard(loader)"
                 )
             )
         for _ in range(loop.sharing.workers if repeats else 1):

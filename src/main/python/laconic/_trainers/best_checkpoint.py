@@ -1,4 +1,7 @@
-"""Keeps a trainer's best checkpoint in every worker. Only rank 0 writes the script's files, and the workers may share no disk."""
+"""Keeps a trainer's best checkpoint in every worker.
+
+Only rank 0 writes the script's files, and the workers may share no disk.
+"""
 
 from __future__ import annotations
 
@@ -28,9 +31,13 @@ class BestCheckpoint:
     def __init__(self, owner: TrainerLoop, topic: str) -> None:
         self._owner, self._topic = owner, topic
         self._folder = group.current.on_leader(lambda: tempfile.TemporaryDirectory(prefix="laconic-"))
-        self.path: str = group.current.from_leader(lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt"))
+        self.path: str = group.current.from_leader(
+            lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt")
+        )
         self.step: int | None = None  # the step of the copy
-        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else owner.loop.local.without(self.read()))
+        owner.loop.peers.offer_under(
+            topic, lambda: None if self.step is None else owner.loop.local.without(self.read())
+        )
 
     def keep(self, step: int, content: Callable[[], Any]) -> None:
         self.step = step
@@ -40,9 +47,11 @@ class BestCheckpoint:
         return torch.load(self.path, "cpu", weights_only=False)
 
     def agree(self, step: int | None, from_disk: Callable[[], Any] | None, own: dict[str, Any]) -> bool:
-        """At the end of the training: makes the copy that of the first worker's best step. Returns whether this worker now has it.
+        """At the end of the training: makes the copy that of the first worker's best step. Returns whether this worker
+        now has it.
 
-        from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a peer's.
+        from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a
+            peer's.
         """
         owner = self._owner
         is_from_disk = step != self.step and from_disk is not None  # A peer's copy beats a file that may be stale.
@@ -64,12 +73,17 @@ class BestCheckpoint:
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
                 self.keep(wanted, lambda: {**fetched, **self._local_tensors(wanted), **own})
                 return True
-        owner.loop.warn(f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}.")
+        owner.loop.warn(
+            f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}."
+        )
         return False
 
     def _local_tensors(self, step: int) -> dict[str, torch.Tensor]:
         """A peer's copy lacks them."""
         loop = self._owner.loop
         if loop.local.patterns and str(step) not in loop.local.at_best:
-            loop.warn(f"Worker {loop.sharing.worker} has no local tensors of step {step}, so the best checkpoint gets its last ones.")
+            loop.warn(
+                f"Worker {loop.sharing.worker} has no local tensors of step {step}, "
+                "so the best checkpoint gets its last ones."
+            )
         return loop.local.at_best.get(str(step), {})

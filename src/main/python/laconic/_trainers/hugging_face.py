@@ -28,7 +28,10 @@ from laconic.errors import UsageError
 
 
 class HuggingFaceLoop(TrainerLoop):
-    """Hooks into a Hugging Face trainer. After a restart the trainer resumes from a temporary folder with only its `TrainerState`."""
+    """Hooks into a Hugging Face trainer.
+
+    After a restart the trainer resumes from a temporary folder with only its `TrainerState`.
+    """
 
     def __init__(self, trainer: Any) -> None:
         super().__init__(trainer)
@@ -58,7 +61,8 @@ class HuggingFaceLoop(TrainerLoop):
             override(trainer.args, should_save=False, should_log=False)
             trainer.is_world_process_zero = lambda: False
             trainer.state.is_world_process_zero = False
-            trainer.args.report_to = []  # TRL logs there in the accelerator's main process, which each worker needs for vLLM.
+            # TRL logs there in the accelerator's main process, which each worker needs for vLLM.
+            trainer.args.report_to = []
             trainer._save = trainer._save_checkpoint = lambda *_, **__: None
         wrap(trainer, "_save_checkpoint", self._save_checkpoint)
 
@@ -73,7 +77,10 @@ class HuggingFaceLoop(TrainerLoop):
 
     def trainer_state(self) -> dict[str, Any]:
         callbacks = {type(each).__name__: each.state()["attributes"] for each in self._stateful_callbacks()}
-        own = {"stream": [self._epoch, self._epoch_began], "loss": [float(self._run_loss.total), int(self._run_loss.steps)]}
+        own = {
+            "stream": [self._epoch, self._epoch_began],
+            "loss": [float(self._run_loss.total), int(self._run_loss.steps)],
+        }
         return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, **own}
 
     def _stateful_callbacks(self) -> list[Any]:
@@ -82,7 +89,11 @@ class HuggingFaceLoop(TrainerLoop):
 
     def first_batch(self) -> tuple[int, int] | None:
         state = self.trainer.state
-        in_epoch = state.global_step % self._steps_per_epoch if self._steps_per_epoch else state.global_step - self._epoch_began
+        in_epoch = (
+            state.global_step % self._steps_per_epoch
+            if self._steps_per_epoch
+            else state.global_step - self._epoch_began
+        )
         done = in_epoch if self.restored else 0
         accumulation = self.trainer.args.gradient_accumulation_steps
         return (self._epoch, done * accumulation) if state.global_step < state.max_steps else None
@@ -115,8 +126,11 @@ class HuggingFaceLoop(TrainerLoop):
         trainer = self.trainer
         self._check()
         sharded.reshard(trainer.model)
-        if (trainer.args.fp16_full_eval or trainer.args.bf16_full_eval) and not (trainer.is_model_parallel or trainer.is_fsdp_enabled):
-            trainer._move_model_to_device(trainer.model, trainer.args.device)  # The trainer would do that when the run has begun.
+        if (trainer.args.fp16_full_eval or trainer.args.bf16_full_eval) and not (
+            trainer.is_model_parallel or trainer.is_fsdp_enabled
+        ):
+            # The trainer would do that when the run has begun.
+            trainer._move_model_to_device(trainer.model, trainer.args.device)
         trainer.create_optimizer()
         if trainer.is_fsdp_enabled:
             self._shard_model()
@@ -126,10 +140,15 @@ class HuggingFaceLoop(TrainerLoop):
         if trainer.args.load_best_model_at_end:
             self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
         output = self._train_in_run(train, resume_from_checkpoint, scaler, *more, **named)
-        return output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output
+        return (
+            output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output
+        )
 
     def _shard_model(self) -> None:
-        """The trainer would replace the parameters by shards when the run has begun. So that happens now, and not again."""
+        """The trainer would replace the parameters by shards when the run has begun.
+
+        So that happens now, and not again.
+        """
         trainer, accelerator = self.trainer, self.trainer.accelerator
         model, optimizer = accelerator.prepare(trainer.model, trainer.optimizer)
         sharded.wrappers[id(trainer.model)] = model
@@ -137,7 +156,8 @@ class HuggingFaceLoop(TrainerLoop):
         def prepare_once(prepare: Method, *objects: Any, **named: Any) -> Any:
             if len(objects) != 2 or objects[0] is not trainer.model:
                 return prepare(*objects, **named)
-            accelerator._models, accelerator._optimizers = [model], [optimizer]  # The trainer has cleared them meanwhile.
+            # The trainer has cleared them meanwhile.
+            accelerator._models, accelerator._optimizers = [model], [optimizer]
             return model, optimizer
 
         wrap(accelerator, "prepare", prepare_once)
@@ -155,14 +175,20 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _check(self) -> None:
         trainer = self.trainer
-        if trainer.is_fsdp_enabled and not getattr(trainer.accelerator, "is_fsdp2", False) or trainer.is_deepspeed_enabled:
+        if (
+            trainer.is_fsdp_enabled
+            and not getattr(trainer.accelerator, "is_fsdp2", False)
+            or trainer.is_deepspeed_enabled
+        ):
             self.refuse(SHARDED)
         if trainer.model_init or trainer.args.auto_find_batch_size:
-            self.refuse("model_init and auto_find_batch_size begin the training anew: give the trainer a model and a batch size")
+            self.refuse(
+                "model_init and auto_find_batch_size begin the training anew: give the trainer a model and a batch size"
+            )
         if trainer.args.world_size != group.current.size:
             self.refuse(
-                f"the trainer counts {trainer.args.world_size} processes, and a worker has {group.current.size}: without a GPU"
-                " give it use_cpu=True"
+                f"the trainer counts {trainer.args.world_size} processes, and a worker has {group.current.size}: "
+                "without a GPU give it use_cpu=True"
             )
 
     def _loader(self, get: Method) -> Any:
@@ -175,11 +201,19 @@ class HuggingFaceLoop(TrainerLoop):
     def _on_train_begin(self) -> None:
         state = self.trainer.state
         schedule = getattr(self.trainer.lr_scheduler, "scheduler", self.trainer.lr_scheduler)
-        if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):  # No search finds GreedyLR.
+        # No search finds GreedyLR.
+        if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):
             self.loop.objects.named["lr_scheduler"] = schedule
         self.on_ready()
-        if getattr(self.trainer.args, "use_vllm", False) and hasattr(self.model(), "peft_config") and versions.is_older("trl", "1.21"):
-            self.loop.warn('This TRL may change the frozen base for each update of vLLM, so that the base must travel: pip install "trl>=1.21"')
+        if (
+            getattr(self.trainer.args, "use_vllm", False)
+            and hasattr(self.model(), "peft_config")
+            and versions.is_older("trl", "1.21")
+        ):
+            self.loop.warn(
+                "This TRL may change the frozen base for each update of vLLM, so that the base must travel: "
+                'pip install "trl>=1.21"'
+            )
         if self.restored:  # The trainer forgets a best checkpoint that is not on this worker's disk.
             vars(state).update({key: value for key, value in self.restored["state"].items() if key.startswith("best_")})
         saved = self.restored["callbacks"] if self.restored else {}
@@ -190,7 +224,8 @@ class HuggingFaceLoop(TrainerLoop):
         elif self.restored:
             self._epoch, self._epoch_began = self.restored.get("stream", (0, 0))
         self.loop.status.steps = state.max_steps
-        if hasattr(self.trainer, "_buffered_inputs"):  # TRL's GRPO and RLOO count the batches, to know when to generate.
+        # TRL's GRPO and RLOO count the batches, to know when to generate.
+        if hasattr(self.trainer, "_buffered_inputs"):
             self.trainer._step = (self.first_batch() or (0, 0))[1]
         self._first_step, self._tokens = state.global_step, state.num_input_tokens_seen
         total, steps = (self.restored or {}).get("loss", (0.0, 0))
@@ -223,7 +258,9 @@ class HuggingFaceLoop(TrainerLoop):
         if self._loss is not None:
             self._run_loss.add(self._loss, self._reached)
         self._loss = None
-        self._tokens = state.num_input_tokens_seen = self._tokens + (state.num_input_tokens_seen - self._tokens) * self._counted_workers
+        self._tokens = state.num_input_tokens_seen = (
+            self._tokens + (state.num_input_tokens_seen - self._tokens) * self._counted_workers
+        )
         self.after_step()
         self.trainer.control.should_training_stop |= self.should_stop
 
@@ -247,7 +284,10 @@ class HuggingFaceLoop(TrainerLoop):
         state.num_input_tokens_seen = self._tokens
 
     def _totals(self, tokens: Sequence[int], operations: Sequence[float]) -> tuple[int, float]:
-        """Each worker counts its own tokens and operations once for each worker. So the mean of the counts is the true total."""
+        """Each worker counts its own tokens and operations once for each worker.
+
+        So the mean of the counts is the true total.
+        """
         return sum(tokens) // len(tokens), sum(operations) / len(operations)
 
     def _steps_taken(self) -> int:
@@ -270,7 +310,9 @@ class HuggingFaceLoop(TrainerLoop):
         trainer, state = self.trainer, self.trainer.state
         self.with_common_model(save, *arguments, **named)
         if trainer.args.load_best_model_at_end and state.best_global_step == state.global_step:
-            state.best_model_checkpoint = state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
+            state.best_model_checkpoint = (
+                state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
+            )
             weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
             self._best.keep(state.global_step, lambda: weights)
             self.loop.local.at_best = {str(state.global_step): self.loop.local.copies()}
@@ -291,7 +333,9 @@ class HuggingFaceLoop(TrainerLoop):
         self.average()
         on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
         if not self._best.agree(step, from_disk if on_disk else None, {}):
-            raise UsageError(f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart")
+            raise UsageError(
+                f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart"
+            )
         sharded.load_state(model, self._best.read(), strict=False)
         state.best_model_checkpoint = self._folder_of(self._best.step)
         if self.writes_files and (not on_disk or step != self._best.step):  # This worker was away at that step.

@@ -20,7 +20,10 @@ EVENTS = "should_log", "should_evaluate", "should_save"
 
 
 class OwnPaceLoop(HuggingFaceLoop):
-    """After a step, `global_step` moves to this worker's next step. It stops at each multiple at which the trainer has something to do."""
+    """After a step, `global_step` moves to this worker's next step.
+
+    It stops at each multiple at which the trainer has something to do.
+    """
 
     has_own_pace = True
 
@@ -29,13 +32,17 @@ class OwnPaceLoop(HuggingFaceLoop):
         self._pass: Pass | None = None
         self._at = self._goal = 0  # `global_step`, and where it is moving to
         self._has_moved = self._is_epoch_over = False
-        self._losses: dict[str, tuple[Any, int]] = {}  # the sums and counts of this worker's steps since the last log, and of all
+        # the sums and counts of this worker's steps since the last log, and of all
+        self._losses: dict[str, tuple[Any, int]] = {}
         self._own_steps = 0  # of the last logged loss
         self._periodic: list[Any] = []  # the callbacks that get `on_step_end` for the other workers' steps, too
         self._counted = 0, 0.0  # the tokens and operations at the last meeting
         transformers = import_module("transformers")
         self._flow = transformers.DefaultFlowCallback()
-        hooks = {"on_step_end": lambda *_, **__: self._after_own_step(), "on_epoch_end": lambda *_, **__: self._after_epoch()}
+        hooks = {
+            "on_step_end": lambda *_, **__: self._after_own_step(),
+            "on_epoch_end": lambda *_, **__: self._after_epoch(),
+        }
         trainer.callback_handler.callbacks.insert(0, type("LaconicPosition", (transformers.TrainerCallback,), hooks)())
         wrap(trainer, "_maybe_log_save_evaluate", self._raise_events)
 
@@ -58,8 +65,13 @@ class OwnPaceLoop(HuggingFaceLoop):
         def batches() -> Iterator[Any]:
             if not self.training or self.should_stop or not self.first_batch():
                 return
-            steps = range(self._epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began, self.trainer.state.max_steps)
-            self._pass = dealt = self.open_epoch(loader, self._epoch, steps, self.trainer.args.gradient_accumulation_steps)
+            steps = range(
+                self._epoch * self._steps_per_epoch if self._steps_per_epoch else self._epoch_began,
+                self.trainer.state.max_steps,
+            )
+            self._pass = dealt = self.open_epoch(
+                loader, self._epoch, steps, self.trainer.args.gradient_accumulation_steps
+            )
             while (batch := self.pace.load(dealt)) is not END:
                 self.pace.receive(dealt)
                 yield batch
@@ -79,7 +91,10 @@ class OwnPaceLoop(HuggingFaceLoop):
     def _after_own_step(self) -> None:
         """Runs before the trainer's other callbacks."""
         self.trainer.state.global_step = self._at  # A state may be saved while this worker waits for its next number.
-        self._losses = {each: _added(self._losses.get(each), self._loss, self.trainer.args.logging_nan_inf_filter) for each in ("loss", "train_loss")}
+        self._losses = {
+            each: _added(self._losses.get(each), self._loss, self.trainer.args.logging_nan_inf_filter)
+            for each in ("loss", "train_loss")
+        }
         if not self.loop.ended:
             self.loop.count_step()
             self._goal = max(self._goal, self.pace.upcoming())
@@ -91,7 +106,11 @@ class OwnPaceLoop(HuggingFaceLoop):
     def _move(self) -> bool:
         """Goes to the next stop on the way to the goal. Returns whether there was one."""
         state, before = self.trainer.state, self._at
-        intervals = [int(each) for each in (state.logging_steps, state.eval_steps, state.save_steps, bool(self._periodic)) if each and each >= 1]
+        intervals = [
+            int(each)
+            for each in (state.logging_steps, state.eval_steps, state.save_steps, bool(self._periodic))
+            if each and each >= 1
+        ]
         self._at = state.global_step = min([self._goal, *(before - before % each + each for each in intervals)])
         self.loop.position.step = max(self.loop.position.step, self._at)
         if self._steps_per_epoch:
@@ -148,7 +167,10 @@ class OwnPaceLoop(HuggingFaceLoop):
     def _totals(self, tokens: Sequence[int], operations: Sequence[float]) -> tuple[int, float]:
         """Each worker has added its own counts to the totals of the last meeting."""
         before = self._counted
-        self._counted = before[0] + sum(each - before[0] for each in tokens), before[1] + sum(each - before[1] for each in operations)
+        self._counted = (
+            before[0] + sum(each - before[0] for each in tokens),
+            before[1] + sum(each - before[1] for each in operations),
+        )
         return self._counted
 
     def _log(self, log: Method, logs: dict[str, Any], *more: Any, **named: Any) -> None:

@@ -14,7 +14,10 @@ OF_ONE_MACHINE = "_runtime", "_per_second", "_time", "epoch", "num_input_tokens_
 
 
 class SiteLoop(OwnPaceLoop):
-    """During the training the trainer sees the mean of all sites' figures. So all sites choose one best checkpoint, and stop together."""
+    """During the training the trainer sees the mean of all sites' figures.
+
+    So all sites choose one best checkpoint, and stop together.
+    """
 
     def __init__(self, trainer: Any) -> None:
         super().__init__(trainer)
@@ -36,7 +39,9 @@ class SiteLoop(OwnPaceLoop):
         self._pool(output.metrics)
         return output
 
-    def _on_evaluate(self, notify: Method, args: Any, state: Any, control: Any, metrics: dict[str, Any], **named: Any) -> Any:
+    def _on_evaluate(
+        self, notify: Method, args: Any, state: Any, control: Any, metrics: dict[str, Any], **named: Any
+    ) -> Any:
         """A subclass may have added figures since the loop, as for question answering."""
         self._pool(metrics)
         return notify(args, state, control, metrics, **named)
@@ -44,7 +49,9 @@ class SiteLoop(OwnPaceLoop):
     def _pool(self, metrics: dict[str, Any]) -> None:
         if not self.training or not self._evaluations:
             return
-        new = {name: each for name, each in metrics.items() if name not in self._own and not name.endswith(OF_ONE_MACHINE)}
+        new = {
+            name: each for name, each in metrics.items() if name not in self._own and not name.endswith(OF_ONE_MACHINE)
+        }
         own = {name: float(each) for name, each in new.items() if isinstance(each, Real)}
         self._own.update(own)
         metrics.update(weighted_means(self.meeting_at("figures", [0 if group.current.process else self._rows, own])))

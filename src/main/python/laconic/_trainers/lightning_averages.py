@@ -1,4 +1,5 @@
-"""Gives all workers one result of a Lightning callback that averages the weights over time, such as `EMAWeightAveraging` or SWA."""
+"""Gives all workers one result of a Lightning callback that averages the weights over time, such as
+`EMAWeightAveraging` or SWA."""
 
 from __future__ import annotations
 
@@ -11,7 +12,10 @@ from laconic._trainers.trainer_loop import TrainerLoop
 
 
 class LightningAverages:
-    """A callback's average is a module among its attributes that has the model's shapes. The workers combine it when they meet."""
+    """A callback's average is a module among its attributes that has the model's shapes.
+
+    The workers combine it when they meet.
+    """
 
     def __init__(self, owner: TrainerLoop, callbacks: Any) -> None:
         """callbacks: the package `callbacks` of Lightning."""
@@ -43,14 +47,22 @@ class LightningAverages:
     @property
     def measures_statistics(self) -> bool:
         """Whether this is SWA's extra epoch, which has the averaged weights and only updates batch norm."""
-        return bool(self._swa and self._swa._max_epochs != -1 and self._owner.trainer.current_epoch > self._swa.swa_end and self._swa.momenta)
+        return bool(
+            self._swa
+            and self._swa._max_epochs != -1
+            and self._owner.trainer.current_epoch > self._swa.swa_end
+            and self._swa.momenta
+        )
 
     def after_meeting(self) -> None:
         if self.measures_statistics:
             self._swa.transfer_weights(self._swa._average_model, self._model)
 
     def end_with_chosen(self) -> None:
-        """The callbacks have had their last hook. If the model now has an average, the run ends with the workers' mean of it."""
+        """The callbacks have had their last hook.
+
+        If the model now has an average, the run ends with the workers' mean of it.
+        """
         for module in [getattr(each, "module", each) for each in self.modules]:
             if _are_equal(self._model.parameters(), module.parameters()):
                 with_buffers = _are_equal(self._model.buffers(), module.buffers())
@@ -63,7 +75,11 @@ class LightningAverages:
         pairs: list[Any] = [*zip(self._model.parameters(), module.parameters())]
         pairs += zip(self._model.buffers(), module.buffers()) if with_buffers else []
         averages = {id(own): average.detach() for own, average in pairs}
-        return {name: averages[id(own)] for name, own in self._model.state_dict(keep_vars=True).items() if id(own) in averages}
+        return {
+            name: averages[id(own)]
+            for name, own in self._model.state_dict(keep_vars=True).items()
+            if id(own) in averages
+        }
 
 
 def _are_equal(own: Iterator[torch.Tensor], others: Iterator[torch.Tensor]) -> bool:

@@ -32,7 +32,10 @@ class LightningCheckpoints:
                 self._copies[index].keep(self._trainer.global_step, lambda: self._slim(checkpoint))
 
     def agree(self) -> None:
-        """Points each callback at a file that this worker has. Rank 0 keeps the callback's own file if that is the best one."""
+        """Points each callback at a file that this worker has.
+
+        Rank 0 keeps the callback's own file if that is the best one.
+        """
         for callback, copy, step in zip(self._callbacks, self._copies, self.steps):
             path, kept = callback.best_model_path, copy.step
             on_disk = group.current.from_leader(lambda: self._owner.writes_files and os.path.isfile(path))  # noqa: B023 (called at once)
@@ -41,7 +44,11 @@ class LightningCheckpoints:
                 continue
             if not self._owner.writes_files:
                 callback.best_model_path = copy.path
-            elif kept != copy.step and "://" not in path and not (on_disk and torch.load(path, "cpu", weights_only=False).get("global_step") == copy.step):
+            elif (
+                kept != copy.step
+                and "://" not in path
+                and not (on_disk and torch.load(path, "cpu", weights_only=False).get("global_step") == copy.step)
+            ):
                 callback.best_model_path = path = os.path.join(callback.dirpath, f"best-step={copy.step}.ckpt")
                 os.makedirs(callback.dirpath, exist_ok=True)
                 group.current.from_leader(lambda: shutil.copyfile(copy.path, path))  # noqa: B023 (called at once)
@@ -52,12 +59,16 @@ class LightningCheckpoints:
         """A loaded state of ModelCheckpoint would point `best_model_path` at rank 0's file again."""
         keys = [each.state_key for each in self._callbacks]
         callbacks = {key: state for key, state in checkpoint.get("callbacks", {}).items() if key not in keys}
-        return {**{key: value for key, value in checkpoint.items() if key != "optimizer_states"}, "callbacks": callbacks}
+        return {
+            **{key: value for key, value in checkpoint.items() if key != "optimizer_states"},
+            "callbacks": callbacks,
+        }
 
     def _hyperparameters(self) -> dict[str, Any]:
         """This worker's own hyperparameters. A peer's could name a function that `load_from_checkpoint` would call."""
         module = self._trainer.lightning_module
-        return {module.CHECKPOINT_HYPER_PARAMS_KEY: dict(module.hparams), "hparams": {}, "module_arguments": {}}  # with its former names
+        # with its former names
+        return {module.CHECKPOINT_HYPER_PARAMS_KEY: dict(module.hparams), "hparams": {}, "module_arguments": {}}
 
     def _select(self, select: Method, *arguments: Any, **named: Any) -> Any:
         """This worker has no other checkpoint than the best ones, so it tests the run's model in place of any other."""

@@ -20,7 +20,10 @@ STAGES = "ready", "started", "processed", "completed"
 
 
 class LightningLoop(TrainerLoop):
-    """Hooks into a Lightning trainer. A step is a batch in which an optimizer has stepped. A restart sets the trainer's counters."""
+    """Hooks into a Lightning trainer.
+
+    A step is a batch in which an optimizer has stepped. A restart sets the trainer's counters.
+    """
 
     def __init__(self, trainer: Any, package: str) -> None:
         """package: `lightning.pytorch` or `pytorch_lightning`."""
@@ -56,7 +59,10 @@ class LightningLoop(TrainerLoop):
             self._mute()
 
     def _mute(self) -> None:
-        """Silences the loggers of all workers but the first. A strategy resets this rank when it starts its process group."""
+        """Silences the loggers of all workers but the first.
+
+        A strategy resets this rank when it starts its process group.
+        """
         if not self.writes_files:
             self._package.utilities.rank_zero_only.rank = 1
 
@@ -84,7 +90,8 @@ class LightningLoop(TrainerLoop):
         return bool(self.trainer.should_stop and self.trainer.fit_loop._can_stop_early)
 
     def _pass_stop_on(self) -> None:
-        """With a minimum of steps or epochs, Lightning would ignore the run's stop, and go on with empty epochs for ever."""
+        """With a minimum of steps or epochs, Lightning would ignore the run's stop, and go on with empty epochs for
+        ever."""
         if self.should_stop:
             self.trainer.should_stop, self.trainer.fit_loop.min_epochs, self._epoch_loop.min_steps = True, None, None
 
@@ -95,12 +102,15 @@ class LightningLoop(TrainerLoop):
             self.refuse(SHARDED)
         if trainer.world_size != group.current.size:
             self.refuse(
-                f"the trainer has {trainer.world_size} devices, and a worker {group.current.size} processes: give devices= and"
-                " --processes-per-worker the same number"
+                f"the trainer has {trainer.world_size} devices, and a worker {group.current.size} processes: "
+                "give devices= and --processes-per-worker the same number"
             )
         by_clock = [getattr(each, "_train_time_interval", None) for each in trainer.checkpoint_callbacks]
         if any([*by_clock, getattr(trainer, "_val_check_time_interval", None)]):
-            self.refuse("all workers must validate and save at the same step: give the intervals in steps or epochs, not in time")
+            self.refuse(
+                "all workers must validate and save at the same step: give the intervals in steps or epochs, "
+                "not in time"
+            )
         self._checkpoint = ckpt_path or (data[3:] or [None])[0]
         fit(model, *data[:3], **named)
 
@@ -136,7 +146,11 @@ class LightningLoop(TrainerLoop):
         for callback in trainer.callbacks:
             if saved := state["callbacks"].get(callback.state_key):
                 # A new process logs into a new folder, and ModelCheckpoint would then forget its best score.
-                folder = {"dirpath": callback.dirpath} if isinstance(callback, self._package.callbacks.ModelCheckpoint) else {}
+                folder = (
+                    {"dirpath": callback.dirpath}
+                    if isinstance(callback, self._package.callbacks.ModelCheckpoint)
+                    else {}
+                )
                 callback.load_state_dict({**saved, **folder})
 
     def _begin_epoch(self, begin: Method, fetcher: Any) -> None:
@@ -174,7 +188,10 @@ class LightningLoop(TrainerLoop):
         self._metrics.rows["epoch"] += rows_of(batch) or 1
 
     def _may_save(self, checkpoint: Any) -> bool:
-        """Whether the callback may save now. Its decision can depend on this worker's loss, but all workers must average together."""
+        """Whether the callback may save now.
+
+        Its decision can depend on this worker's loss, but all workers must average together.
+        """
         every = getattr(checkpoint, "_every_n_train_steps", 0)
         return bool(self.trainer.global_step % every == 0 if every else self.trainer.is_last_batch)
 

@@ -1,4 +1,5 @@
-"""Makes Lightning's `self.log(…, sync_dist=True)` and torchmetrics span all workers, after an epoch and after a validation.
+"""Makes Lightning's `self.log(…, sync_dist=True)` and torchmetrics span all workers, after an epoch and after a
+validation.
 
 Each worker validates on all rows, unless it has data of its own. So a validation's sums must not be added again.
 """
@@ -40,7 +41,8 @@ class LightningMetrics:
 
         module_class.log = log_and_note
         self._metric: Any = sys.modules["torchmetrics"].Metric  # Lightning has imported it.
-        sync = self._metric.sync  # The class gets the hook, because a metric's attributes would go into its copies and pickles.
+        # The class gets the hook, because a metric's attributes would go into its copies and pickles.
+        sync = self._metric.sync
         self._metric.sync = lambda metric, *given, **named: self._sync(sync, metric, *given, **named)
 
     def _log_result(self, reduce: Method, log: Method, *arguments: Any, **named: Any) -> None:
@@ -61,8 +63,14 @@ class LightningMetrics:
 
     def monitored(self) -> dict[str, float]:
         """The metrics by which callbacks and plateau schedules decide."""
-        names = [getattr(each, "monitor", None) for each in [*self._trainer.callbacks, *self._trainer.lr_scheduler_configs]]
-        return {name: float(each) for name, each in self._trainer._logger_connector._callback_metrics.items() if name in names}
+        names = [
+            getattr(each, "monitor", None) for each in [*self._trainer.callbacks, *self._trainer.lr_scheduler_configs]
+        ]
+        return {
+            name: float(each)
+            for name, each in self._trainer._logger_connector._callback_metrics.items()
+            if name in names
+        }
 
     def set_monitored(self, values: dict[str, float]) -> None:
         """In place, because Lightning reads these tensors from its cache again."""
@@ -99,7 +107,9 @@ class LightningMetrics:
         sync(metric, *arguments, **named)
 
     def _update_counts(self) -> dict[int, int]:
-        return {id(each): each._update_count for each in self._owner.model().modules() if isinstance(each, self._metric)}
+        return {
+            id(each): each._update_count for each in self._owner.model().modules() if isinstance(each, self._metric)
+        }
 
     def before_training_batch(self) -> None:
         self.in_batch = True
@@ -111,4 +121,6 @@ class LightningMetrics:
 
     def after_validation_batch(self) -> None:
         self.in_batch = False
-        self._of_validation.update(key for key, count in self._update_counts().items() if count != self._updates.get(key))
+        self._of_validation.update(
+            key for key, count in self._update_counts().items() if count != self._updates.get(key)
+        )

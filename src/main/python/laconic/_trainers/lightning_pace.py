@@ -1,7 +1,8 @@
 """Connects the `Trainer` of Lightning to a run with `pace="own"` or `data="own"`.
 
-A worker trains only its own batches, but it **passes** every batch of the epoch in order. Passing a batch moves the counters and the schedules,
-and validates or saves if that is due. So these happen in all workers, and at the same places as on one GPU.
+A worker trains only its own batches, but it **passes** every batch of the epoch in order. Passing a batch moves the
+counters and the schedules, and validates or saves if that is due. So these happen in all workers, and at the same
+places as on one GPU.
 """
 
 from __future__ import annotations
@@ -46,7 +47,8 @@ class LightningPaceLoop(LightningLoop):
         self._periodic: list[Any] = []  # the callbacks that get `on_train_batch_end` for the other workers' steps, too
         self._met = self._logged = 0  # the steps at the last meeting, and after this worker's last step
         self._steps_schedules = self._is_stopped = False
-        warnings.filterwarnings("ignore", r"Detected call of `lr_scheduler.step\(\)` before")  # Another worker may have the first step.
+        # Another worker may have the first step.
+        warnings.filterwarnings("ignore", r"Detected call of `lr_scheduler.step\(\)` before")
         self._update_schedules = self._epoch_loop.update_lr_schedulers
         wrap(self._epoch_loop, "update_lr_schedulers", self._update_other_schedules)
         wrap(self._epoch_loop, "run", self._run_epoch)
@@ -54,7 +56,12 @@ class LightningPaceLoop(LightningLoop):
 
     def trainer_state(self) -> dict[str, Any]:
         passed = self._passed
-        return {**super().trainer_state(), "next": (passed.epoch, passed.batches), "passed": asdict(passed), "monitored": self._metrics.monitored()}
+        return {
+            **super().trainer_state(),
+            "next": (passed.epoch, passed.batches),
+            "passed": asdict(passed),
+            "monitored": self._metrics.monitored(),
+        }
 
     def _restore(self, state: Mapping[str, Any]) -> None:
         super()._restore(state)
@@ -87,18 +94,33 @@ class LightningPaceLoop(LightningLoop):
         super()._set_up_data()
         self.loop.status.steps = self.loop.status.steps and min(self.loop.status.steps, self._steps_max)
         for each in trainer.callbacks:
-            if getattr(each, "_model_contains_batch_norm", False) or self.site and isinstance(each, callbacks.GradientAccumulationScheduler):
-                self.refuse(f"{type(each).__name__} would change the accumulation while Laconic deals the batches: leave that callback out")
-            if isinstance(each, (callbacks.ModelCheckpoint, getattr(callbacks, "WeightAveraging", ()))) or awaits_global_step(each.on_train_batch_end):
+            if (
+                getattr(each, "_model_contains_batch_norm", False)
+                or self.site
+                and isinstance(each, callbacks.GradientAccumulationScheduler)
+            ):
+                self.refuse(
+                    f"{type(each).__name__} would change the accumulation while Laconic deals the batches: "
+                    "leave that callback out"
+                )
+            if isinstance(
+                each, (callbacks.ModelCheckpoint, getattr(callbacks, "WeightAveraging", ()))
+            ) or awaits_global_step(each.on_train_batch_end):
                 self._periodic.append(each)
                 each.on_train_batch_end = lambda *_, **__: None
         for name in "training_step", "on_train_batch_start", "on_train_batch_end":
             if awaits_global_step(getattr(self.model(), name)):
-                self.loop.warn(f"{name} tests global_step, but only one worker gets each step. Move the test to a callback's on_train_batch_end.")
+                self.loop.warn(
+                    f"{name} tests global_step, but only one worker gets each step. "
+                    "Move the test to a callback's on_train_batch_end."
+                )
 
     def _run_epoch(self, _: Method, fetcher: Any) -> None:
         if len(fetcher.combined_loader.flattened) > 1 or not hasattr(fetcher, "prefetch_batches"):
-            self.refuse("Laconic deals the batches of one training loader: join the data sets, and let training_step take a batch, not dataloader_iter")
+            self.refuse(
+                "Laconic deals the batches of one training loader: join the data sets, "
+                "and let training_step take a batch, not dataloader_iter"
+            )
         self._epoch_loop.reset()
         self._set_counters(self._passed.batches)
         if self._passed.owes_events:
@@ -115,7 +137,10 @@ class LightningPaceLoop(LightningLoop):
         self._steps_schedules = trainer.lightning_module.automatic_optimization and pace.timeline.schedules.hand_over()
 
         def pass_to_next_step() -> int:
-            """The last batch must wait until the workers have drawn all. Returns the number of batches before the next step."""
+            """The last batch must wait until the workers have drawn all.
+
+            Returns the number of batches before the next step.
+            """
             goal, end = (pace.upcoming() - passed.began) * accumulation, min(limit, dealt.deal.end or 0)
             while passed.batches < min(goal, end - 1) and not self._is_stopped:
                 self._pass_batch()
@@ -144,19 +169,28 @@ class LightningPaceLoop(LightningLoop):
         trainer, step = self.trainer, self._passed.steps + 1
         ends_early = index in (dealt.deal.short_end, trainer.num_training_batches - 1)
         self._set_counters(index if trainer.lightning_module.automatic_optimization else dealt.batches - 1)
-        if (multiple := step - step % (trainer.log_every_n_steps or 1)) > self._logged:  # Another worker may have had the step to log.
+        # Another worker may have had the step to log.
+        if (multiple := step - step % (trainer.log_every_n_steps or 1)) > self._logged:
             self._epoch_loop._batches_that_stepped = multiple - 1
         self._in_hand = [batch]
-        vars(fetcher).update(iterator=iter(fetcher.combined_loader), done=False, fetched=0, length=1 if ends_early else None)
+        vars(fetcher).update(
+            iterator=iter(fetcher.combined_loader), done=False, fetched=0, length=1 if ends_early else None
+        )
         try:
             self._epoch_loop.advance(fetcher)
         except StopIteration:
-            self.refuse("on_train_batch_start would end the epoch in only one worker: give the trainer limit_train_batches instead")
+            self.refuse(
+                "on_train_batch_start would end the epoch in only one worker: "
+                "give the trainer limit_train_batches instead"
+            )
         self._in_hand = []
         if not ends_early and (index + 1) % dealt.accumulation:
             return False
         if trainer.global_step != step * self._optimizers and batch is not None:
-            self.loop.connection.warn_once("Not every optimizer steps once in every batch, but global_step, max_steps and schedules count as if each did.")
+            self.loop.connection.warn_once(
+                "Not every optimizer steps once in every batch, but global_step, "
+                "max_steps and schedules count as if each did."
+            )
         self._logged = step
         return True
 
@@ -172,7 +206,10 @@ class LightningPaceLoop(LightningLoop):
     def _set_counters(self, batches: int) -> None:
         loop, passed = self._epoch_loop, self._passed
         automatic, manual = self._counters()
-        set_count(automatic.optimizer.step.total if self.model().automatic_optimization else manual.total, passed.steps * self._optimizers)
+        set_count(
+            automatic.optimizer.step.total if self.model().automatic_optimization else manual.total,
+            passed.steps * self._optimizers,
+        )
         set_count(loop.batch_progress.current, batches)
         set_count(loop.batch_progress.total, passed.total)
         loop.batch_progress.is_last_batch, loop._batches_that_stepped = passed.is_last, passed.steps
@@ -208,14 +245,18 @@ class LightningPaceLoop(LightningLoop):
                 if each in trainer.checkpoint_callbacks and self._may_save(each):
                     self.average()
                 hook = type(each).on_train_batch_end
-                if self._last or hook.__module__.startswith(self._package.__name__):  # A script's own hook may need a batch.
+                # A script's own hook may need a batch.
+                if self._last or hook.__module__.startswith(self._package.__name__):
                     hook(each, trainer, self.model(), *(self._last or (None, None)), self._passed.batches - 1)
         self._pass_stop_on()
         self._epoch_loop.on_advance_end(trainer.fit_loop._data_fetcher)
         self._passed.owes_events, self._is_stopped = False, self.stops_early()
 
     def take_common_model(self) -> None:
-        """A worker that has been away may be behind the others by a meeting. It would stay so, and wait at every step."""
+        """A worker that has been away may be behind the others by a meeting.
+
+        It would stay so, and wait at every step.
+        """
         if self.place > self._met:
             self._met = self.loop.average(mark=self.place)
 

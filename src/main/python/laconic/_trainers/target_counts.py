@@ -1,4 +1,7 @@
-"""Warns if the workers' steps have very different numbers of target tokens. Each worker weighs alike, and so the tokens do not."""
+"""Warns if the workers' steps have very different numbers of target tokens.
+
+Each worker weighs alike, and so the tokens do not.
+"""
 
 from __future__ import annotations
 
@@ -20,7 +23,10 @@ class TargetCounts:
     def add(self, targets: Any) -> None:
         """targets: the trainer's `num_items_in_batch`, which is None if the model does not use it."""
         if targets is not None:
-            self._sum, self._batches = self._sum + (targets.sum() if hasattr(targets, "sum") else targets), self._batches + 1
+            self._sum, self._batches = (
+                self._sum + (targets.sum() if hasattr(targets, "sum") else targets),
+                self._batches + 1,
+            )
 
     def mean(self) -> float | None:
         return float(self._sum) / self._batches if self._batches >= BATCHES_MIN else None
@@ -32,6 +38,7 @@ class TargetCounts:
             return None
         self._has_warned = True
         return (
-            f"A step has {min(known):.0f} target tokens in one worker and {max(known):.0f} in another. average_tokens_across_devices"
-            " covers only one worker, so a token weighs more in the worker that has fewer."
+            f"A step has {min(known):.0f} target tokens in one worker and {max(known):.0f} in another. "
+            "average_tokens_across_devices covers only one worker, so a token weighs more in the worker that has "
+            "fewer."
         ) + " Shuffle the data, so that all get similar batches." * (not are_sites)

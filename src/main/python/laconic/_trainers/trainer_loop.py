@@ -1,4 +1,5 @@
-"""The shared base of `laconic.prepare` for Hugging Face, Lightning and Accelerate: hooks that exchange the model between a trainer's steps."""
+"""The shared base of `laconic.prepare` for Hugging Face, Lightning and Accelerate: hooks that exchange the model
+between a trainer's steps."""
 
 from __future__ import annotations
 
@@ -98,8 +99,12 @@ class TrainerLoop:
         """Connects at the first use."""
         if not self._loop:
             if loops.current:
-                raise UsageError(f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync")
-            self._loop = loops.connect(self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate, self.site)
+                raise UsageError(
+                    f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync"
+                )
+            self._loop = loops.connect(
+                self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate, self.site
+            )
             assert self._loop
         return self._loop
 
@@ -129,8 +134,9 @@ class TrainerLoop:
         loop.recovery.needs_restart = self.resumes
         if checkpoint and not self.restored and not loop.ended:
             self.refuse(
-                f"the trainer is to resume from {checkpoint}: leave that out, because Laconic continues a run by itself;"
-                " to begin with that model, load it before the trainer is made"
+                f"the trainer is to resume from {checkpoint}: leave that out, "
+                "because Laconic continues a run by itself; to begin with that model, "
+                "load it before the trainer is made"
             )
         self.passes.seed_common(loop.sharing.seed, "block")
         self._averaged_at, self.training = loop.position.step, True
@@ -138,7 +144,8 @@ class TrainerLoop:
     def on_ready(self) -> None:
         """The trainer has its optimizers, schedules and counters."""
         self.loop.resumption.on_trainer_ready()
-        if self.place < self.loop.position.step:  # The restored step's evaluation is still to come, so the workers meet there as usual.
+        # The restored step's evaluation is still to come, so the workers meet there as usual.
+        if self.place < self.loop.position.step:
             self._averaged_at, self.loop.meetings.restored_step = self.place, None
 
     @contextmanager
@@ -223,7 +230,8 @@ class TrainerLoop:
         """The workers have just met."""
 
     def meeting(self, value: Any) -> list[Any]:
-        """Averages, and gathers a value from each process of each worker: None from an absent one. A value may contain tensors.
+        """Averages, and gathers a value from each process of each worker: None from an absent one. A value may contain
+        tensors.
 
         Outside the run the list has only this worker's processes.
         """
@@ -232,10 +240,15 @@ class TrainerLoop:
         if not self.training or self.loop.ended:
             return own
         found = self.loop.meetings.gather(base64.b64encode(transfer.encode(own)).decode())
-        return [each for text in found for each in (transfer.decode(base64.b64decode(text)) if text else [None] * len(own))] or own
+        return [
+            each for text in found for each in (transfer.decode(base64.b64decode(text)) if text else [None] * len(own))
+        ] or own
 
     def meeting_at(self, place: str, value: Any) -> list[Any]:
-        """As `meeting`, with only the values of the processes that are at this place. One that stops early may be at another."""
+        """As `meeting`, with only the values of the processes that are at this place.
+
+        One that stops early may be at another.
+        """
         return [each[1] for each in self.meeting([place, value]) if each and each[0] == place] or [value]
 
     def meeting_at_end(self, place: str, value: Any) -> list[Any]:
@@ -244,7 +257,12 @@ class TrainerLoop:
         own = [not group.current.process, value]
         found, loop = self.meeting_at(place, own), self.loop
         is_early = loop.state.stopping or self.has_run_dry
-        if self.training and is_early and not loop.ended and sum(is_leader for is_leader, _ in found) < loop.sharing.workers:
+        if (
+            self.training
+            and is_early
+            and not loop.ended
+            and sum(is_leader for is_leader, _ in found) < loop.sharing.workers
+        ):
             loop.average(leaves=True)
             found = self.meeting_at(place, own)
         return [each for _, each in found]
@@ -260,7 +278,10 @@ class TrainerLoop:
         return method(*arguments, **named)
 
     def report_validation(self, loss: Any, accuracy: Any = None) -> None:
-        """Sends the loss of the trainer's evaluation to the run, also after the last round. The first loss of each step counts."""
+        """Sends the loss of the trainer's evaluation to the run, also after the last round.
+
+        The first loss of each step counts.
+        """
         loop = self._loop
         if loop and loop.started and loss is not None and self._validated_at != self.place:
             self._validated_at, loop.status.validation_loss = self.place, float(loss)
@@ -308,7 +329,10 @@ def override(owner: Any, **values: Any) -> None:
 
 @contextmanager
 def in_turn() -> Iterator[None]:
-    """Makes the workers of one machine take turns, by a lock on the script. Else they would download into the same files."""
+    """Makes the workers of one machine take turns, by a lock on the script.
+
+    Else they would download into the same files.
+    """
     with open(sys.modules["__main__"].__file__ or os.devnull) as script:
         if not group.current.process:
             with suppress(OSError):  # Some network file systems lock no file that is only read.
@@ -321,17 +345,35 @@ def in_turn() -> Iterator[None]:
 
 
 def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
-    """A copy of the model's tensors on the host, without frozen parameters. For a sharded model all processes must call it."""
+    """A copy of the model's tensors on the host, without frozen parameters.
+
+    For a sharded model all processes must call it.
+    """
     state = unwrapped(model).state_dict(keep_vars=True)
     plain = {name: each for name, each in state.items() if torch.is_tensor(each)}
     kept = {name: each for name, each in plain.items() if each.requires_grad or not isinstance(each, Parameter)}
-    return dict(sharded.gathered({name: each if sharded.is_sharded(each) else _device.to_host(each, copy=True) for name, each in kept.items()}))
+    return dict(
+        sharded.gathered(
+            {
+                name: each if sharded.is_sharded(each) else _device.to_host(each, copy=True)
+                for name, each in kept.items()
+            }
+        )
+    )
 
 
 def weighted_means(found: list[tuple[int, dict[str, float]]]) -> dict[str, float]:
     """found: each worker's rows and figures."""
-    known = {name: [(rows, each[name]) for rows, each in found if rows and name in each] for _, figures in found for name in figures}
-    return {name: sum(rows * each for rows, each in pairs) / sum(rows for rows, _ in pairs) for name, pairs in known.items() if pairs}
+    known = {
+        name: [(rows, each[name]) for rows, each in found if rows and name in each]
+        for _, figures in found
+        for name in figures
+    }
+    return {
+        name: sum(rows * each for rows, each in pairs) / sum(rows for rows, _ in pairs)
+        for name, pairs in known.items()
+        if pairs
+    }
 
 
 def rows_of(batch: Any) -> int:

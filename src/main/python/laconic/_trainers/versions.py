@@ -1,4 +1,7 @@
-"""The oldest supported versions of the libraries that `laconic.prepare` takes. Continuous integration tests these versions."""
+"""The oldest supported versions of the libraries that `laconic.prepare` takes.
+
+Continuous integration tests these versions.
+"""
 
 from __future__ import annotations
 
@@ -23,7 +26,10 @@ def refusal(library: str, version: str) -> str | None:
     oldest = OLDEST[library]
     if _numbers(version) >= _numbers(oldest):
         return None
-    return f'laconic.prepare needs {library} {oldest} or newer, and this Python has {version}: pip install "{library}>={oldest}"'
+    return (
+        f"laconic.prepare needs {library} {oldest} or newer, and this Python has {version}: "
+        f'pip install "{library}>={oldest}"'
+    )
 
 
 def is_older(package: str, version: str) -> bool:

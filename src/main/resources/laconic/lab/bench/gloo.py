@@ -1,6 +1,7 @@
 """Rounds of workers that add up their gradients with PyTorch's all-reduce over gloo.
 
-Prints the milliseconds of a round, and of its all-reduce alone: the means of the second half, as `bench peers` takes them.
+Prints the milliseconds of a round, and of its all-reduce alone: the means of the second half, as `bench peers` takes
+them.
 """
 
 import sys
