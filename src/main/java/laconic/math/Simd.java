@@ -12,10 +12,14 @@ final class Simd {
     /** SIMD kernels are fast only once they are compiled, so shorter vectors do not use them. */
     static final int LENGTH_MIN = ParallelPasses.LENGTH;
 
-    /** amd64 is the only platform where they were measured. */
+    /**
+     * amd64 is the only platform where they were measured. The kernels need vectors of at least 32 bytes. Some virtual machines have AVX2,
+     * but get only 16 bytes from HotSpot.
+     */
     private static final boolean IS_FAST = System.getProperty("os.arch").equals("amd64")
             && loadsVectorModule()
             && option("UseAVX").matches("[2-9]")
+            && option("MaxVectorSize").matches("32|64")
             && option("TieredStopAtLevel").equals("4");
 
     static final Kernels KERNELS = wide(Kernels.class, Kernels.PLAIN);

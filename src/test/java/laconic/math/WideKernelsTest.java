@@ -12,6 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import laconic.compress.BlockSignsTest;
 import laconic.compress.LowRankSignsTest;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,6 +40,25 @@ class WideKernelsTest {
     @ParameterizedTest
     @ValueSource(ints = {32, 64})
     void wideAndPlainPassesGiveTheSameBits(int registerBytes) throws Exception {
+        String output = outputOf(WideKernelsTest.class, registerBytes);
+
+        assumeTrue(!output.endsWith("none\n"), "this processor has no AVX2");
+        assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
+    }
+
+    /** Some virtual machines have AVX2, but vectors of only 16 bytes. The wide kernel for signs would never end there. */
+    @Test
+    void narrowVectorsGetThePlainKernels() throws Exception {
+        assertThat(outputOf(ChosenKernels.class, 16)).endsWith("plain");
+    }
+
+    static final class ChosenKernels {
+        public static void main(String[] none) {
+            System.out.print(Simd.FLOAT_SIGNS == FloatSignKernels.PLAIN ? "plain" : "wide");
+        }
+    }
+
+    private static String outputOf(Class<?> program, int registerBytes) throws Exception {
         assumeTrue(ModuleFinder.ofSystem().find(MODULE).isPresent(), "this JDK has no " + MODULE);
         assumeTrue(System.getProperty("os.arch").equals("amd64"), "wide passes are for amd64");
         Process process = new ProcessBuilder(
@@ -48,13 +68,10 @@ class WideKernelsTest {
                         "-XX:MaxVectorSize=" + registerBytes,
                         "-cp",
                         System.getProperty("java.class.path"),
-                        WideKernelsTest.class.getName())
+                        program.getName())
                 .redirectErrorStream(true)
                 .start();
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-
-        assumeTrue(!output.endsWith("none\n"), "this processor has no AVX2");
-        assertThat(output).endsWith("compared 600\n").doesNotContain("WARNING");
+        return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     public static void main(String[] none) throws Exception {
