@@ -39,11 +39,9 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
             if (exists && !Files.isDirectory(path)) {
                 throw new BadInputException("--out " + path + " is a file; a new or empty directory is needed");
             }
-            try (Stream<Path> inside = exists ? Files.list(path) : Stream.empty()) {
-                if (inside.findAny().isPresent()) {
-                    throw new BadInputException("--out " + path
-                            + " is not empty; a new or empty directory is needed, because runs are never overwritten");
-                }
+            if (exists && hasEntries(path)) {
+                throw new BadInputException("--out " + path
+                        + " is not empty; a new or empty directory is needed, because runs are never overwritten");
             }
             Files.createDirectories(path);
             Files.delete(Files.createTempFile(path, ".laconic-", ".tmp"));
@@ -51,6 +49,12 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
         } catch (IOException e) {
             throw new BadInputException(
                     "the run directory " + path + " cannot be written to (" + e + "); a writable one is needed", e);
+        }
+    }
+
+    private static boolean hasEntries(Path folder) throws IOException {
+        try (Stream<Path> inside = Files.list(folder)) {
+            return inside.findAny().isPresent();
         }
     }
 

@@ -292,8 +292,9 @@ public final class Training {
             return code;
         }
         boolean failed = end.outcome() == Report.Outcome.FAILED;
-        if (end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd()
-                || !failed && trial.keepsLastCheckpoint() && checkpoint.settledRound() > 0) {
+        boolean keepsEnd = end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd();
+        boolean keepsLastCheckpoint = !failed && trial.keepsLastCheckpoint() && checkpoint.settledRound() > 0;
+        if (keepsEnd || keepsLastCheckpoint) {
             checkpoint.close();
             folder.retainFinalState();
         } else if (failed && (resumed || trial.experiment().hasScript() && checkpoint.settledRound() > 0)) {

@@ -70,6 +70,10 @@ final class TickingEdge extends Edge {
         out.count(firstTick).number(received).number(sent).flag(used);
     }
 
+    private boolean isTimeVarying() {
+        return mixing.period() > 1;
+    }
+
     /** The version after which this end may have to resend increments. */
     long needed(long version) {
         boolean held = acknowledged != NOTHING;
@@ -202,7 +206,7 @@ final class TickingEdge extends Edge {
         } else {
             timeout.onRequest(nanos);
         }
-        if (mixing.period() <= 1 || !own.stream().fold().replaces()) {
+        if (!isTimeVarying() || !own.stream().fold().replaces()) {
             return List.of(new Message.Exchange(epoch, own.replay(from), received, own.digest()));
         }
         long newest = own.version() - 1;

@@ -80,7 +80,9 @@ public final class ServerNode implements Node {
         ends = new ServerStreams(plan, method.streams(), scratch);
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
+
         ranged = method instanceof RangedMethod;
+
         round = new Round(plan.n(), method.firstRound() - 1);
         restarted = term > 0;
         history = new RoundHistory(plan.n(), round.number());
@@ -293,6 +295,7 @@ public final class ServerNode implements Node {
     /** Begins the next round: samples workers and lets the method write its downlinks. */
     private void begin() {
         round.begin();
+
         lastFailure = null;
         ends.clearCoins();
         asked = policy.next(round.number(), history.answered(), half);

@@ -22,7 +22,7 @@ public final class ScriptErrors {
         if (error.code() != 0) {
             count++;
             last = error;
-            firstCode = firstCode == 0 ? error.code() : firstCode;
+            noteCode(error.code());
         }
     }
 
@@ -56,8 +56,13 @@ public final class ScriptErrors {
         if (source.exitCode() != 0) {
             List<String> output = source.output();
             String error = output.isEmpty() ? how : how + ": " + output.get(output.size() - 1);
-            add(new ProcessException(error, output, source.exitCode()));
+            last = new ProcessException(error, output, source.exitCode());
+            noteCode(source.exitCode());
         }
+    }
+
+    private void noteCode(int code) {
+        firstCode = firstCode == 0 ? code : firstCode;
     }
 
     /** Clears the current error, after a new process has completed a round. */
