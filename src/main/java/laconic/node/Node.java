@@ -43,7 +43,7 @@ public interface Node {
     /** Gives a resumed hub the rows reported so far, after {@link #restore}. The hub skips those of rounds that it will repeat. */
     default void recall(List<Row> rows) {}
 
-    /** For a hub of slices: the workers have had a checkpoint, so the run must never return to its start. */
+    /** For a hub without a model: the workers or peers have had a checkpoint, so the run must never return to its start. */
     default void expectCheckpoint() {}
 
     /** For a hub that runs: a worker or peer has written a checkpoint of this round. It implies {@link #expectCheckpoint}. */

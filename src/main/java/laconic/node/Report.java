@@ -184,7 +184,7 @@ public sealed interface Report {
         /** The reason of a cancelled run, whose outcome is {@link Outcome#FAILED}. */
         public static final String CANCELLED = "it was cancelled";
 
-        /** The reason of a run with slices that could only start over. */
+        /** The reason of a run with slices or gossip that could only start over. */
         public static final String NO_CHECKPOINT =
                 "it has had a checkpoint, but no machine has one in the folder workers of its LACONIC_STATE"
                         + " (nothing was deleted: bring back a machine or a folder that has one, or start over with --new)";

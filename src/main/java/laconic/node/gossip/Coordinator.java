@@ -51,7 +51,7 @@ public abstract class Coordinator implements Node {
     /** The peers that have left because their scripts had finished training. They are not missing. */
     private final BitSet finished = new BitSet();
     /** The peers that the host can reach, including those that have left. */
-    private final BitSet hosted = new BitSet();
+    final BitSet hosted = new BitSet();
     /** The peers whose models count once no peer trains any more. */
     BitSet last = new BitSet();
 
@@ -160,7 +160,7 @@ public abstract class Coordinator implements Node {
     }
 
     @Override
-    public final void onCheckpoint(long round, Outbox out) {
+    public void onCheckpoint(long round, Outbox out) {
         out.report(new Report.Checkpointed(round));
     }
 

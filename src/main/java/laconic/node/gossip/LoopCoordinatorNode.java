@@ -19,6 +19,7 @@ import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.node.Schedule;
@@ -30,6 +31,7 @@ import laconic.topology.Mixing;
  * train on meanwhile. No model reaches this node before the end.
  *
  * <p>An absent peer is admitted when it has prepared its return. If no peer is live, those with the newest models go on from their tick.
+ * Later peers take that model. So the run first waits for each unreachable peer that may have a newer one.
  */
 public final class LoopCoordinatorNode extends Coordinator {
 
@@ -53,6 +55,12 @@ public final class LoopCoordinatorNode extends Coordinator {
     private Spread spread = Spread.NONE;
     private long granted;
     private boolean isRestored;
+
+    /** The tick of the newest checkpoint that a peer has reported; 0 for none. */
+    private long checkpointTick;
+
+    /** The newest tick that this process has seen all live peers complete. */
+    private long completedTick;
 
     /** @param mixing the mixing weights of the whole graph */
     public LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing) {
@@ -80,7 +88,27 @@ public final class LoopCoordinatorNode extends Coordinator {
         StateWriter out = new StateWriter().count(granted);
         epoch.save(out);
         save(out);
-        return out.saved();
+        return out.count(checkpointTick).saved();
+    }
+
+    @Override
+    public void expectCheckpoint() {
+        checkpointTick = Math.max(1, checkpointTick);
+    }
+
+    /** Stores how far the peers have got, so that the next coordinator can tell a stale model. */
+    @Override
+    public void onCheckpoint(long round, Outbox out) {
+        if (round > checkpointTick && !hub.isEnding() && !hub.finished()) {
+            checkpointTick = round;
+            hub.checkpointer().ifStrict(granted, this::save, out);
+        }
+        super.onCheckpoint(round, out);
+    }
+
+    @Override
+    public boolean lacksNodes() {
+        return !hub.finished() && !hub.isEnding() && live().isEmpty();
     }
 
     @Override
@@ -95,6 +123,7 @@ public final class LoopCoordinatorNode extends Coordinator {
         granted = in.count();
         epoch = Epoch.load(in, plan.n());
         load(in, granted);
+        checkpointTick = in.hasMore() ? in.count() : 0; // Releases up to 6ea7c4b2 have not stored it.
         in.end();
         isRestored = true;
         if (hub.checkpointer().losesRounds()) {
@@ -133,6 +162,7 @@ public final class LoopCoordinatorNode extends Coordinator {
     }
 
     private void nextTick(Outbox out) {
+        completedTick = granted;
         granted++;
         paused.clear();
         sketches.clear();
@@ -184,13 +214,43 @@ public final class LoopCoordinatorNode extends Coordinator {
                     returns.get(peer).whenDone(() -> out.wakeAfter(0, PREPARED));
                 });
         if (live.isEmpty() && !reachable.isEmpty() && preparedFrom(0).equals(reachable)) {
-            goOnWithNewest(out);
+            onAllPrepared(out);
         }
     }
 
+    /** No peer is live, and each reachable one has said which model it has. */
+    private void onAllPrepared(Outbox out) {
+        long tick = returns.values().stream().mapToLong(PeerReply::value).max().orElseThrow();
+        boolean hasHadCheckpoint = checkpointTick > 0;
+        if (hasHadCheckpoint && mayGetNewerModel(tick)) {
+            return;
+        }
+        if (hasHadCheckpoint && tick == 0) {
+            hub.finish(Report.Outcome.FAILED, Cause.NO_CHECKPOINT, Report.Finished.NO_CHECKPOINT, out);
+        } else {
+            goOnFrom(tick, out);
+        }
+    }
+
+    /** Whether an unreachable peer has trained beyond a tick. */
+    private boolean mayGetNewerModel(long tick) {
+        return IntStream.range(0, plan.n()).anyMatch(peer -> !hosted.get(peer) && lastTickOf(peer) > tick);
+    }
+
+    private long lastTickOf(int peer) {
+        return epoch.has(peer) ? granted - 1 : statuses[peer].tick();
+    }
+
     /** Peers that were stopped together are at most one tick apart. */
-    private void goOnWithNewest(Outbox out) {
-        granted = returns.values().stream().mapToLong(PeerReply::value).max().orElseThrow();
+    private void goOnFrom(long tick, Outbox out) {
+        long reached = Math.max(completedTick, checkpointTick);
+        if (tick < reached - 1) {
+            String text = "The peers had reached round " + reached + ", but their newest model is of round " + tick
+                    + ". The run goes on from that model.";
+            out.report(new Report.Script(plan.hub(), tick, new RunEvent.Warning(text)));
+        }
+        granted = tick;
+        checkpointTick = Math.min(checkpointTick, tick);
         hub.abandon();
         admit(preparedFrom(granted - 1), out);
         nextTick(out);

@@ -91,7 +91,8 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
 
     @Override
     public long keepNewestModel() throws WorkerDisk.Failure {
-        if (checkpoints == null || lacksModel) {
+        // The initial model must not replace a checkpoint that this peer could not read.
+        if (checkpoints == null || lacksModel || tick == 0) {
             return 0;
         }
         checkpoints.write(tick);

@@ -1,0 +1,176 @@
+package laconic.node.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.BitSet;
+import java.util.List;
+import java.util.Map;
+import laconic.coding.DecodeException;
+import laconic.compress.Wire;
+import laconic.math.SeededRandomness;
+import laconic.method.DPsgd;
+import laconic.node.Durable;
+import laconic.node.Evaluator;
+import laconic.node.Message;
+import laconic.node.Plan;
+import laconic.node.Recorder;
+import laconic.node.Report;
+import laconic.node.Schedule;
+import laconic.node.Schedules;
+import laconic.node.Stop;
+import laconic.topology.Graph;
+import laconic.topology.MixingMatrix;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests from whose model a ring of three training loops goes on when no peer is live. */
+class LoopCoordinatorTest implements PeerCalls {
+
+    private static final int N = 3;
+
+    private final Recorder out = new Recorder();
+    private LoopCoordinatorNode coordinator;
+
+    /** By reachable peer, the tick of the model that it holds. */
+    private Map<Integer, Integer> held = Map.of();
+
+    @Override
+    public PeerReply<Model> model(int peer) {
+        return new PeerReply<>();
+    }
+
+    @Override
+    public PeerReply<Long> prepareReturn(int peer, int epoch, long tick, int source) {
+        return source == NO_SOURCE ? PeerReply.of((long) held.get(peer)) : new PeerReply<>();
+    }
+
+    private void makeCoordinator() {
+        Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT64, 1);
+        DPsgd method = new DPsgd(new double[N][2], t -> 0.1, DPsgd.Order.ADAPT_THEN_COMBINE, false);
+        Evaluator evaluator = x -> new Evaluator.Evaluation(1, 1, Double.NaN);
+        Durable.Policy strict = new Durable.Policy(Durable.Mode.STRICT, 1);
+        Schedule schedule = Schedules.of(evaluator, 1000, Double.NaN, Stop.after(1000), strict);
+        coordinator = new LoopCoordinatorNode(plan, schedule, method, MixingMatrix.metropolis(Graph.ring(N)));
+        coordinator.connect(this);
+    }
+
+    @BeforeEach
+    void begin() {
+        makeCoordinator();
+        coordinator.onStart(out);
+    }
+
+    /** The live peers train up to a tick, and write a checkpoint at every twentieth. */
+    private void trainTo(long last) {
+        for (long tick = coordinator.round(); tick <= last; tick++) {
+            Message status = new Message.PeerStatus(tick, new double[Sketch.BUCKETS], 0, 0, 0, 0, 0, 0);
+            coordinator.live().stream().forEach(peer -> coordinator.onMessage(peer, status, out));
+            if (tick % 20 == 0) {
+                coordinator.onCheckpoint(tick, out);
+            }
+        }
+    }
+
+    private void reach(Map<Integer, Integer> ticks) {
+        held = ticks;
+        BitSet reachable = new BitSet();
+        ticks.keySet().forEach(reachable::set);
+        coordinator.onPeers(reachable, out);
+    }
+
+    private void loseAllPeers(boolean andCoordinator) throws DecodeException {
+        if (andCoordinator) {
+            makeCoordinator();
+            coordinator.restore(out.persisted.get(out.persisted.size() - 1).saved(), List.of());
+        }
+        reach(Map.of());
+    }
+
+    /** Peer 0 is lost after tick 25, and the others after tick 65. */
+    private void loseOnePeerEarly(boolean andCoordinator) throws DecodeException {
+        trainTo(25);
+        reach(Map.of(1, 25, 2, 25));
+        trainTo(65);
+        loseAllPeers(andCoordinator);
+    }
+
+    private void assertGoesOn(long fromTick, Integer... peers) {
+        assertThat(coordinator.live().stream()).containsExactly(peers);
+        assertThat(coordinator.round()).isEqualTo(fromTick + 1);
+        assertThat(coordinator.lacksNodes()).isFalse();
+    }
+
+    private void assertWaits() {
+        assertThat(coordinator.live().stream()).isEmpty();
+        assertThat(coordinator.lacksNodes()).as("the host limits the wait").isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStalePeerWaitsForThoseThatHaveTrainedLonger(boolean losesCoordinator) throws DecodeException {
+        loseOnePeerEarly(losesCoordinator);
+
+        reach(Map.of(0, 25));
+        assertWaits();
+
+        reach(Map.of(0, 25, 1, 60, 2, 60));
+        assertGoesOn(60, 1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void nobodyWaitsForAStalePeer(boolean losesCoordinator) throws DecodeException {
+        loseOnePeerEarly(losesCoordinator);
+
+        reach(Map.of(1, 60, 2, 60));
+
+        assertGoesOn(60, 1, 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPeerWithTheLastTickGoesOnAlone(boolean losesCoordinator) throws DecodeException {
+        loseOnePeerEarly(losesCoordinator);
+
+        reach(Map.of(2, 65));
+
+        assertGoesOn(65, 2);
+        assertThat(out.of(Report.Script.class)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRunWarnsIfTheNewerModelsAreGone(boolean losesCoordinator) throws DecodeException {
+        loseOnePeerEarly(losesCoordinator);
+
+        reach(Map.of(0, 25, 1, 0, 2, 0));
+
+        assertGoesOn(25, 0);
+        assertThat(out.of(Report.Script.class))
+                .anyMatch(each -> each.event().text().contains("newest model is of round 25"));
+    }
+
+    @Test
+    void aRunThatHasHadACheckpointNeverStartsOver() throws DecodeException {
+        trainTo(25);
+        loseAllPeers(true);
+
+        reach(Map.of(0, 0, 1, 0));
+        assertWaits();
+
+        reach(Map.of(0, 0, 1, 0, 2, 0));
+        assertThat(out.of(Report.Finished.class)).singleElement().matches(Report.Finished::lacksCheckpoint);
+    }
+
+    @Test
+    void aRunStartsOverBeforeItsFirstCheckpoint() throws DecodeException {
+        trainTo(5);
+        loseAllPeers(true);
+
+        reach(Map.of(0, 0, 1, 0, 2, 0));
+
+        assertGoesOn(0, 0, 1, 2);
+    }
+}
