@@ -118,6 +118,7 @@ class Recovery:
             "multiples": self.multiples.told,
             "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
             "settings": self.resumption.settings.saved(),
+            "noise": self.resumption.noise.saved(),
             "groups": self._objects.groups(),
             "requires_grad": [p.requires_grad for p in self._objects.tensors],
         }
@@ -402,6 +403,8 @@ class Recovery:
         if self._read:  # A large save right after the return would stop the others.
             self._files.pause_after(sum(p.numel() for p in self._objects.tensors if p.requires_grad) / SAVED_PER_SECOND)
         generators.seed_all(connection.sharing.seed, connection.sharing.rank, round, *self.salt)
+        if self.salt or returning or round > connection.first_round:
+            self.resumption.noise.renew(connection.sharing.rank, round, *self.salt)
         if self._read and self._read[0] <= round:  # Else the run has returned to a checkpoint since.
             own = self._read[1]
         else:
@@ -562,6 +565,7 @@ class Recovery:
         return {
             "states": object_states.states_of(own),
             "copies": copies,
+            "noise": self.resumption.noise.saved(),
             "requires_grad": [p.requires_grad for p in objects.tensors],
         }
 

@@ -16,6 +16,7 @@ from laconic._pace.own_pace import OwnPace
 from laconic._recovery.checkpoint import SavedState
 from laconic._rounds.connection import Connection
 from laconic._script import object_states
+from laconic._script.opacus_noise import OpacusNoise
 from laconic._script.optimizer_settings import OptimizerSettings
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
@@ -28,6 +29,7 @@ class Resumption:
         self._connection, self._state, self._position = connection, connection.state, position
         self._objects, self._buffers, self._copies = objects, buffers, copies
         self.settings = OptimizerSettings(objects)
+        self.noise = OpacusNoise(objects, position)
         self.restored: SavedState = {}  # until the script has arrived
         self.pace: OwnPace | None = None
         # false if the script may have unfrozen a layer for the iteration in which it gets its state
@@ -52,6 +54,7 @@ class Resumption:
             if saved.get("copies"):
                 self._copies.restore(saved["copies"], objects.optimizers)
             object_states.finish_schedules(objects.schedulers, target, self.pace is not None)
+        self.noise.restore(saved.get("noise", {}), target)
         if self.pace:
             self.pace.timeline.on_loaded()
         self._buffers.look_now()  # Else a meeting would take another round to report the reloaded EMA.
@@ -70,6 +73,7 @@ class Resumption:
 
     def _begin_training(self, declares: bool = True) -> None:
         if self.settings.is_open:
+            self.noise.find()
             self.settings.close(declares)
             if self._state.target and self.settings.applied(self.restored)[1]:
                 self.load(search=True)
@@ -138,6 +142,7 @@ class Resumption:
         """An optimizer is about to take its first step."""
         self._begin_training(declares=False)
         self._load_new_objects()
+        self.noise.find()
 
     def on_step(self) -> None:
         target, worker = self._state.target, self._connection.sharing.worker
@@ -156,6 +161,7 @@ class Resumption:
         """A trainer has made its optimizers and schedulers."""
         if self.settings.is_open:
             self._objects.search_again()
+            self.noise.find()
             self.settings.note_new()
             self.settings.close(declares=True)
         self.load()

@@ -12,7 +12,7 @@ from torch.optim import Optimizer
 from laconic._recovery.checkpoint import SavedState
 from laconic._script.saved_objects import SavedObjects
 
-KEPT: SavedState = {"local": {}, "local_at_best": {}, "copies": None}
+KEPT: SavedState = {"local": {}, "local_at_best": {}, "copies": None, "noise": {}}
 """The entries that a site keeps besides its moments and objects, with the values that a peer gets."""
 
 OF_GROUP = "params", "param_names"
@@ -25,7 +25,9 @@ def own_objects(objects: SavedObjects, has_trainer: bool) -> list[str]:
 
 
 def _is_schedule(value: Any) -> bool:
-    """Those of timm and Opacus have base classes of their own, and Accelerate wraps one."""
+    """Those of timm have a base class of their own, and Accelerate wraps one. A site keeps those of Opacus."""
+    if any(kind.__module__.startswith("opacus.") for kind in type(value).__mro__):
+        return False
     is_named_so = any(kind.__name__.endswith(("Scheduler", "ReduceLROnPlateau")) for kind in type(value).__mro__)
     return is_named_so and hasattr(getattr(value, "scheduler", value), "optimizer")
 
