@@ -247,3 +247,74 @@ def test_one_workers_stop_ends_all(finished):
 )
 def test_what_cannot_be_dealt_is_refused(finished, script, why):
     assert why in finished(script).errors[0]["error"]
+
+
+MANUAL = """
+    import lightning
+    class Stream(IterableDataset):
+        def __iter__(self):
+            return iter(range(10))
+    class Model(lightning.LightningModule):
+        def __init__(self):
+            super().__init__()
+            self.layers, self.automatic_optimization = toy.network(), False
+        def training_step(self, rows, batch_idx):
+            toy.record(rates=[self.global_step // 3, *(each.param_groups[0]["lr"] for each in trainer.optimizers)])
+            for each in self.optimizers():
+                each.zero_grad()
+                self.manual_backward(toy.loss(self.layers, rows))
+                each.step()
+            by_epoch, by_two_epochs, by_four_batches = self.lr_schedulers()
+            if {is_last}:
+                by_epoch.step()
+            if self.trainer.is_last_batch and (self.trainer.current_epoch + 1) % 2 == 0:
+                by_two_epochs.step()
+            if (batch_idx + 1) % 4 == 0:
+                by_four_batches.step()
+        def configure_optimizers(self):
+            optimizers = [torch.optim.SGD(self.parameters(), rate) for rate in (0.01, 0.01, 0.01)]
+            return optimizers, [torch.optim.lr_scheduler.StepLR(each, 1, 0.5) for each in optimizers]
+    trainer = lightning.Trainer(accelerator="cpu", logger=False, enable_checkpointing=False, max_epochs=3)
+    laconic.prepare(trainer, {keyword}="own").fit(Model(), DataLoader({rows}))
+"""
+
+RATES_ALONE = [
+    [10 * epoch + batch, 0.01 / 2**epoch, 0.01 / 2 ** (epoch // 2), 0.01 / 2 ** (2 * epoch + batch // 4)]
+    for epoch in range(3)
+    for batch in range(10)
+]
+
+
+def manual(keyword="pace", rows="range(10)", is_last="self.trainer.is_last_batch"):
+    return MANUAL.format(keyword=keyword, rows=rows, is_last=is_last)
+
+
+def rates(run):
+    assert run.codes == {0: 0, 1: 0}
+    return sorted(chain(*run.values("rates")))
+
+
+@pytest.mark.parametrize("rows", ["range(10)", pytest.param("Stream()", marks=pytest.mark.slow)])
+def test_manual_schedules_have_the_rates_of_the_script_alone(finished, rows):
+    run = finished(manual(rows=rows))
+    assert rates(run) == RATES_ALONE and not run.warnings
+
+
+@pytest.mark.slow
+def test_manual_schedules_of_sites_have_the_rates_of_their_pooled_rows(new_run):
+    run = new_run(manual("data", "[range(7), range(7, 10)][toy.rank()]"), dealer=SiteDealer())
+    run.start().train().finish()
+    assert rates(run) == RATES_ALONE and not run.warnings
+
+
+@pytest.mark.slow
+def test_a_restart_keeps_the_manual_schedules(new_run):
+    run = new_run(manual()).start().train(4)
+    run.resume().train().finish()
+    assert rates(run) == RATES_ALONE
+
+
+@pytest.mark.slow
+def test_a_manual_schedule_that_depends_on_the_batch_is_refused(finished):
+    run = finished(manual(is_last="int(rows) == 9"))
+    assert any("step it in on_train_epoch_end" in each["error"] for each in run.errors.values())

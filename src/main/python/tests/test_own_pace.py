@@ -242,3 +242,26 @@ def test_a_rhythm_of_an_earlier_release_is_restored():
     assert Counter.restored(saved).rhythms == {
         "": Rhythm(calls=6, first_gap=4, gaps_span_passes=True, batches_with_call=3)
     }
+
+
+RARE_CALLS = """
+    model = toy.network()
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    schedule = torch.optim.lr_scheduler.StepLR(optimizer, 1, 0.5)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for i, step in enumerate(run.steps(20)):
+            toy.record(count=[step, schedule.last_epoch])
+            optimizer.step()
+            {condition}:
+                schedule.step()
+"""
+
+
+def test_rare_calls_of_a_schedule_are_exact_under_run_every(finished):
+    run = finished(RARE_CALLS.format(condition="while run.every(4)"))
+    assert sorted(chain(*run.values("count"))) == [[step, step // 4] for step in range(20)] and not run.warnings
+
+
+def test_rare_calls_of_a_schedule_by_a_workers_own_count_get_a_warning(finished):
+    run = finished(RARE_CALLS.format(condition="if (i + 1) % 4 == 0"))
+    assert any("while run.every(k): schedule.step()" in each for each in run.warnings)

@@ -23,6 +23,8 @@ class _Followed:
     counter: Counter
     seen: tuple[int, int]  # the last result of `_counts`
     is_loaded: bool = False  # whether a stretched schedule may still have another site's count
+    is_called_in_step: bool = False  # false if the last call may belong to a `run.every`
+    lone_calls: int = 0  # the calls in a step, of which the steps before and after had none
 
 
 class Schedules:
@@ -51,6 +53,10 @@ class Schedules:
     @property
     def counters(self) -> list[Counter]:
         return [each.counter for each in self._followed.values()]
+
+    def counter_of(self, scheduler: Any) -> Counter | None:
+        followed = self._followed.get(scheduler)
+        return followed.counter if followed else None
 
     def _named(self) -> dict[str, Any]:
         unwrapped = {name: getattr(each, "scheduler", each) for name, each in self._objects.all.items()}
@@ -126,6 +132,7 @@ class Schedules:
                 each.counter.is_placed = True
             elif moved:
                 each.counter.note(moved, clock, is_in_step)
+                each.is_called_in_step = is_in_step
 
     def end_cycle(self, clock: Clock) -> None:
         """The script has finished a batch with an optimizer step.
@@ -135,7 +142,19 @@ class Schedules:
         for scheduler, each in self._followed.items():
             counter = each.counter
             if counter.cycle != clock.cycles and not counter.is_placed:
+                if counter.calls and each.is_called_in_step and not counter.rhythm(clock).follows:
+                    self._note_lone_call(scheduler, clock)
                 counter.stop(clock, self._last_count(scheduler, counter, clock))
+
+    def _note_lone_call(self, scheduler: Any, clock: Clock) -> None:
+        """As under `if (i + 1) % 100 == 0`. A site counts the batches that it would count alone."""
+        followed = self._followed[scheduler]
+        followed.lone_calls += 1
+        if followed.lone_calls == 2 and not self._sites and not clock.is_threaded:
+            self._warn(
+                f'The script steps {type(scheduler).__name__} in only some steps. With pace="own" such a schedule '
+                "counts only this worker's calls. Write `while run.every(k): schedule.step()`."
+            )
 
     def _last_count(self, scheduler: Any, counter: Counter, clock: Clock) -> int:
         """The last call on one GPU lies between this worker's last two steps.

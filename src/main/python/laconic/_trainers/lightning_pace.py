@@ -17,6 +17,7 @@ from laconic._data.sized_iterable import SizedIterable
 from laconic._pace.own_pace import Pass
 from laconic._script.source import awaits_global_step
 from laconic._trainers.lightning_loop import LightningLoop, set_count
+from laconic._trainers.lightning_schedules import ManualSchedules
 from laconic._trainers.trainer_loop import Method, wrap
 
 ENDLESS = 1 << 31
@@ -92,6 +93,7 @@ class LightningPaceLoop(LightningLoop):
         if self.site:  # Before the run began, the loader had only this site's length.
             trainer.fit_loop._combined_loader = None
         super()._set_up_data()
+        self._manual_schedules = ManualSchedules(self)
         self.loop.status.steps = self.loop.status.steps and min(self.loop.status.steps, self._steps_max)
         for each in trainer.callbacks:
             if (
@@ -161,6 +163,9 @@ class LightningPaceLoop(LightningLoop):
             if passed.batches < end:
                 self._pass_batch()
             elif end:  # A stream has ended at a batch that this worker has passed already.
+                made = self._manual_schedules.calls(passed.batches - 1)
+                self._set_counters(passed.batches)  # Now the trainer knows that this batch is the last.
+                self._manual_schedules.pass_batch(passed.batches - 1, made)
                 self._update_schedules("epoch", False)
                 self._raise_events()
 
@@ -177,7 +182,8 @@ class LightningPaceLoop(LightningLoop):
             iterator=iter(fetcher.combined_loader), done=False, fetched=0, length=1 if ends_early else None
         )
         try:
-            self._epoch_loop.advance(fetcher)
+            with self._manual_schedules.muted():
+                self._epoch_loop.advance(fetcher)
         except StopIteration:
             self.refuse(
                 "on_train_batch_start would end the epoch in only one worker: "
@@ -230,6 +236,7 @@ class LightningPaceLoop(LightningLoop):
         loop.position.step = max(loop.position.step, self.place)
         loop.status.epoch = passed.epoch + (1 if passed.is_last else passed.batches / self.trainer.num_training_batches)
         self._set_counters(passed.batches)
+        self._manual_schedules.pass_batch(passed.batches - 1)
         if self._steps_schedules:
             self._update_schedules("step", False)
         if passed.is_last:
