@@ -60,7 +60,8 @@ class Excerpt:
             raise NoExcerptError
         lines = ast.unparse(body).splitlines()
         text = "\n    ".join([f"def excerpt({', '.join(self.used_parameters)}):", *lines, "yield from ()"])
-        exec(compile(text, f"<the lines of {method} that step a schedule>", "exec"), self._scope)
+        code = compile(text, f"<the lines of {method} that step a schedule>", "exec")
+        exec(code, self._scope)  # noqa: S102 - These are the script's own lines.
 
     def calls(self, *arguments: Any) -> Iterator[Call]:
         """arguments: those of the method, beginning with the module."""
