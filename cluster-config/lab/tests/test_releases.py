@@ -10,11 +10,16 @@ from job import Job
 
 RELEASED = Path(__file__).resolve().parents[3] / "src/test/resources/released"
 
+WITH_SPLIT_RULE = "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/sites"
+SLOW = [pytest.param(f"6ea7c4b2/{each}", marks=pytest.mark.slow) for each in ("join", "sites", "gossip")]
 
-@pytest.mark.parametrize("release", ["1ae2d15", "f44fc60b", "d744de27"])
-def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tmp_path, release):
-    stored = RELEASED / release / "join"
+
+@pytest.mark.parametrize("name", ["1ae2d15/join", "f44fc60b/join", "d744de27/join", *SLOW])
+def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tmp_path, name):
+    stored = RELEASED / name
     with Job(tmp_path, 2, [stored / "train.py"]) as job:
+        if (stored / "options").exists():
+            job.first_words[:0] = (stored / "options").read_text().split()
         shutil.copytree(stored / "runs", job.first.folder / "runs")
         for machine in job.machines:
             shutil.copytree(
@@ -24,7 +29,10 @@ def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tm
 
     (run,) = (job.first.folder / "runs").iterdir()
     assert result.exit_codes == [0, 0]
-    assert ("aggregation" in (run / "experiment.conf").read_text()) == (release == "d744de27")
-    for printed in "script.txt", "script-1.txt":
-        assert re.search("begins at step [1-9]", (run / printed).read_text())
+    assert ("aggregation" in (run / "experiment.conf").read_text()) == (name in WITH_SPLIT_RULE)
+    if name.endswith("sites"):  # A site's output stays on its machine.
+        outputs = [machine.printed() for machine in job.machines]
+    else:
+        outputs = [(run / file).read_text() for file in ("script.txt", "script-1.txt")]
+    assert all(re.search("begins at step [1-9]", each) for each in outputs)
     assert json.loads((run / "summary.json").read_text())["accuracy"] > 0.95

@@ -128,6 +128,8 @@ class RunChoiceTest {
     @CsvSource({
         "f44fc60b, '', --members 2, continuing",
         "f44fc60b, '', --continue, this machine becomes the first",
+        "6ea7c4b2, '', --members 2, continuing",
+        "6ea7c4b2, '', --continue --from a357, this machine becomes the first",
         "d744de27, '', --members 2, continuing",
         "d744de27, runs/train-20261231-121707/checkpoint/replaced, --members 2, a new run",
         "d744de27, state/workers/fe1dcf928af7c9fb/ended, --members 2, a new run",

@@ -2,6 +2,8 @@ package laconic.node.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
@@ -18,10 +20,12 @@ import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
+import laconic.store.RunLog;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -46,19 +50,19 @@ class LoopCoordinatorTest implements PeerCalls {
         return source == NO_SOURCE ? PeerReply.of((long) held.get(peer)) : new PeerReply<>();
     }
 
-    private void makeCoordinator() {
-        Plan plan = new Plan(N, new SeededRandomness(1, N), Wire.FLOAT64, 1);
-        DPsgd method = new DPsgd(new double[N][2], t -> 0.1, DPsgd.Order.ADAPT_THEN_COMBINE, false);
+    private void makeCoordinator(int n) {
+        Plan plan = new Plan(n, new SeededRandomness(1, n), Wire.FLOAT64, 1);
+        DPsgd method = new DPsgd(new double[n][2], t -> 0.1, DPsgd.Order.ADAPT_THEN_COMBINE, false);
         Evaluator evaluator = x -> new Evaluator.Evaluation(1, 1, Double.NaN);
         Durable.Policy strict = new Durable.Policy(Durable.Mode.STRICT, 1);
         Schedule schedule = Schedules.of(evaluator, 1000, Double.NaN, Stop.after(1000), strict);
-        coordinator = new LoopCoordinatorNode(plan, schedule, method, MixingMatrix.metropolis(Graph.ring(N)));
+        coordinator = new LoopCoordinatorNode(plan, schedule, method, MixingMatrix.metropolis(Graph.ring(n)));
         coordinator.connect(this);
     }
 
     @BeforeEach
     void begin() {
-        makeCoordinator();
+        makeCoordinator(N);
         coordinator.onStart(out);
     }
 
@@ -82,7 +86,7 @@ class LoopCoordinatorTest implements PeerCalls {
 
     private void loseAllPeers(boolean andCoordinator) throws DecodeException {
         if (andCoordinator) {
-            makeCoordinator();
+            makeCoordinator(N);
             coordinator.restore(out.persisted.get(out.persisted.size() - 1).saved(), List.of());
         }
         reach(Map.of());
@@ -162,6 +166,24 @@ class LoopCoordinatorTest implements PeerCalls {
 
         reach(Map.of(0, 0, 1, 0, 2, 0));
         assertThat(out.of(Report.Finished.class)).singleElement().matches(Report.Finished::lacksCheckpoint);
+    }
+
+    @Test
+    void theStateOfAReleaseGoesOn(@TempDir Path states) throws Exception {
+        String session = "afb3a936a9944aa9";
+        Path stored = Path.of("src/test/resources/released/6ea7c4b2/gossip/runs/train-20270102-121052");
+        Path copy = Files.createDirectory(states.resolve(session));
+        for (String file : List.of("run", "term", "log", "reports")) {
+            Files.copy(stored.resolve(Path.of("checkpoint", "server", session, file)), copy.resolve(file));
+        }
+        makeCoordinator(2);
+        try (RunLog log = RunLog.open(states, Long.parseUnsignedLong(session, 16), false)) {
+            coordinator.restore(log.takeRecovered().state(), List.of());
+        }
+
+        reach(Map.of(0, 480, 1, 480));
+
+        assertGoesOn(480, 0, 1);
     }
 
     @Test
