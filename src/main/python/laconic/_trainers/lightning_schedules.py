@@ -67,7 +67,7 @@ class ManualSchedules:
         global_step = self._trainer.global_step
         self._called.clear()
         with ExitStack() as patches:  # An attribute of the scheduler itself would get into its `state_dict`.
-            for kind in set(map(type, self._habits)):
+            for kind in {type(each) for each in self._habits}:
                 patches.enter_context(patch.object(kind, "step", self._filtered(kind.step)))
             yield
         if self._trainer.global_step != global_step:
