@@ -13,7 +13,7 @@ from pathlib import Path
 import pytest
 
 collect_ignore = (
-    ["test_accelerate.py", "test_lightning_pace.py", "test_site_trainer.py", "test_trainers.py"]
+    ["test_accelerate.py", "test_lightning_pace.py", "test_site_marks.py", "test_site_trainer.py", "test_trainers.py"]
     if sys.version_info < (3, 10) and not find_spec("accelerate")
     else []
 )

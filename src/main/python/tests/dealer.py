@@ -1,7 +1,6 @@
 """Fakes of the JVM's dealer."""
 
 import json
-import socket
 import threading
 from contextlib import suppress
 
@@ -27,8 +26,7 @@ class Dealer:
         self._told = {}  # by lane, the highest settled number that any worker has told
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
 
-    def serve(self, path, rank):
-        connection = socket.socket(socket.AF_UNIX)
+    def serve(self, connection, path, rank):
         connection.connect(path)
         threading.Thread(target=self._serve, args=[connection, rank], daemon=True).start()
 

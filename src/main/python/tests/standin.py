@@ -32,17 +32,31 @@ The rest is its residual, as after a compression.
 IMPORTS = "import os, sys, torch, laconic, gpu, toy\nfrom torch import nn\nfrom torch.utils.data import *\n"
 
 
+class Tapped(socket.socket):
+    """Shows the run all bytes that a reader of `makefile` gets from a script."""
+
+    def __init__(self, run, fileno=None):
+        super().__init__(socket.AF_UNIX, fileno=fileno)
+        self._run = run
+
+    def recv_into(self, buffer):
+        count = super().recv_into(buffer)
+        self._run.tap(self, buffer[:count])
+        return count
+
+
 class Worker:
     """One worker process, and the connection to it."""
 
     def __init__(self, run, rank, returning):
         self.run, self.rank, self.returning = run, rank, returning
         self.pending, self.call, self.answer = False, None, None
+        self.slots = self.vector = b""  # the shared memory, once the script has described its model
         self.kept = []  # the rounds of the checkpoints beside which its state is on the disk
         self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
         self._folder = tempfile.TemporaryDirectory(dir="/tmp")  # A socket's path must be short.
         self.file = f"{self._folder.name}/vectors"
-        self.side = socket.socket(socket.AF_UNIX)
+        self.side = Tapped(run)
         self.side.settimeout(TIMEOUT)
         variables = {
             "DEPARTS": 1,
@@ -66,7 +80,7 @@ class Worker:
         self.pid = run.forks.start(run.script, run.folder / f"output-{rank}", variables)
 
     def connect(self):
-        self._socket = self._listener.accept()[0]
+        self._socket = Tapped(self.run, self._listener.accept()[0].detach())
         self._socket.settimeout(TIMEOUT)
         self._lines = self._socket.makefile("rb")
 
@@ -80,6 +94,7 @@ class Worker:
             assert line, f"worker {self.rank} has hung up"
             fields = json.loads(line)
             data = self._lines.read(fields.pop("bytes", 0))
+            self.run.tap("memory", self.slots, self.vector)
             if "progress" not in fields or "ask" in fields:
                 return fields, data
             if "copy" in fields:
@@ -181,6 +196,7 @@ class Run:
         # the replies of all side channels; the workers that have reported all their steps
         self.pieces, self.departed = [], set()
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
+        self.sent = None  # if a test sets it to a dict: for each way out of the scripts, all bytes
         self.site_seed = "tests"
         self.posts = []  # of second moments: the site, the round, and the factors
         self.speeds = [1] * workers
@@ -189,6 +205,10 @@ class Run:
         self._early = {}  # by worker, the records of a round that it has not reported yet
         self._kept = {}  # those that its last saved state includes
         self._values, self._buffers, self._replies, self._read = {}, {}, {}, {}
+
+    def tap(self, way, *pieces):
+        if self.sent is not None:
+            self.sent.setdefault(way, bytearray()).extend(b"".join(pieces))
 
     def span(self, round):
         """The coordinates that a round reports."""
@@ -206,7 +226,7 @@ class Run:
         for worker in new if not self.errors else ():
             worker.side.connect(f"{os.path.dirname(worker.file)}/side")
             if os.path.exists(f"{os.path.dirname(worker.file)}/deals"):
-                self.dealer.serve(f"{os.path.dirname(worker.file)}/deals", worker.rank)
+                self.dealer.serve(Tapped(self), f"{os.path.dirname(worker.file)}/deals", worker.rank)
             worker.slots = np.memmap(worker.file, np.float32, "r+", shape=(2, answers[worker.rank]["range"]))
             worker.vector = np.memmap(f"{worker.file}-loop", np.float32, "w+", shape=answers[worker.rank]["dimension"])
             if self.x is None:
@@ -271,6 +291,7 @@ class Run:
     def export(self):
         path = self.folder / "model.safetensors"
         self.request("export", min(self.workers), path=str(path))
+        self.tap("model file", path.read_bytes())
         return tensorfile.read(path)
 
     def finish(self):

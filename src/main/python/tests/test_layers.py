@@ -16,11 +16,12 @@ MAY_USE = {
     "_exchange": {*BASE, "_device", "_channel"},
     "_serve": SHARED,
     "_script": SHARED,
+    "_gate": {*SHARED, "_script"},
     "_rounds": {*SHARED, "_script"},
     "_checks": {*SHARED, "_script", "_rounds"},
     "_pace": {*SHARED, "_script", "_rounds"},
     "_recovery": {*SHARED, "_script", "_rounds", "_checks", "_pace"},
-    "_loop": {*SHARED, "_script", "_rounds", "_checks", "_pace", "_recovery"},
+    "_loop": {*SHARED, "_script", "_rounds", "_checks", "_pace", "_recovery", "_gate"},
     "_trainers": {*SHARED, "_script", "_rounds", "_pace", "_loop"},
 }
 

@@ -180,7 +180,7 @@ def test_a_tied_tensor_is_local_under_all_names_and_is_healed():
         p.data.fill_(torch.nan)
     local.heal({"1.weight": torch.ones(2, 2)})
     assert (
-        list(local.without(model.state_dict())) == ["0.bias"]
+        [name for name, p in model.named_parameters() if id(p) not in local.ids()] == ["0.bias"]
         and model[1].bias.tolist() == initial
         and model[0].weight.sum() == 4
     )

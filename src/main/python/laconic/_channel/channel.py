@@ -20,12 +20,19 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from laconic._channel.gate import Gate
 from laconic.errors import BadRowError, UsageError
 
 EXIT_GRACE_SECONDS = 10
 """The time that a script gets to finish after the channel has closed."""
 
 ADDRESS_BYTES = 100
+
+SCRIPT_ERROR, BAD_INPUT = 1, 2
+"""The exit codes of the command."""
+
+WITHHELD = "{}, whose text is in the script's output"
+"""What a site says of an error in its script. The text might quote a row."""
 
 
 def _end_with_parent(parent: int) -> None:
@@ -62,6 +69,7 @@ class Channel:
     def __init__(self, connection: socket.socket, is_child: bool) -> None:
         """is_child: whether the JVM has started this process."""
         self._connection, self.is_child = connection, is_child
+        self.gate = Gate()
         self._last_sent = time.monotonic()
         self._handling = False
         self._released = False
@@ -102,12 +110,11 @@ class Channel:
         readable.register(self._connection, select.POLLIN)
         return bool(readable.poll(1000 * within))
 
-    def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
+    def send(self, reply: dict[str, Any], data: bytes = b"", request: dict[str, Any] | None = None) -> None:
+        """request: the one that the data answer."""
         self._handling = "progress" in reply
         with self._sending, suppress(ConnectionError):  # `receive` will notice the closed channel.
-            self._connection.sendall(json.dumps({**reply, "bytes": len(data)} if data else reply).encode() + b"\n")
-            if data:
-                self._connection.sendall(data)
+            self.gate.write_line(self._connection, reply, data, request)
         self._last_sent = time.monotonic()
 
     def progress(self) -> None:
@@ -151,11 +158,12 @@ class SilentChannel(Channel):
 
     def __init__(self) -> None:
         self.is_child, self.disconnected, self._last_sent = True, False, 0.0
+        self.gate = Gate()
 
     def has_line(self, within: float = 0) -> bool:
         return True
 
-    def send(self, reply: dict[str, Any], data: bytes = b"") -> None:
+    def send(self, reply: dict[str, Any], data: bytes = b"", request: dict[str, Any] | None = None) -> None:
         pass
 
 

@@ -9,6 +9,7 @@ from contextlib import suppress
 from typing import Any
 
 from laconic._channel.channel import bind
+from laconic._channel.gate import Fields, Gate
 
 WAIT, OVER = -1, -2
 """What a draw gives in place of a number."""
@@ -17,13 +18,14 @@ NO_LIMIT = -1
 
 
 class DealChannel:
-    def __init__(self, path: str) -> None:
+    def __init__(self, path: str, gate: Gate) -> None:
         """Listens at a path in the handshake's private folder. The JVM connects once, and removes the path."""
         self._listener = socket.socket(socket.AF_UNIX)
         bind(self._listener, path)
         self._listener.listen(1)
         self._lock = threading.RLock()  # A loader may be read by a prefetching thread.
-        self._deferred = b""
+        self._gate = gate
+        self._deferred: list[Fields] = []
 
     def accept(self) -> None:
         with self._listener:
@@ -32,14 +34,14 @@ class DealChannel:
 
     def tell(self, do: str, lane: int, with_next: bool = False, **fields: Any) -> None:
         with self._lock, suppress(OSError):  # The main channel notices that the JVM is gone.
-            self._deferred += json.dumps({"do": do, "lane": lane, **fields}).encode() + b"\n"
-            if not with_next:
-                lines, self._deferred = self._deferred, b""
-                self._connection.sendall(lines)
+            self._deferred.append({"do": do, "lane": lane, **fields})
+            while self._deferred and not with_next:
+                self._gate.write_line(self._connection, self._deferred.pop(0))
 
     def ask(self, do: str, lane: int, **fields: Any) -> dict[str, Any]:
         """The reply; empty if the JVM is gone."""
-        with self._lock, suppress(OSError, ValueError):
+        with self._lock:
             self.tell(do, lane, **fields)
-            return dict(json.loads(self._replies.readline()))
+            with suppress(OSError, ValueError):
+                return dict(json.loads(self._replies.readline()))
         return {}

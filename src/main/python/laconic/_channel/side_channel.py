@@ -11,21 +11,22 @@ from contextlib import suppress
 from typing import Callable
 
 from laconic._channel.channel import bind
+from laconic._channel.gate import Gate
 
 
-def serve(path: str, answer: Callable[[bytes], bytes]) -> None:
+def serve(path: str, gate: Gate, answer: Callable[[bytes], bytes]) -> None:
     """Listens at a path in the handshake's private folder. The JVM connects once, and removes the path."""
     listener = socket.socket(socket.AF_UNIX)
     bind(listener, path)
     listener.listen(1)
-    threading.Thread(target=_serve, args=[listener, answer], daemon=True).start()
+    threading.Thread(target=_serve, args=[listener, gate, answer], daemon=True).start()
 
 
-def _serve(listener: socket.socket, answer: Callable[[bytes], bytes]) -> None:
+def _serve(listener: socket.socket, gate: Gate, answer: Callable[[bytes], bytes]) -> None:
     with suppress(OSError), listener, listener.accept()[0] as connection, connection.makefile("rb") as requests:
         while length := int.from_bytes(requests.read(4), "big"):
             reply = b""
             # The script may change any object meanwhile. The caller then asks another worker.
             with suppress(Exception):
                 reply = answer(requests.read(length))
-            connection.sendall(len(reply).to_bytes(4, "big") + reply)
+            gate.write_block(connection, reply)

@@ -251,6 +251,13 @@ class Buffers:
             for each in restored:
                 each()
 
+    @contextmanager
+    def preserving_mirrors(self) -> Iterator[None]:
+        """Undoes what the `with` block does to the mirrors' changed tensors."""
+        before = {name: _device.to_host(self[name], copy=True) for name in self.changed if name in self._mirror_of}
+        yield
+        self.restore(before)
+
     def values(self, names: Iterable[str], detached: bool = True) -> dict[str, torch.Tensor]:
         return {name: self[name].detach() if detached else self[name] for name in names}
 

@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import json
 import struct
+from collections.abc import Iterator
 from typing import NamedTuple
 
 import numpy as np
@@ -73,13 +74,27 @@ def mark(request: str) -> bytes:
     return _entry(MARK + request, np.empty(0))
 
 
-def unpacked(packed: bytes) -> dict[str, Entry]:
-    found, at = {}, 0
+def _entries(packed: bytes) -> Iterator[tuple[str, np.ndarray]]:
+    at = 0
     while at < len(packed):
         (size,) = struct.unpack_from("<I", packed, at)
         (count,) = struct.unpack_from("<I", packed, at + 4 + size)
-        name, numbers = packed[at + 4 : at + 4 + size].decode(), np.frombuffer(packed, "<f4", count, at + 8 + size)
+        yield packed[at + 4 : at + 4 + size].decode(), np.frombuffer(packed, "<f4", count, at + 8 + size)
         at += 8 + size + 4 * count
+
+
+def outline(packed: bytes) -> dict[str, np.ndarray]:
+    """The undecoded numbers of each tensor, under the tensor's name. Copies nothing."""
+    return {
+        name.removeprefix(COPY).removeprefix(WIDE).removeprefix(POOLED): numbers
+        for name, numbers in _entries(packed)
+        if numbers.size or not name.startswith(MARK)
+    }
+
+
+def unpacked(packed: bytes) -> dict[str, Entry]:
+    found = {}
+    for name, numbers in _entries(packed):
         if name.startswith(COPY):
             found[name[len(COPY) :]] = _copy_of(numbers.astype("<u2").tobytes())
         elif name.startswith(WIDE):

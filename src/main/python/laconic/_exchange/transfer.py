@@ -47,6 +47,13 @@ def decode(data: bytes | mmap, devices: Sequence[torch.device] = ()) -> Any:
     return _Reader(data, end + 1).value(json.loads(data[:end]), devices)
 
 
+def outline(data: bytes) -> tuple[Any, int]:
+    """The value with tensors that have only their shapes, and the size of its encoding. Reads only the line of JSON."""
+    end = data.index(b"\n")
+    reader = _Outliner(data, end + 1)
+    return reader.value(json.loads(data[:end])), reader.at
+
+
 def bytes_of(tensor: torch.Tensor) -> memoryview:
     flat = _device.to_host(tensor, copy=tensor.numel() <= COPIED_MAX).resolve_conj().contiguous().reshape(-1)
     # A tensor of one element may have any stride.
@@ -93,7 +100,7 @@ def _described(value: Any, arrays: list[Any]) -> Any:
 
 class _Reader:
     def __init__(self, data: bytes | mmap, at: int) -> None:
-        self._data, self._at = data, at
+        self._data, self.at = data, at
 
     def value(self, described: Any, devices: Sequence[torch.device] = ()) -> Any:
         if not isinstance(described, dict):
@@ -102,7 +109,7 @@ class _Reader:
         if kind == "tensor":
             return self._tensor(devices, *content)
         if kind == "array":
-            return self.value(content).numpy()
+            return self._array(self.value(content))
         if kind in SEQUENCES:
             return SEQUENCES[kind](self.value(each, devices) for each in content)
         # A GPU may have no room for a second set of moments.
@@ -113,11 +120,26 @@ class _Reader:
         }
         return Counter(items) if kind == "counter" else items
 
+    def _array(self, tensor: torch.Tensor) -> Any:
+        return tensor.numpy()
+
     def _tensor(
         self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool
     ) -> torch.Tensor:
         tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="cpu")
         if size:
-            tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self._at)
-        self._at += size
+            tensor.reshape(-1).view(torch.uint8).numpy()[:] = np.frombuffer(self._data, np.uint8, size, self.at)
+        self.at += size
         return _device.upload(tensor, devices[0]) if on_device and devices else tensor
+
+
+class _Outliner(_Reader):
+    def _array(self, tensor: torch.Tensor) -> Any:
+        return tensor
+
+    def _tensor(
+        self, devices: Sequence[torch.device], dtype: str, shape: list[int], size: int, on_device: bool
+    ) -> torch.Tensor:
+        tensor = torch.empty(shape, dtype=getattr(torch, dtype), device="meta")
+        self.at += tensor.numel() * tensor.element_size()
+        return tensor

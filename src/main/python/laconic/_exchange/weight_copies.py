@@ -160,6 +160,10 @@ class WeightCopies:
             if name in offsets:
                 copy.copy_(offsets[name].view(copy.shape).to(copy.device) + self._trained.tensor(index).to(copy.device))
 
+    def names(self) -> list[str]:
+        """Those that `offsets` may give."""
+        return list(self._named())
+
     def _named(self) -> dict[str, tuple[int, torch.Tensor]]:
         return {f"optimizer/{index}/{key}": (index, state[key].detach()) for index, state, key in self._places()}
 

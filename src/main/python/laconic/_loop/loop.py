@@ -35,6 +35,8 @@ from laconic._exchange.local_tensors import LocalTensors
 from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.second_moments import SecondMoments
+from laconic._gate.shared import Shared
+from laconic._gate.site_gate import SiteGate
 from laconic._pace.averages import Averages
 from laconic._pace.common_moments import CommonMoments
 from laconic._pace.equal_steps import EqualSteps
@@ -131,6 +133,7 @@ class Loop:
         self._asked: int | None = None  # once the script has ended, the steps that it has asked for; 0 if unknown
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
         self.sites: Sites | None = None  # with `data="own"`
+        self.gate: SiteGate | None = None  # likewise
         self._moments: CommonMoments | None = None  # if several sites share them
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
@@ -173,6 +176,8 @@ class Loop:
 
     def take_own_data(self, site: SiteOptions) -> None:
         """As `take_own_pace`."""
+        shared = Shared(self.model, self.objects, has_trainer=self.interface == "laconic.prepare")
+        self.gate = self.channel.gate = SiteGate(shared)
         # From now on the JVM keeps the script's output and errors at this site.
         self.connection.tell({"own_data": True})
         if self.sharing.split not in ("shuffled", "own"):
@@ -198,10 +203,10 @@ class Loop:
         folder = os.path.dirname(connection.begin["vectors"])
         side = self.channel.is_child
         if side and not group.current.process:
-            side_channel.serve(os.path.join(folder, "side"), self.recovery.moments_for_peer)
+            side_channel.serve(os.path.join(folder, "side"), self.channel.gate, self.recovery.moments_for_peer)
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = (
-            DealChannel(os.path.join(folder, "deals"))
+            DealChannel(os.path.join(folder, "deals"), self.channel.gate)
             if self.sharing.workers > 1 and not group.current.process
             else None
         )
@@ -245,7 +250,10 @@ class Loop:
         # With its own data a worker may have models of its own.
         found, is_shared = optimizers.in_process(), self.sharing.split != "own"
         held = {id(p) for optimizer in found[0] for p in optimizers.parameters(optimizer)}
-        self.local = LocalTensors(self.model, self.sites.options.local if self.sites else ())
+        if self.sites:
+            self.local = LocalTensors(self.model, self.sites.options.local, averages=self.mirrors)
+        else:
+            self.local = LocalTensors(self.model)
         self.trained = self.script_model.trained(held, self.local)
         self._ranges = Ranges(
             self.trained, self.connection.begin["vectors"], self.channel.send, self.connection.receive
@@ -264,15 +272,18 @@ class Loop:
         self.mirrors.update(unnamed)
         self.averages = Averages(mirrors)
         self.averages.find([*self.objects.named.values(), *self.script_model.modules, *unnamed.values()])
-        self._buffers = Buffers(
+        self.buffers = Buffers(
             self.model, self.trained.parameters, self.objects.outside if is_shared else {}, self.mirrors, self.local
         )
-        self._buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
-        self._buffers.share = self.sites.share if self.sites else None
+        self.buffers.following = {id(p) for p in self.model.parameters() if p.requires_grad} - held
+        self.buffers.share = self.sites.share if self.sites else None
+        if self.gate:
+            self.gate.shared.begin(self.buffers, self.exchange.copies, held)
+            self.gate.admit("vector", self.trained.parameters)  # Only these are ever written to the shared memory.
         return list(unnamed)
 
     def _make_parts(self, unnamed_mirrors: list[str]) -> None:
-        connection, peers, buffers, exchange = self.connection, self.peers, self._buffers, self.exchange
+        connection, peers, buffers, exchange = self.connection, self.peers, self.buffers, self.exchange
         peers.devices, peers.sharded_topics = (
             self.trained.devices(),
             ("moments", "older", "digests") if self.trained.is_sharded else (),
@@ -308,9 +319,9 @@ class Loop:
         self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
-        if self.sites:
-            self.common.site = self.sites.own_name
-            self.recovery.kept = site_state.own_objects(self.objects, has_trainer=self.interface == "laconic.prepare")
+        if self.sites and self.gate:
+            self.common.site, shared = self.sites.own_name, self.gate.shared
+            self.recovery.kept = shared.kept = site_state.own_objects(self.objects, shared.has_trainer)
         elif self.sharing.split == "own":
             self.recovery.kept = site_state.own_modules(self.objects) or None
         self._start = StartComparison(connection, peers, buffers, self.sites is not None)
@@ -322,9 +333,10 @@ class Loop:
             second.places,
             RateComparison(connection, peers, self.sites, self.objects, second.places),
         )
-        if self.sites and self.sharing.dealt_to:
+        if self.sites and self.gate and self.sharing.dealt_to:
             rounds.warm_up_rounds = WARM_UP_ROUNDS
             if self.sites.options.share_moments:
+                self.gate.shared.bytes_of_moments = 1 + second.size
                 self._moments = CommonMoments(connection, rounds, self.sites, self.objects, second, self.trained.size)
         self._hooks = optimizers.hook_steps(self._before_optimizer, self._after_optimizer)
         connection.handlers = {
@@ -371,7 +383,7 @@ class Loop:
 
     def _answer_peer(self, request: Request) -> bytes | None:
         fields = json.loads(request["bytes"])
-        self._buffers.reshard()
+        self.buffers.reshard()
         if "moments" in fields and not self.state.is_in(Phase.LEFT):
             self.recovery.consolidate()
         return self.peers.answer(fields)
@@ -460,8 +472,8 @@ class Loop:
             self.resumption.on_new_optimizer()
             if self.pace:
                 self._rates.admit(self.resumption.settings.compared(self._exchanged_ids))
-            self._buffers.stepped.update(map(id, optimizers.parameters(optimizer)))
-            self._buffers.following -= self._buffers.stepped
+            self.buffers.stepped.update(map(id, optimizers.parameters(optimizer)))
+            self.buffers.following -= self.buffers.stepped
             self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])
         self.exchange.copies.before_step(optimizer)
         with self.reporting_errors():

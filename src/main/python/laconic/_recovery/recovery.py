@@ -282,6 +282,8 @@ class Recovery:
         if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._has_current_state() or resuming):
             return {"left": True} if self._state.is_in(Phase.LEFT) else None
         saved: SavedState = {**(self.resumption.restored if resuming else self._current()), **checkpoint.WITHOUT_RANK}
+        if self.sites:  # The gate takes the part that may travel.
+            return saved
         if self.kept is not None:
             return site_state.for_peer(saved, self.kept)
         if not request["moments"] and not saved.get("copies"):  # Copies of the weights are in the moments.

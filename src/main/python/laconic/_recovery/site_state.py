@@ -10,6 +10,7 @@ import torch
 from torch.optim import Optimizer
 
 from laconic._recovery.checkpoint import SavedState
+from laconic._script.object_states import merged
 from laconic._script.saved_objects import SavedObjects
 
 KEPT: SavedState = {"local": {}, "local_at_best": {}, "copies": None, "noise": {}}
@@ -43,29 +44,19 @@ def own_modules(objects: SavedObjects) -> list[str]:
 
 
 def for_peer(saved: SavedState, kept: Container[str]) -> SavedState:
-    """kept: the names of the objects that stay."""
+    """With `problem.split = own`, which has no gate. kept: the names of the objects that stay."""
     states = {name: each for name, each in saved["states"].items() if name not in kept}
     for name in states.keys() & saved.get("groups", {}).keys():
         states[name] = {"state": {}, "param_groups": states[name]["param_groups"]}
-    if _has_log(states):
-        states["trainer"] = {**states["trainer"], "state": {**states["trainer"]["state"], "log_history": []}}
     return {**saved, **KEPT, "states": states}
-
-
-def _has_log(states: dict[str, Any]) -> bool:
-    return "log_history" in states.get("trainer", {}).get("state", ())
 
 
 def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> SavedState:
     """A peer's state with this site's part. The sites may have different numbers of local parameters."""
-    states = {**own["states"], **{name: each for name, each in peers["states"].items() if name not in kept}}
+    states = merged(own["states"], {name: each for name, each in peers["states"].items() if name not in kept})
     for name in peers["groups"].keys() & own["states"].keys():
-        groups = states[name]["param_groups"]
-        for group, mine in zip(groups, own["states"][name]["param_groups"]):
+        for group, mine in zip(states[name]["param_groups"], own["states"][name]["param_groups"]):
             group.update({key: mine[key] for key in OF_GROUP if key in mine})
-        states[name] = {**own["states"][name], "param_groups": groups}
-    if _has_log(states) and _has_log(own["states"]):
-        states["trainer"]["state"]["log_history"] = own["states"]["trainer"]["state"]["log_history"]
     requires_grad = (peers if len(peers["requires_grad"]) == len(own["requires_grad"]) else own)["requires_grad"]
     return {
         **peers,

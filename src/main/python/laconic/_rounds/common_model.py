@@ -79,7 +79,9 @@ class CommonModel:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
             weights = {**common, **(self.final_weights and self.final_weights() or {})}
             arrays, types, metadata = model_file.arrays(self._model, trained, weights)
-            tensorfile.write(path, arrays if with_local else self._buffers.local.without(arrays), types, metadata)
+            if not with_local:
+                arrays = self._connection.channel.gate.part("model file", arrays)
+            tensorfile.write(path, arrays, types, metadata)
 
     def _export_for_site(self, request: Request) -> None:
         try:

@@ -14,16 +14,13 @@ from contextlib import contextmanager
 from typing import Any, Callable, NoReturn
 
 from laconic._channel import group, sigterm
-from laconic._channel.channel import Channel, describe_error
+from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
 from laconic._data.shard import Sharing
 from laconic._rounds.worker_state import Phase, WorkerState
 from laconic.errors import UsageError
 
 LEFT = {"left": 1}
 """The reply of a worker that takes no further part."""
-
-SCRIPT_ERROR, BAD_INPUT = 1, 2
-"""The exit codes of the command."""
 
 Request = dict[str, Any]
 
@@ -126,7 +123,8 @@ class Connection:
                 self.state.on("end")
                 self.channel.release()
                 group.current.release()
-            self.channel.send(reply if isinstance(reply, dict) else {}, reply if isinstance(reply, bytes) else b"")
+            fields = reply if isinstance(reply, dict) else {}
+            self.channel.send(fields, reply if isinstance(reply, bytes) else b"", request)
         self._handling = outer
 
     def tell(self, fields: dict[str, Any], data: bytes = b"") -> None:
@@ -165,14 +163,13 @@ class Connection:
         if has_started and not self._handling:
             self.next_round()  # An error is a reply, so it needs a request.
         self.state.on("report error")
+        is_refusal, text = isinstance(error, UsageError), describe_error(error)
+        if self.channel.gate.withholds_errors and not is_refusal:
+            text = WITHHELD.format(type(error).__name__)
         if not has_started or not self.channel.is_child:
-            self.channel.send(
-                {"error": describe_error(error), **({"refused": True} if isinstance(error, UsageError) else {})}
-            )
+            self.channel.send({"error": text, **({"refused": True} if is_refusal else {})})
             self.state.on("end")
             raise SystemExit(1 if self.channel.is_child else f"laconic: {describe_error(error)}")
-        self.reply(
-            {"error": describe_error(error), "code": BAD_INPUT if isinstance(error, UsageError) else SCRIPT_ERROR}
-        )
+        self.reply({"error": text, "code": BAD_INPUT if is_refusal else SCRIPT_ERROR})
         self.next_round()
         raise SystemExit(1)

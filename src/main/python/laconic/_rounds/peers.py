@@ -105,12 +105,14 @@ class Peers:
 
         Only a group's leader replies.
         """
-        topic = next((self.topics[name] for name in request if name in self.topics), None)
-        if topic and any(name in request for name in self.sharded_topics):
-            whole = sharded.gathered(topic(request))
+        topic = next((name for name in request if name in self.topics), None)
+        if not topic:
+            return None
+        if topic in self.sharded_topics:
+            whole = sharded.gathered(self._state(topic, request))
             state = None if group.current.process else whole
         else:
-            state = group.current.on_leader(lambda: topic(request)) if topic else None
+            state = group.current.on_leader(lambda: self._state(topic, request))
         if state is None or isinstance(state, bytes):
             return state
         parts = transfer.parts(state)
@@ -121,6 +123,13 @@ class Peers:
         self._offered[request["asker"]] = file = tempfile.TemporaryFile()  # noqa: SIM115 (its last chunk closes it)
         file.writelines(parts)
         return transfer.encode({"chunks": -(-file.tell() // CHUNK_BYTES)})
+
+    def _state(self, topic: str, request: Request) -> Any:
+        """What another worker may have of the topic's state."""
+        state = self.topics[topic](request)
+        if state is None or isinstance(state, bytes):
+            return state
+        return self._connection.channel.gate.part(f"answer {topic}", state)
 
     def _chunk(self, request: Request) -> bytes | None:
         """The requested chunk of an offered state; None if an earlier process of this worker made the offer."""

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import copy
 import inspect
+from collections import Counter
 from collections.abc import Mapping
 from typing import Any
 
@@ -33,6 +34,17 @@ def check(state: Mapping[str, Any] | None) -> dict[str, Any]:
 
 def states_of(objects: Mapping[str, Any]) -> dict[str, Any]:
     return {name: each if isinstance(each, dict) else each.state_dict() for name, each in objects.items()}
+
+
+def merged(own: Any, peers: Any) -> Any:
+    """A peer's state, in which each missing entry comes from this site's own state. Changes neither state."""
+    if isinstance(own, dict) and isinstance(peers, dict) and not isinstance(peers, Counter):
+        whole = copy.copy(own)  # A `state_dict` has its modules' versions in an attribute.
+        whole.update({key: merged(own.get(key), each) for key, each in peers.items()})
+        return whole
+    if isinstance(own, list) and isinstance(peers, list):
+        return [*map(merged, own, peers), *peers[len(own) :]]
+    return peers
 
 
 def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
@@ -87,7 +99,8 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     old = dict(optimizer.state) if pages else {}  # bitsandbytes never frees paged memory, so it is used again.
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
         optimizer.state.clear()
-        saved = {**saved, "state": dict(saved["state"])}
+        groups = list(map(_with_fixed_settings, saved["param_groups"], optimizer.param_groups))
+        saved = {**saved, "state": dict(saved["state"]), "param_groups": groups}
         for index, p in enumerate(parameters(optimizer)):
             if sharded.is_sharded(p) and index in saved["state"]:
                 saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
@@ -114,6 +127,11 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
             elif hasattr(optimizer, "_new_buffer") and "exp_avg" in key and type(loaded) is torch.Tensor:
                 # torchao's travel without their codes.
                 optimizer.state[p][key] = optimizer._new_buffer(p, key == "exp_avg").copy_(loaded)
+
+
+def _with_fixed_settings(saved: dict[str, Any], group: dict[str, Any]) -> dict[str, Any]:
+    """Another site's state has only the numbers of a group, and lacks settings such as the group's name."""
+    return {**{key: each for key, each in group.items() if isinstance(each, (str, tuple, list, dict))}, **saved}
 
 
 def _paged(

@@ -11,7 +11,9 @@ from typing import Any, Callable, NamedTuple
 
 import torch
 
+from laconic import _device
 from laconic._channel import group
+from laconic._script.object_states import merged
 from laconic._trainers.trainer_loop import TrainerLoop
 
 
@@ -35,29 +37,36 @@ class BestCheckpoint:
             lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt")
         )
         self.step: int | None = None  # the step of the copy
-        owner.loop.peers.offer_under(
-            topic, lambda: None if self.step is None else owner.loop.local.without(self.read())
-        )
+        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else self.read())
 
     def keep(self, step: int, content: Callable[[], Any]) -> None:
+        """The trainer has a new best checkpoint. A site's saved states get the tensors that no peer could give back."""
+        loop = self._owner.loop
+        self._write(step, content)
+        if loop.gate and not group.current.process:
+            whole = content()
+            staying = _tensors_outside(whole, loop.gate.part(f"answer {self._topic}", whole))
+            loop.local.at_best = {**loop.local.at_best, self._topic: {"step": step, "tensors": staying}}
+
+    def _write(self, step: int, content: Callable[[], Any]) -> None:
         self.step = step
         group.current.from_leader(lambda: torch.save(content(), self.path))  # The other processes wait for the file.
 
     def read(self) -> Any:
         return torch.load(self.path, "cpu", weights_only=False)
 
-    def agree(self, step: int | None, from_disk: Callable[[], Any] | None, own: dict[str, Any]) -> bool:
+    def agree(self, step: int | None, from_disk: Callable[[], Any] | None, complete: Callable[[Any], Any]) -> bool:
         """At the end of the training: makes the copy that of the first worker's best step. Returns whether this worker
         now has it.
 
-        from_disk: reads the trainer's own file of this worker's best step, if there is one. own: entries that replace a
-            peer's.
+        from_disk: reads the trainer's own file of this worker's best step, if there is one.
+        complete: adds this worker's own entries to a peer's copy.
         """
         owner = self._owner
         is_from_disk = step != self.step and from_disk is not None  # A peer's copy beats a file that may be stale.
         if is_from_disk and from_disk and step is not None:
             content = from_disk()
-            self.keep(step, lambda: content)
+            self._write(step, lambda: content)
         worker = owner.loop.sharing.worker
         report = Report(worker, step, self.step, is_from_disk, owner.was_restarted)
         found = [Report(*each) for each in owner.meeting_at_end(self._topic, report)]
@@ -71,19 +80,38 @@ class BestCheckpoint:
             if holder.worker == worker:
                 return True
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
-                self.keep(wanted, lambda: {**fetched, **self._local_tensors(wanted), **own})
+                self._take(wanted, complete(fetched))
                 return True
         owner.loop.warn(
             f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}."
         )
         return False
 
-    def _local_tensors(self, step: int) -> dict[str, torch.Tensor]:
+    def _take(self, step: int, fetched: Any) -> None:
+        self._write(step, lambda: merged(fetched, self._local_tensors(step)))
+
+    def _local_tensors(self, step: int) -> Any:
         """A peer's copy lacks them."""
         loop = self._owner.loop
-        if loop.local.patterns and str(step) not in loop.local.at_best:
+        at_best = loop.local.at_best
+        if self._topic in at_best and at_best[self._topic]["step"] == step:
+            return at_best[self._topic]["tensors"]
+        if str(step) in at_best:  # as release 6ea7c4b2 has saved them
+            return at_best[str(step)]
+        if loop.local.patterns:
             loop.warn(
                 f"Worker {loop.sharing.worker} has no local tensors of step {step}, "
                 "so the best checkpoint gets its last ones."
             )
-        return loop.local.at_best.get(str(step), {})
+        return {}
+
+
+def _tensors_outside(whole: dict[str, Any], part: dict[str, Any]) -> dict[str, Any]:
+    """Copies of the tensors that the dicts of the part lack."""
+    found: dict[str, Any] = {}
+    for key, value in whole.items():
+        if key not in part and torch.is_tensor(value):
+            found[key] = _device.to_host(value, copy=True)
+        elif key in part and isinstance(value, dict):
+            found[key] = _tensors_outside(value, part[key])
+    return found

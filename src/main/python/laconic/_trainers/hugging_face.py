@@ -315,7 +315,6 @@ class HuggingFaceLoop(TrainerLoop):
             )
             weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
             self._best.keep(state.global_step, lambda: weights)
-            self.loop.local.at_best = {str(state.global_step): self.loop.local.copies()}
 
     def _folder_of(self, step: int | None) -> str:
         return os.path.join(self.trainer.args.output_dir, f"checkpoint-{step}")
@@ -332,7 +331,7 @@ class HuggingFaceLoop(TrainerLoop):
         state.best_model_checkpoint = self._folder_of(step)
         self.average()
         on_disk = group.current.from_leader(lambda: self.writes_files and os.path.isdir(state.best_model_checkpoint))
-        if not self._best.agree(step, from_disk if on_disk else None, {}):
+        if not self._best.agree(step, from_disk if on_disk else None, lambda fetched: fetched):
             raise UsageError(
                 f"load_best_model_at_end needs the checkpoint of step {step}, which this worker has lost in a restart"
             )

@@ -10,6 +10,7 @@ from typing import Any
 import torch
 
 from laconic._channel import group
+from laconic._script.object_states import merged
 from laconic._trainers.best_checkpoint import BestCheckpoint
 from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
 
@@ -40,7 +41,7 @@ class LightningCheckpoints:
             path, kept = callback.best_model_path, copy.step
             on_disk = group.current.from_leader(lambda: self._owner.writes_files and os.path.isfile(path))  # noqa: B023 (called at once)
             from_disk = (lambda path=path: self._slim(torch.load(path, "cpu", weights_only=False))) if on_disk else None
-            if not copy.agree(step, from_disk, self._hyperparameters()):
+            if not copy.agree(step, from_disk, self._completed):
                 continue
             if not self._owner.writes_files:
                 callback.best_model_path = copy.path
@@ -63,6 +64,12 @@ class LightningCheckpoints:
             **{key: value for key, value in checkpoint.items() if key != "optimizer_states"},
             "callbacks": callbacks,
         }
+
+    def _completed(self, fetched: dict[str, Any]) -> Any:
+        """Another site sends only the shared tensors and the step. All else comes from this site's trainer."""
+        if self._owner.site:
+            return merged(self._slim(self._trainer._checkpoint_connector.dump_checkpoint(False)), fetched)
+        return {**fetched, **self._hyperparameters()}
 
     def _hyperparameters(self) -> dict[str, Any]:
         """This worker's own hyperparameters. A peer's could name a function that `load_from_checkpoint` would call."""

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Mapping
+from contextlib import nullcontext
 from importlib import import_module
 from typing import Any
 
@@ -11,6 +12,7 @@ import torch
 from laconic._channel import group
 from laconic._script.script_model import SHARDED
 from laconic._trainers.lightning_averages import LightningAverages
+from laconic._trainers.lightning_callbacks import LightningCallbacks
 from laconic._trainers.lightning_checkpoints import LightningCheckpoints
 from laconic._trainers.lightning_metrics import LightningMetrics
 from laconic._trainers.trainer_loop import Method, TrainerLoop, in_turn, override, rows_of, wrap
@@ -80,6 +82,7 @@ class LightningLoop(TrainerLoop):
             "batches": self._epoch_loop.batch_progress.total.processed,
             "counters": [each.state_dict() for each in self._counters()],
             "callbacks": {each.state_key: each.state_dict() for each in self.trainer.callbacks},
+            "decisions": self._callbacks.decisions() if self.site else {},
             "best": self._checkpoints.steps,
         }
 
@@ -119,6 +122,7 @@ class LightningLoop(TrainerLoop):
 
     def _run(self, run: Method) -> None:
         self._averages, self._checkpoints = LightningAverages(self, self._package.callbacks), LightningCheckpoints(self)
+        self._callbacks = LightningCallbacks(self.trainer.callbacks, self._package.callbacks)
         with self.in_run(self._checkpoint, {"precision": self.trainer.precision_plugin}):
             if self.restored:
                 self._restore(self.restored)
@@ -143,8 +147,13 @@ class LightningLoop(TrainerLoop):
         self._epoch_loop._batches_that_stepped = self.loop.position.step
         self._global_step = trainer.global_step
         self._checkpoints.steps = list(state.get("best", self._checkpoints.steps))
-        for callback in trainer.callbacks:
-            if saved := state["callbacks"].get(callback.state_key):
+        # A site's own state of a callback may have an older average than the one that the site has just copied.
+        with self.loop.buffers.preserving_mirrors() if self.site else nullcontext():
+            self._restore_callbacks(self._callbacks.completed(state.get("callbacks", {}), state.get("decisions", {})))
+
+    def _restore_callbacks(self, states: Mapping[str, Any]) -> None:
+        for callback in self.trainer.callbacks:
+            if saved := states.get(callback.state_key):
                 # A new process logs into a new folder, and ModelCheckpoint would then forget its best score.
                 folder = (
                     {"dirpath": callback.dirpath}

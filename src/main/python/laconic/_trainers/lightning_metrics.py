@@ -19,6 +19,12 @@ SYNC_DIST = 8
 """The position of the argument `sync_dist` in `LightningModule.log`."""
 
 
+OWN_METRIC = (
+    "Each site computes {} from its own rows, because that metric's state may show single rows. The sites pool the"
+    " result if it is monitored, or logged with sync_dist=True."
+)
+
+
 class LightningMetrics:
     """Within a batch the workers do not meet, so a value of one step spans only the worker's processes."""
 
@@ -28,6 +34,10 @@ class LightningMetrics:
         self.rows: Counter[str] = Counter()  # by `_stage`, this process's rows since the last `pool_monitored`
         self._updates: dict[int, int] = {}  # each torchmetrics object's update count before a validation batch
         self._of_validation: set[int] = set()
+        self._synced: set[str] = (
+            set()
+        )  # the logged names of a site's metrics that have `sync_dist`, and keep their states
+        self._remarked: set[str] = set()
         epoch_loop = owner.trainer.fit_loop.epoch_loop
         wrap(epoch_loop._results, "log", partial(self._log_result, self._of_epoch))
         wrap(epoch_loop.val_loop._results, "log", partial(self._log_result, self._of_all_rows))
@@ -46,6 +56,9 @@ class LightningMetrics:
         self._metric.sync = lambda metric, *given, **named: self._sync(sync, metric, *given, **named)
 
     def _log_result(self, reduce: Method, log: Method, *arguments: Any, **named: Any) -> None:
+        _, name, value = arguments[:3]
+        if self._owner.site and self._sync_dist and isinstance(value, self._metric) and not _has_only_sums(value):
+            self._synced.update([name, f"{name}_epoch"])
         log(*arguments, **{**named, "sync_dist": self._sync_dist, "sync_dist_fn": reduce})
 
     def _spans_workers(self, of_validation: bool = False) -> bool:
@@ -62,14 +75,14 @@ class LightningMetrics:
         return [each.to(tensor.device) for each in self._owner.meeting_at(self._stage, tensor.detach())]
 
     def monitored(self) -> dict[str, float]:
-        """The metrics by which callbacks and plateau schedules decide."""
+        """The metrics by which callbacks and plateau schedules decide, and those in `_synced`."""
         names = [
             getattr(each, "monitor", None) for each in [*self._trainer.callbacks, *self._trainer.lr_scheduler_configs]
         ]
         return {
             name: float(each)
             for name, each in self._trainer._logger_connector._callback_metrics.items()
-            if name in names
+            if name in names or name.partition("/dataloader_idx")[0] in self._synced
         }
 
     def set_monitored(self, values: dict[str, float]) -> None:
@@ -103,8 +116,20 @@ class LightningMetrics:
 
     def _sync(self, sync: Method, metric: Any, *arguments: Any, **named: Any) -> None:
         if not arguments and metric.process_group is None and self._spans_workers(id(metric) in self._of_validation):
-            named.update(dist_sync_fn=self._gather, distributed_available=lambda: True)
+            named.update(self._across_workers(metric))
         sync(metric, *arguments, **named)
+
+    def _across_workers(self, metric: Any) -> dict[str, Any]:
+        """The arguments of `Metric.sync` that gather all workers' states; none for a state that stays at its site."""
+        loop, name = self._owner.loop, type(metric).__name__
+        if loop.gate and not _has_only_sums(metric):
+            if name not in self._remarked and loop.sharing.worker == 0:
+                self._remarked.add(name)
+                loop.connection.tell({"remark": OWN_METRIC.format(name)})
+            return {}
+        if loop.gate:
+            loop.gate.shared.shapes_of_sums.update(getattr(metric, state).shape for state in metric._defaults)
+        return {"dist_sync_fn": self._gather, "distributed_available": lambda: True}
 
     def _update_counts(self) -> dict[int, int]:
         return {
@@ -124,3 +149,18 @@ class LightningMetrics:
         self._of_validation.update(
             key for key, count in self._update_counts().items() if count != self._updates.get(key)
         )
+
+
+def _has_only_sums(metric: Any) -> bool:
+    """Whether each state of a metric is a sum or a mean over the rows. A maximum would be one row's value.
+
+    A script's own metric might give each row its own entry of a summed tensor, so there only single numbers count.
+    """
+    is_of_library = type(metric).update.__module__.startswith("torchmetrics.")
+    for name, reduction in metric._reductions.items():
+        if getattr(reduction, "__name__", None) not in ("dim_zero_sum", "dim_zero_mean"):
+            return False
+        for state in metric._defaults[name], getattr(metric, name):
+            if not torch.is_tensor(state) or (state.numel() != 1 and not is_of_library):
+                return False
+    return True

@@ -1,0 +1,1 @@
+"""Decides what may leave a site with `data="own"`. Read `kinds` first."""
