@@ -88,7 +88,7 @@ def test_only_the_state_machine_changes_a_workers_state():
         if isinstance(getattr(node, "ctx", None), ast.Store)
     ]
     assert not [
-        each for each in map(ast.unparse, targets) if re.search(r"state\.(target|missed|stopping|_phase)$", each)
+        each for each in map(ast.unparse, targets) if re.search(r"state\._(target|missed|stopping|phase)$", each)
     ]
 
 

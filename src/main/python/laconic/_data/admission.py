@@ -64,7 +64,8 @@ class Admission:
         if same:
             self._unchecked.remove(same)
             mine["vary"] = same["vary"]
-        if not (found := None if mine["vary"] else difference(mine, nearest, f"worker {worker}", "the run")):
+        found = None if mine["vary"] else difference(mine, nearest, f"worker {worker}", "the run")
+        if not found:
             return
         if not same and nearest["open"]:
             raise UsageError(

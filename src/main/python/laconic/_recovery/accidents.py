@@ -92,7 +92,8 @@ class Accidents:
         if culprits is None and self._soundness.is_report_sound():
             self._sound_steps += taken
             return False
-        self._accidents *= self._sound_steps < FORGOTTEN_AFTER
+        if self._sound_steps >= FORGOTTEN_AFTER:
+            self._accidents.clear()
         steps, self._sound_steps = sum(self._turn), 0
         self._turn.clear()
         if not lanes:

@@ -438,11 +438,12 @@ class Recovery:
         # An exact copy would be whole in each process.
         if self._is_sharded and not (exact or recent or self._prepared):
             self._copy_moments(own)
-        if (
-            not exact
-            and not self._copy_peer(recent, lambda _: True, own)
-            and (own or not self._copy_peer(None, lambda _: True, topic="older"))
-        ):
+        has_state = exact
+        if not has_state:
+            has_state = self._copy_peer(recent, lambda _: True, own)
+        if not has_state and not own:  # Nobody has the open round's state, and an older one is better than none.
+            has_state = self._copy_peer(None, lambda _: True, topic="older")
+        if not has_state:
             self._state.on_missed_rounds()
             if own:
                 self._restore(own)

@@ -148,10 +148,7 @@ class Meetings:
             rounds.exchange_now()
             if not rounds.owed:
                 awaited = self._awaited(leaves)
-                if all(
-                    "since" in each and each["since"] <= connection.round and each["leaves"] >= leaves
-                    for each in awaited
-                ):
+                if all(_has_arrived(each, connection.round, leaves) for each in awaited):
                     steps = [
                         each["step"]
                         for each in awaited
@@ -163,14 +160,17 @@ class Meetings:
 
     def keeps_waiting(self, peer: int, copied: dict[str, Any]) -> bool:
         """Whether the meeting at which this worker has copied a peer's state needs a further round."""
-        self.publish(round := self._connection.round)
-        status, step = dict(enumerate(self._peers.gathered("waiting", brief=True))).get(peer) or {}, self._position.step
+        round, step = self._connection.round, self._position.step
+        self.publish(round)
+        statuses = self._peers.gathered("waiting", brief=True)  # empty if the run is over
+        status = (statuses[peer] if statuses else None) or {}
         if "since" not in status:  # The peer may have arrived after its last report.
             return status.get("round") == round == copied["round"] and bool(
                 self._rounds.delay == AUTO or copied["taken"] or copied["unsent"]
             )
-        arrivals = [each.get("since", round + 1) for each in self._awaited(leaves=True) if each.get("restored") != step]
-        return bool(status["step"] == step and status["round"] >= round and max(arrivals, default=0) > round)
+        awaited = [each for each in self._awaited(leaves=True) if each.get("restored") != step]
+        is_peer_here = status["step"] == step and status["round"] >= round
+        return is_peer_here and not all(_has_arrived(each, round, leaves=False) for each in awaited)
 
     def _are_all_here(self) -> bool:
         """Whether all workers have arrived here after their last reports. Then they need no further round."""
@@ -220,3 +220,8 @@ class Meetings:
         key = f"meeting {round} {self._gathers[1]}"
         self._peers.publish(key, {"here": True, **fields}, brief=True)
         return self._peers.gathered(key, brief=True)
+
+
+def _has_arrived(status: Status, round: int, leaves: bool) -> bool:
+    """Whether a worker waits, and has reported all its steps. leaves: whether it must have taken its last step, too."""
+    return "since" in status and status["since"] <= round and (status["leaves"] or not leaves)

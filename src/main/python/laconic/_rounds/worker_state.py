@@ -49,36 +49,51 @@ TRANSITIONS: dict[str, dict[Phase, Phase]] = {
 class WorkerState:
     def __init__(self) -> None:
         self._phase = self._last_in_run = CONNECTED
-        self.target: Position | None = None
-        """The position of the loaded state, until the script has reached it."""
-        self.missed = False
-        """Whether the others have gone on without this worker.
-
-        It trains on until its script comes to a place where it can catch up.
-        """
-        self.stopping = False
-        """Whether a trainer has asked all workers to stop early."""
+        self._target: Position | None = None
+        self._missed = False
+        self._stopping = False
 
     def on(self, event: str) -> None:
         if self._phase not in TRANSITIONS[event]:
             raise RuntimeError(f"a worker cannot {event} while {self._phase.value}")
         self._phase = TRANSITIONS[event][self._phase]
-        self._last_in_run = self._phase if self._phase in _IN_RUN else self._last_in_run
-        self.target = None if event == "train" else self.target
-        self.missed &= event != "catch up"
+        if self._phase in _IN_RUN:
+            self._last_in_run = self._phase
+        if event == "train":
+            self._target = None
+        if event == "catch up":
+            self._missed = False
 
     def on_loaded(self, target: Position) -> None:
         self.on("load")
-        self.target = target
+        self._target = target
 
     def on_restored(self) -> None:
         self.on("resume" if self.target else "train")
 
     def on_missed_rounds(self) -> None:
-        self.missed = True
+        self._missed = True
 
     def on_stop_request(self) -> None:
-        self.stopping = True
+        self._stopping = True
+
+    @property
+    def target(self) -> Position | None:
+        """The position of the loaded state, until the script has reached it."""
+        return self._target
+
+    @property
+    def missed(self) -> bool:
+        """Whether the others have gone on without this worker.
+
+        The worker trains on until its script comes to a place where it can catch up.
+        """
+        return self._missed
+
+    @property
+    def stopping(self) -> bool:
+        """Whether a trainer has asked all workers to stop early."""
+        return self._stopping
 
     @property
     def joined(self) -> bool:
