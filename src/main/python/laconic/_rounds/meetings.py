@@ -224,4 +224,4 @@ class Meetings:
 
 def _has_arrived(status: Status, round: int, leaves: bool) -> bool:
     """Whether a worker waits, and has reported all its steps. leaves: whether it must have taken its last step, too."""
-    return "since" in status and status["since"] <= round and (status["leaves"] or not leaves)
+    return "since" in status and status["since"] <= round and (not leaves or status["leaves"])
