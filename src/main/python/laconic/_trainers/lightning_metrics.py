@@ -34,9 +34,8 @@ class LightningMetrics:
         self.rows: Counter[str] = Counter()  # by `_stage`, this process's rows since the last `pool_monitored`
         self._updates: dict[int, int] = {}  # each torchmetrics object's update count before a validation batch
         self._of_validation: set[int] = set()
-        self._synced: set[str] = (
-            set()
-        )  # the logged names of a site's metrics that have `sync_dist`, and keep their states
+        # the logged names of a site's metrics that have `sync_dist`, and keep their states
+        self._synced: set[str] = set()
         self._remarked: set[str] = set()
         epoch_loop = owner.trainer.fit_loop.epoch_loop
         wrap(epoch_loop._results, "log", partial(self._log_result, self._of_epoch))
