@@ -2,7 +2,6 @@ package laconic.process;
 
 import java.io.File;
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -157,17 +156,8 @@ public record Script(
         variables.putAll(environment);
         variables.put("LACONIC_SOCKET", socket.toString());
         variables.put("PYTHONUNBUFFERED", "1"); // Otherwise a killed process's last output is lost.
-        variables.merge("PYTHONPATH", packages(), (others, ours) -> ours + File.pathSeparator + others);
+        variables.merge(
+                "PYTHONPATH", PythonPackage.path().toString(), (others, ours) -> ours + File.pathSeparator + others);
         return builder.start();
-    }
-
-    /** The path of the Python package {@code laconic} inside this program's jar, from which Python can import. */
-    static String packages() {
-        try {
-            var source = Script.class.getProtectionDomain().getCodeSource();
-            return Path.of(source.getLocation().toURI()).resolve("python").toString();
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("a class path holds no URI: " + e.getMessage(), e);
-        }
     }
 }

@@ -321,7 +321,7 @@ class ModelProcessTest {
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
         command.add(notebook.file().toString());
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("PYTHONPATH", Script.packages());
+        builder.environment().put("PYTHONPATH", PythonPackage.path().toString());
         Process running = builder.start();
         try (ModelProcess process = ModelProcess.attach(socket, SETUP, ModelProcess.TIMEOUT)) {
             assertThat(gradient(process, 1, 7, 0, 2, 3, 4)).hasSize(5);
