@@ -73,6 +73,7 @@ class ArchitectureTest {
                 "trial",
                 "metrics",
                 "frame",
+                "timing",
                 "store",
                 "loop",
                 "process",
@@ -111,18 +112,21 @@ class ArchitectureTest {
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("frame")
                 .mayOnlyAccessLayers(CORE)
+                .whereLayer("timing")
+                .mayNotAccessAnyLayer()
                 .whereLayer("store")
-                .mayOnlyAccessLayers(CORE)
+                .mayOnlyAccessLayers(with(CORE, "timing"))
                 .whereLayer("loop")
                 .mayOnlyAccessLayers(CORE)
                 .whereLayer("process")
-                .mayOnlyAccessLayers(with(CORE, "loop", "store"))
+                .mayOnlyAccessLayers(with(CORE, "loop", "store", "timing"))
                 .whereLayer("check")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
                 .whereLayer("sim")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "metrics"))
                 .whereLayer("actors")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "metrics", "frame", "store", "process"))
+                .mayOnlyAccessLayers(
+                        with(CORE, "experiment", "trial", "metrics", "frame", "store", "process", "timing"))
                 .whereLayer("report")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "data"))
                 .whereLayer("library")
@@ -220,7 +224,7 @@ class ArchitectureTest {
 
     @Test
     void hoconIsReadByTheExperimentAndTheHost() {
-        onlyIn(List.of("experiment", "cluster", "batch", "app"), "com.typesafe.config..");
+        onlyIn(List.of("experiment", "cluster", "batch", "app", "timing"), "com.typesafe.config..");
     }
 
     @Test

@@ -12,6 +12,7 @@ import laconic.app.training.ExperimentOptions;
 import laconic.app.training.GossipOption;
 import laconic.experiment.Settings;
 import laconic.report.Version;
+import laconic.timing.Timeouts;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
@@ -22,7 +23,15 @@ import picocli.CommandLine.IVersionProvider;
         description = "Distributed training with compressed communication.",
         mixinStandardHelpOptions = true,
         versionProvider = Main.Provider.class,
-        subcommands = {
+        footer = {
+            "",
+            "Exit codes: 0 a stop criterion was met; 1 the run diverged, or a claim, invariant",
+            "or target failed, with --strict also missing nodes or a loss that rose;",
+            "2 bad input; 3 the run could not finish. A training script that fails gives its own."
+        })
+public final class Main {
+
+    private static final List<Class<?>> COMMANDS = List.of(
             RunCommand.class,
             ResumeCommand.class,
             SimulateCommand.class,
@@ -39,15 +48,7 @@ import picocli.CommandLine.IVersionProvider;
             DoctorCommand.class,
             ListCommand.class,
             BenchCommand.class,
-            CompletionCommand.class
-        },
-        footer = {
-            "",
-            "Exit codes: 0 a stop criterion was met; 1 the run diverged, or a claim, invariant",
-            "or target failed, with --strict also missing nodes or a loss that rose;",
-            "2 bad input; 3 the run could not finish. A training script that fails gives its own."
-        })
-public final class Main {
+            CompletionCommand.class);
 
     static final class Provider implements IVersionProvider {
 
@@ -65,18 +66,42 @@ public final class Main {
         if (arguments.length > 0 && arguments[0].matches("run|resume|join|submit")) {
             TerminalLog.install(err);
         }
+        try {
+            Timeouts.current();
+        } catch (IllegalArgumentException e) {
+            err.println("laconic: " + e.getMessage());
+            System.exit(ExitCodes.BAD_INPUT);
+        }
         System.exit(execute(new PrintWriter(System.out, true, StandardCharsets.UTF_8), err, arguments));
     }
 
     static CommandLine commandLine() {
-        CommandLine line = new CommandLine(new Main()).setCaseInsensitiveEnumValuesAllowed(true);
-        line.getSubcommands().get("join").setStopAtPositional(true); // Later arguments belong to the script.
-        return line;
+        return commandLine(COMMANDS);
+    }
+
+    private static CommandLine commandLine(List<Class<?>> commands) {
+        CommandLine line = new CommandLine(new Main());
+        commands.forEach(command -> line.addSubcommand(new CommandLine(command)));
+        if (commands.contains(JoinCommand.class)) {
+            line.getSubcommands().get("join").setStopAtPositional(true); // Later arguments belong to the script.
+        }
+        return line.setCaseInsensitiveEnumValuesAllowed(true);
+    }
+
+    /** Reading the options of all commands would delay each start. Only help, completion and mistakes need them all. */
+    private static List<Class<?>> neededFor(String... arguments) {
+        for (Class<?> command : COMMANDS) {
+            String name = command.getAnnotation(Command.class).name();
+            if (arguments.length > 0 && arguments[0].equals(name) && command != CompletionCommand.class) {
+                return List.of(command);
+            }
+        }
+        return COMMANDS;
     }
 
     /** Runs one command and returns its exit code. */
     static int execute(PrintWriter out, PrintWriter err, String... arguments) {
-        return execute(commandLine(), out, err, arguments);
+        return execute(commandLine(neededFor(arguments)), out, err, arguments);
     }
 
     static int execute(CommandLine line, PrintWriter out, PrintWriter err, String... arguments) {

@@ -18,6 +18,7 @@ import laconic.process.channel.ProcessSource;
 import laconic.process.channel.SocketPath;
 import laconic.process.channel.Watchdog;
 import laconic.store.TemporaryFolder;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,8 +27,9 @@ final class ChildProcesses implements ProcessSource {
 
     private static final int LINES = 10;
     private static final int LINES_BYTES = 1 << 13;
-    private static final long EXIT_GRACE_SECONDS = 10;
-    /** Limits in polls of {@link #EXIT_GRACE_SECONDS} each: an hour in all, and two minutes without activity. */
+    private static final long EXIT_GRACE_SECONDS =
+            Timeouts.current().scriptExit().toSeconds();
+    /** Limits in polls of {@link #EXIT_GRACE_SECONDS} each: by default an hour in all, and two minutes without activity. */
     private static final int EXIT_POLLS_MAX = 360;
 
     private static final int IDLE_POLLS_MAX = 12;

@@ -40,6 +40,7 @@ import laconic.process.channel.DealChannel;
 import laconic.process.channel.JsonChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,13 +52,7 @@ public final class TrainingLoop implements Loop {
     /** If a round is quicker, a requested checkpoint comes one round later, so that all workers hear of it in time. */
     private static final long QUICK_ROUND_NANOS = TimeUnit.SECONDS.toNanos(3);
 
-    /** The least time that a departing script gets to report its steps. */
-    private static final Duration LAST_TURN = Duration.ofSeconds(20);
-
     private static final Duration LAST_TURN_MAX = Duration.ofMinutes(10);
-
-    /** With {@link #LAST_TURN}, a small model fits the 30 s of Kubernetes and of the shortest notices of spot instances. */
-    private static final Duration HANDOVER = Duration.ofSeconds(7);
 
     /** One parameter's residual at 100 Mbit/s, or its checkpoint with Adam's moments at 40 MB/s. */
     private static final long STOP_NANOS_PER_PARAMETER = 320;
@@ -167,13 +162,14 @@ public final class TrainingLoop implements Loop {
 
     /** Twice the measured turn, within its limits. */
     private Duration lastTurn() {
-        return Duration.ofNanos(
-                Math.max(LAST_TURN.toNanos(), Math.min(LAST_TURN_MAX.toNanos(), 2 * turnRounds * roundNanos)));
+        return Duration.ofNanos(Math.max(
+                Timeouts.current().lastTurn().toNanos(),
+                Math.min(LAST_TURN_MAX.toNanos(), 2 * turnRounds * roundNanos)));
     }
 
     /** The time-out of a departure or a last checkpoint. */
     private long stopNanos() {
-        return lastTurn().plus(HANDOVER).toNanos()
+        return lastTurn().plus(Timeouts.current().handover()).toNanos()
                 + STOP_NANOS_PER_PARAMETER * machine.begun().join().dimension();
     }
 

@@ -15,12 +15,13 @@ import laconic.process.channel.JsonChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
+import laconic.timing.Timeouts;
 
 /** Moves whole models to and from a training loop: the initial one, the final one, and the file of the newest one. */
 final class WholeModels {
 
     /** How long an export waits for a worker that is between two rounds. */
-    private static final long NEXT_ROUND_SECONDS = 30;
+    private static final long NEXT_ROUND_SECONDS = Timeouts.current().reply().toSeconds();
 
     /** Rounds with a deadline do not wait for a copy of the model, and may overwrite each attempt. */
     private static final int COPIES_MAX = 10;

@@ -20,6 +20,7 @@ import laconic.coding.SavedState;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.node.GlobalSnapshot;
+import laconic.timing.Timeouts;
 
 /**
  * Stores and loads the checkpoint of a run in one JVM. The directory {@code checkpoint/} has the newest {@link GlobalSnapshot} in one file,
@@ -34,9 +35,6 @@ public final class Checkpoint implements Closeable {
 
     /** After a snapshot that paused the nodes, the run continues for this multiple of the pause before the next one. */
     private static final int PAUSE_FACTOR = 9;
-
-    /** The time-out for a node that does not deliver its state. */
-    private static final long STATE_SECONDS = 30;
 
     private final OwnedDirectory directory;
     private final String contract;
@@ -221,7 +219,7 @@ public final class Checkpoint implements Closeable {
             before = missing;
             committed
                     .copy()
-                    .completeOnTimeout(null, STATE_SECONDS, TimeUnit.SECONDS)
+                    .completeOnTimeout(null, Timeouts.current().reply().toSeconds(), TimeUnit.SECONDS)
                     .join();
             if (!committed.isDone()) {
                 CompletableFuture.runAsync(() -> {}, disk).join();

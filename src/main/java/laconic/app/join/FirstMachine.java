@@ -33,17 +33,12 @@ import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
+import laconic.timing.Timeouts;
 
 /** Runs {@code laconic join} on the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
 final class FirstMachine {
 
-    /** How long a run that fails at once waits for the other machines, to notify them. */
-    private static final Duration LATE_MEMBER_TIMEOUT = Duration.ofSeconds(30);
-
-    /** A run with enough members waits this long after each arrival, for machines that were started together. */
-    private static final Duration NEXT_MEMBER_TIMEOUT = Duration.ofSeconds(3);
-
-    private static final long POLL_MILLIS = 200;
+    private static final long POLL_MILLIS = 50;
     private static final Executor SCRIPT_THREAD = task -> new Thread(task, "laconic-script").start();
 
     private final JoinCommand command;
@@ -222,7 +217,9 @@ final class FirstMachine {
                     notices.accept(told + " members are here; their scripts start");
                 }
             }
-            boolean settled = here.size() >= members.max() || System.nanoTime() - came > NEXT_MEMBER_TIMEOUT.toNanos();
+            boolean settled = here.size() >= members.max()
+                    || System.nanoTime() - came
+                            > Timeouts.current().nextMember().toNanos();
             if (enough && settled || script.isCompletedExceptionally()) {
                 return enough ? here.stream().limit(members.max()).toList() : first;
             }
@@ -323,7 +320,7 @@ final class FirstMachine {
 
     /** @param listens when the server began to listen */
     private void awaitLatecomers(ClusterMember hub, long listens) throws InterruptedException {
-        long until = listens + LATE_MEMBER_TIMEOUT.toNanos();
+        long until = listens + Timeouts.current().lateMember().toNanos();
         while (hub.workerMembers(List.of()).size() < members.min() && System.nanoTime() < until) {
             Thread.sleep(POLL_MILLIS);
         }

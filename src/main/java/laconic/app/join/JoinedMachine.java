@@ -22,6 +22,7 @@ import laconic.node.StoredText;
 import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
+import laconic.timing.Timeouts;
 
 /** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
 final class JoinedMachine {
@@ -30,7 +31,7 @@ final class JoinedMachine {
     private static final Duration RESCUE = Duration.ofMinutes(30);
 
     /** After this time without a server, the user learns what to do if the server is gone for good. */
-    private static final Duration ADVICE_AFTER = Duration.ofSeconds(30);
+    private static final Duration ADVICE_AFTER = Timeouts.current().advice();
 
     private static final long POLL_MILLIS = 200;
 

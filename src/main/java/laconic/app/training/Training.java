@@ -32,16 +32,11 @@ import laconic.report.Recorder;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
+import laconic.timing.Timeouts;
 import laconic.trial.Trial;
 
 /** Drives one run for the commands: assembles the experiment, records reports, shows progress, and returns the exit code. */
 public final class Training {
-
-    /** How long an interruption waits for the open round. */
-    private static final int TIMEOUT_SECONDS = 5;
-
-    /** How long an interruption waits for a training loop to end its round and write the model. */
-    private static final int MODEL_SECONDS = 10;
 
     /** An interruption waits one more second for this many parameters: a large model has longer rounds and a larger file. */
     private static final int PARAMETERS_A_SECOND = 1_000_000;
@@ -408,7 +403,10 @@ public final class Training {
                 .filter(loop -> !loop.isPinned())
                 .map(loop -> loop.export(new LoopRequest.Export(0, 0), null))
                 .orElse(CompletableFuture.completedFuture(null))
-                .completeOnTimeout(null, MODEL_SECONDS + trial.dimension() / PARAMETERS_A_SECOND, TimeUnit.SECONDS)
+                .completeOnTimeout(
+                        null,
+                        Timeouts.current().modelFile().toSeconds() + trial.dimension() / PARAMETERS_A_SECOND,
+                        TimeUnit.SECONDS)
                 .exceptionally(e -> null)
                 .join();
     }
@@ -434,7 +432,7 @@ public final class Training {
             progress.close();
         }
         if (activeCheckpoint != null && recorder.finished() == null) {
-            activeCheckpoint.awaitNext(TIMEOUT_SECONDS);
+            activeCheckpoint.awaitNext(Timeouts.current().openRound().toSeconds());
         }
         try {
             recorder.interrupt(newestModel);

@@ -18,6 +18,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
+import laconic.timing.Timeouts;
 
 /** A cluster client that sends requests to members, and blocks the calling thread until their replies arrive. */
 final class BlockingClient implements AutoCloseable {
@@ -33,7 +34,7 @@ final class BlockingClient implements AutoCloseable {
     static final String NO_HOST = "the cluster has no member that hosts workers or peers";
 
     private static final Duration RETRY_EVERY = Duration.ofSeconds(1);
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration REPLY_TIMEOUT = Timeouts.current().reply();
     /** After this time the user is notified of what is missing. */
     private static final Duration NOTIFY_AFTER = Duration.ofSeconds(5);
 

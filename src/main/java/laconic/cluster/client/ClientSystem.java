@@ -23,6 +23,7 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.ActorSystems;
+import laconic.timing.Timeouts;
 
 /** Starts and stops the Akka actor system of a cluster client. The system has one actor, which communicates with members. */
 public final class ClientSystem implements AutoCloseable {
@@ -30,7 +31,6 @@ public final class ClientSystem implements AutoCloseable {
     /** The actor's name. A member that is addressed by an alias sends its real name to this actor. */
     public static final String ACTOR = "client";
 
-    private static final int CLOSE_SECONDS = 10;
     private static final int LISTEN_SECONDS = 30;
     private static final int LISTEN_EVERY_MILLIS = 200;
 
@@ -90,14 +90,14 @@ public final class ClientSystem implements AutoCloseable {
         }
     }
 
-    /** Stops Akka, and waits at most {@value #CLOSE_SECONDS} seconds for that. */
+    /** Stops Akka, and waits at most {@link Timeouts#shutdown} for that. */
     @Override
     public void close() {
         system.terminate();
         system.getWhenTerminated()
                 .thenAccept(done -> {})
                 .toCompletableFuture()
-                .completeOnTimeout(null, CLOSE_SECONDS, TimeUnit.SECONDS)
+                .completeOnTimeout(null, Timeouts.current().shutdown().toSeconds(), TimeUnit.SECONDS)
                 .join();
     }
 

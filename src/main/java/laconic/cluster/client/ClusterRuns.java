@@ -13,12 +13,13 @@ import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
+import laconic.timing.Timeouts;
 
 /** Lists and cancels a cluster's runs from a client process. */
 public final class ClusterRuns {
 
     private static final Duration RETRY_EVERY = Duration.ofSeconds(1);
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration REPLY_TIMEOUT = Timeouts.current().reply();
     /** Within this time, all members know of a server that has joined. */
     private static final Duration NO_SERVER = Duration.ofSeconds(5);
 

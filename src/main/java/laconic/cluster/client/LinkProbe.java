@@ -11,6 +11,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
+import laconic.timing.Timeouts;
 
 /**
  * Measures bandwidth and latency between this machine and a cluster's members. It uses actor messages, with TLS if the cluster has it.
@@ -22,7 +23,7 @@ import laconic.cluster.protocol.Control;
  */
 public record LinkProbe(double up, double down, Duration latency, int members) {
 
-    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Timeouts.current().reply();
     private static final long EXCHANGE_NANOS_MAX = 5_000_000_000L;
     /** Large messages in flight at a time. */
     private static final int WINDOW = 8;

@@ -305,7 +305,7 @@ public final class ClusterMember {
     }
 
     /**
-     * Blocks until this member has left, and rejoins whenever the others remove it. Returns at most {@value Membership#END_SECONDS} seconds
+     * Blocks until this member has left, and rejoins whenever the others remove it. Returns at most {@link Membership#END_SECONDS}
      * after {@link #leave}.
      *
      * @return the process's exit code: 0 if the member left, non-zero if it failed

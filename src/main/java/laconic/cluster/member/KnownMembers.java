@@ -28,6 +28,7 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.SiteTransport;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +54,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final Duration EVERY = Duration.ofSeconds(1);
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration REPLY_TIMEOUT = Timeouts.current().formerMembers();
     /**
      * How often to wait for members that accept connections but do not reply, as on a busy machine. The total is shorter than the time for
      * which a member with nodes waits for a server that has not found it ({@link ServerWatch#STRAY_AFTER}).

@@ -7,7 +7,6 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +34,7 @@ import laconic.store.OpenFile;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
 import laconic.store.TemporaryFolder;
+import laconic.timing.Timeouts;
 
 /**
  * Lists, submits, cancels and zips the runs of this process's server for the HTTP API ({@link RunsPages}).
@@ -43,13 +43,12 @@ import laconic.store.TemporaryFolder;
  */
 record LocalRuns(Supplier<Membership> membership, Program.Assembler assembler, Path states) implements RunsPages.Runs {
 
-    private static final Duration REPLY_TIMEOUT = Duration.ofSeconds(30);
-
     private <T> T ask(Function<ActorRef<T>, Commands.Server> question) throws InterruptedException, ClusterException {
         Membership now = membership.get();
         Scheduler scheduler = now.system.scheduler();
         try {
-            return AskPattern.ask(now.runner(), question::apply, REPLY_TIMEOUT, scheduler)
+            return AskPattern.ask(
+                            now.runner(), question::apply, Timeouts.current().reply(), scheduler)
                     .toCompletableFuture()
                     .get();
         } catch (ExecutionException e) {

@@ -48,6 +48,7 @@ import laconic.cluster.wire.Remoting;
 import laconic.frame.FrameVersions;
 import laconic.metrics.NodeMetrics;
 import laconic.metrics.Traffic;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,9 +56,8 @@ import org.slf4j.LoggerFactory;
 final class Membership {
 
     /** The time-out of Akka's shutdown. */
-    static final int END_SECONDS = 12;
+    static final long END_SECONDS = Timeouts.current().shutdown().toSeconds();
 
-    private static final int DISMISS_SECONDS = 10;
     private static final long POLL_NANOS = 50_000_000L;
     private static final int POLLS_PER_RETRY = 20;
     private static final Set<MemberStatus> STAYING =
@@ -79,7 +79,7 @@ final class Membership {
     final ActorSystem<Void> system;
     private final Cluster cluster;
     private final CompletableFuture<Boolean> joined = new CompletableFuture<>();
-    /** Done when Akka has ended, or has had {@value #END_SECONDS} seconds for it. */
+    /** Done when Akka has ended, or has had {@link Timeouts#shutdown} for it. */
     final CompletableFuture<Void> end;
 
     private volatile ActorRef<Commands.Server> runner;
@@ -286,7 +286,7 @@ final class Membership {
         return AskPattern.<Receptionist.Command, Receptionist.Listing>ask(
                         system.receptionist(),
                         answer -> Receptionist.find(Services.WORKERS, answer),
-                        Duration.ofSeconds(END_SECONDS),
+                        Timeouts.current().reply(),
                         system.scheduler())
                 .thenApply(found -> found.getServiceInstances(Services.WORKERS).stream()
                         .sorted(DeploymentActor.order(() -> first))
@@ -298,10 +298,10 @@ final class Membership {
 
     /**
      * Dismisses the other members. Each acknowledges by leaving the cluster itself. A member that is removed first could end before it has
-     * read the exit code. So only members that have not begun to leave after {@value #DISMISS_SECONDS} seconds are forced to leave.
+     * read the exit code. So only members that have not begun to leave after {@link Timeouts#dismissal} are forced to leave.
      */
     void dismissOthers(Control.Dismiss dismiss) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(DISMISS_SECONDS);
+        long deadline = System.nanoTime() + Timeouts.current().dismissal().toNanos();
         for (int poll = 0; System.nanoTime() < deadline; poll++) {
             List<Member> staying = others().filter(
                             member -> !cluster.state().getUnreachable().contains(member))

@@ -8,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import laconic.timing.Timeouts;
 
 /**
  * An address that a site dials. Its text is {@code host:port}, or {@code [host]:port} with an IPv6 address.
@@ -19,7 +20,6 @@ public record HostPort(String host, int port) {
     private static final Pattern FORM = Pattern.compile("(?:\\[([^]]*:[^]]*)]|([^]\\[:/@\\s]+)):([0-9]{1,5})");
     private static final Pattern IPV4 = Pattern.compile("((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(?!$)|$)){4}");
     private static final int PORT_MAX = 65_535;
-    private static final int CONNECT_MILLIS = 5000;
 
     /** Null if the text has another form, or its port is out of range. No name is resolved. */
     public static HostPort parse(String text) {
@@ -54,7 +54,9 @@ public record HostPort(String host, int port) {
         for (InetAddress address : addresses()) {
             Socket socket = new Socket();
             try {
-                socket.connect(new InetSocketAddress(address, port), CONNECT_MILLIS);
+                socket.connect(
+                        new InetSocketAddress(address, port),
+                        Timeouts.millis(Timeouts.current().connect()));
                 return socket;
             } catch (IOException e) {
                 Threads.close(socket);

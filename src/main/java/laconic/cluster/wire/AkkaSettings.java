@@ -11,6 +11,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.tls.TlsEngines;
 import laconic.frame.FrameVersions;
+import laconic.timing.Timeouts;
 
 /** Builds the Akka configuration of members, clients and embedded runs. System properties (-Dakka…) override it. */
 public final class AkkaSettings {
@@ -57,6 +58,9 @@ public final class AkkaSettings {
         Config given = ConfigFactory.parseMap(Map.ofEntries(
                 Map.entry("akka.remote.artery.canonical.hostname", host),
                 Map.entry("akka.remote.artery.canonical.port", port),
+                Map.entry(
+                        "akka.cluster.failure-detector.acceptable-heartbeat-pause",
+                        Timeouts.current().heartbeat()),
                 Map.entry("akka.cluster.roles", List.of(role))));
         List<String> addresses = seeds.stream().map(Addresses::address).toList();
         return ConfigFactory.load(own.withFallback(given)

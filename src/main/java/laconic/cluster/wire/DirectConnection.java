@@ -15,6 +15,7 @@ import laconic.cluster.protocol.Addresses;
 import laconic.cluster.site.Threads;
 import laconic.cluster.tls.TlsEngines;
 import laconic.frame.CompositeBuffer;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +26,6 @@ final class DirectConnection {
     private record Outgoing(String to, CompositeBuffer frame, Consumer<Boolean> written) {}
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    private static final int CONNECT_MILLIS = 5000;
     private static final long RETRY_NANOS = 60_000_000_000L;
     private static final int BUFFER = 1 << 16;
     /** The most frames that may wait; the same limit as in Akka's own queue. */
@@ -60,10 +60,12 @@ final class DirectConnection {
     void run(TlsEngines tls, Address self) {
         String host = member.getHost().orElseThrow();
         try (Socket plain = socket) {
-            plain.connect(new InetSocketAddress(host, port), CONNECT_MILLIS);
+            plain.connect(
+                    new InetSocketAddress(host, port),
+                    Timeouts.millis(Timeouts.current().connect()));
             plain.setTcpNoDelay(true);
             plain.setKeepAlive(true);
-            plain.setSoTimeout(CONNECT_MILLIS);
+            plain.setSoTimeout(Timeouts.millis(Timeouts.current().handshake()));
             Socket secured = tls == null ? plain : tls.secure(plain, host, port);
             DataOutputStream out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), BUFFER));
             DirectPort.greet(out, key, self);

@@ -30,6 +30,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.site.Threads;
 import laconic.cluster.tls.LoggingTrust;
 import laconic.cluster.tls.TlsEngines;
+import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,7 +69,6 @@ public final class DirectPort implements Extension {
     };
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    private static final int GREETING_MILLIS = 10_000;
     private static final int UNVERIFIED_MAX = 256;
     private static final long PAUSE_NANOS = 5_000_000_000L;
 
@@ -202,7 +202,7 @@ public final class DirectPort implements Extension {
     /** Checks the certificate and the key. Returns the connection, encrypted if TLS is on; null if it is refused. */
     private Socket verify(Socket plain) throws IOException {
         try {
-            plain.setSoTimeout(GREETING_MILLIS);
+            plain.setSoTimeout(Timeouts.millis(Timeouts.current().handshake()));
             plain.setKeepAlive(true);
             Socket secured = tls == null ? plain : tls.secure(plain, null, 0);
             DataInputStream in = new DataInputStream(secured.getInputStream());
