@@ -1,6 +1,7 @@
 package laconic.cluster.site;
 
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
@@ -42,6 +43,9 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     /** The port in the server's host:port name. It is never opened: such ports only tell the members of a site apart. */
     public static final int SERVER_PORT = 1;
+
+    /** With this system property a site listens only on the loopback, as the rehearsal for the archive of classes needs it. */
+    public static final String LOOPBACK_ONLY = "laconic.loopback-only";
 
     private static final int PORTS_FROM = 1000;
     private static final int PORTS = 60_000;
@@ -208,8 +212,9 @@ public abstract sealed class Site implements AutoCloseable permits FirstSite, Jo
 
     /** Binds a port on all of this machine's addresses; 0 for any. */
     final Listener listener(int port) throws ClusterException {
+        InetAddress host = Boolean.getBoolean(LOOPBACK_ONLY) ? InetAddress.getLoopbackAddress() : null;
         try {
-            return new Listener(new InetSocketAddress(port), identity, token, this::accept);
+            return new Listener(new InetSocketAddress(host, port), identity, token, this::accept);
         } catch (IOException e) {
             throw ClusterException.badInput("cannot listen on port " + port + ": " + e.getMessage(), e);
         }
