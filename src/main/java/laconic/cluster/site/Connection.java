@@ -6,11 +6,14 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import laconic.cluster.tls.TlsEngines;
+import laconic.timing.Timeouts;
 
 /** One TLS connection between two sites, and its handshake: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
 final class Connection implements AutoCloseable {
@@ -19,7 +22,7 @@ final class Connection implements AutoCloseable {
     static final int RECORD = 1 << 14;
 
     /** The time for a handshake. */
-    static final int HANDSHAKE_MILLIS = 15_000;
+    static final int HANDSHAKE_MILLIS = Timeouts.millis(Timeouts.current().handshake());
 
     /** The last byte is the version. */
     private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
@@ -204,6 +207,20 @@ final class Connection implements AutoCloseable {
     /** The other end's address, as this machine sees it. With a proxy in between, it is the proxy's. */
     String host() {
         return plain.getInetAddress().getHostAddress();
+    }
+
+    /**
+     * The two ports of a connection on the loopback; empty for any other connection. Both ends get the same bytes, unless a tunnel or a
+     * proxy lies between them.
+     */
+    Optional<byte[]> loopbackPorts() {
+        if (!plain.getInetAddress().isLoopbackAddress()) {
+            return Optional.empty();
+        }
+        return Optional.of(ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(Math.min(plain.getPort(), plain.getLocalPort()))
+                .putInt(Math.max(plain.getPort(), plain.getLocalPort()))
+                .array());
     }
 
     /** Closes the plain socket: closing TLS would wait for a blocked writer. */

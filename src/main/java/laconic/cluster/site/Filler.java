@@ -24,6 +24,11 @@ final class Filler {
     private static final long ONE_MILLIS = 3000;
     private static final long ALL_MILLIS = 2000;
 
+    /** The bits a second, and the seconds of a round trip, that are assumed between two processes of one computer. */
+    static final double LOCAL_RATE = 1e9;
+
+    private static final double LOCAL_ROUND_TRIP = 0.001;
+
     /** A link is slow below so many bits a second in both directions. */
     private static final double SLOW = 128_000;
 
@@ -91,10 +96,21 @@ final class Filler {
     synchronized CompletableFuture<Double> measure() {
         if (measurement == null) {
             bulk.useAtMost(1);
-            measurement = phase(ONE_MILLIS).thenCompose(this::prolong).thenCompose(this::compareWithAll);
+            // No further phase begins if assumeLocal has completed this future.
+            measurement = phase(ONE_MILLIS).thenCompose(first -> prolong(first).thenCompose(this::compareWithAll));
             fill();
         }
         return measurement;
+    }
+
+    /** For a link within one computer. Filler would only measure how busy the processor is, and delay the starting scripts. */
+    synchronized void assumeLocal() {
+        bulk.useAtMost(1);
+        roundTrip = LOCAL_ROUND_TRIP;
+        if (measurement == null) {
+            measurement = new CompletableFuture<>();
+        }
+        measurement.completeAsync(() -> LOCAL_RATE); // The site's reaction must not run under this lock.
     }
 
     /** For a link that opens during a run, and is not measured. The rate is that of this site's uplink; NaN if unknown. */

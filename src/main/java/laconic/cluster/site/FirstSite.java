@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
@@ -23,10 +24,11 @@ import laconic.node.MeasuredLinks;
 /** The site of {@code laconic join --invite}. It has the server, admits the other sites, and relays between them. */
 public final class FirstSite extends Site {
 
-    /** How long the reports of a measurement may take. While a site has no rate, that time begins again up to this often. */
+    /** How long the reports on links between other sites may take. While a site has no rate, the wait goes on to the second limit. */
     private static final long REPORTS_MILLIS = 700;
 
-    private static final int REPORTS_WAITS = 12;
+    private static final long REPORTS_MILLIS_MAX = 8400;
+    private static final long POLL_MILLIS = 50;
 
     /** How long the other sites get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
@@ -198,17 +200,22 @@ public final class FirstSite extends Site {
             measurement = links().isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : measure(links().values().stream(), report -> onReport(name(), report))
-                            .thenCompose(measured -> awaitReports(REPORTS_WAITS));
+                            .thenCompose(measured -> awaitReports(0));
         }
         return measurement;
     }
 
     /** On a slow link a report waits behind the filler. */
-    private CompletableFuture<Void> awaitReports(int waits) {
-        return CompletableFuture.supplyAsync(
-                        () -> waits == 1 || measuredLinks().slowest() > 0,
-                        CompletableFuture.delayedExecutor(REPORTS_MILLIS, TimeUnit.MILLISECONDS))
-                .thenCompose(done -> done ? CompletableFuture.completedFuture(null) : awaitReports(waits - 1));
+    private CompletableFuture<Void> awaitReports(long waitedMillis) {
+        boolean allLinksEndHere = ports.isEmpty();
+        boolean mayBeComplete = allLinksEndHere || waitedMillis >= REPORTS_MILLIS;
+        if (waitedMillis >= REPORTS_MILLIS_MAX
+                || mayBeComplete && measuredLinks().slowest() > 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(() -> waitedMillis + POLL_MILLIS, later)
+                .thenCompose(this::awaitReports);
     }
 
     /** Measures only the site's link to this site, because the other sites do not take part. */

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,6 +15,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import laconic.frame.CompositeBufferReader;
 import laconic.frame.CompositeBufferWriter;
+import laconic.timing.Timeouts;
 
 /**
  * The connections between two sites, each of which carries both directions. Small packets have one connection to themselves, so they never
@@ -35,7 +37,8 @@ final class Link {
     static final int BULK_CONNECTIONS_MAX = 32;
 
     private static final int HEARTBEAT_MILLIS = 2000;
-    private static final int SILENCE_MILLIS = 12_000;
+    private static final int SILENCE_MILLIS =
+            HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().heartbeat());
     private static final int FRAME_BYTES_MAX = 1 << 30;
     private static final int COMPARED_MAX = 8 << 20;
     private static final int SMALL_QUEUE = 1 << 14;
@@ -83,6 +86,8 @@ final class Link {
         bulk = new StripedStream(threads, this::paceChunk);
         filler = new Filler(bulk, packet -> send(packet, sent -> {}));
         send(PacketCodec.OFFER, sent -> {});
+        // They travel as a heartbeat, which an earlier release ignores.
+        control.loopbackPorts().ifPresent(ports -> send(new Packet(Packet.Kind.HEARTBEAT, "", "", ports), sent -> {}));
         threads.onEnd(control::close);
         threads.onEnd(this::dropQueued);
     }
@@ -244,12 +249,22 @@ final class Link {
             awaitNetwork();
             if (packet.kind() == Packet.Kind.HEARTBEAT) {
                 onHeartbeat(packet.content().length());
+                if (showsOwnPorts(packet)) {
+                    filler.assumeLocal();
+                }
             }
             Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
             if (taken != null) {
                 receiver.onPacket(this, packet, taken);
             }
         }
+    }
+
+    /** Whether the other end sees the same connection on the loopback, and so runs on this computer. */
+    private boolean showsOwnPorts(Packet heartbeat) {
+        return control.loopbackPorts()
+                .filter(ports -> Arrays.equals(ports, heartbeat.content().toBytes()))
+                .isPresent();
     }
 
     private void readLarge() throws IOException, InterruptedException {

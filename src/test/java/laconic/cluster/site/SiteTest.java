@@ -266,6 +266,19 @@ class SiteTest {
     }
 
     @Test
+    void aLinkWithinOneComputerIsNotMeasuredButOneThroughATunnelIs() throws Exception {
+        JoinedSite local = join(invitation.token("127.0.0.1:" + first.port()), null);
+        JoinedSite tunnelled = join();
+
+        first.measureLinks().join();
+
+        await().atMost(TIMEOUT).until(() -> local.measuredLinks().uplink() > 0);
+        await().atMost(TIMEOUT).until(() -> tunnelled.measuredLinks().uplink() > 0);
+        assertThat(local.measuredLinks().uplink()).isEqualTo(Filler.LOCAL_RATE);
+        assertThat(tunnelled.measuredLinks().uplink()).isNotEqualTo(Filler.LOCAL_RATE);
+    }
+
+    @Test
     void framesToASiteThatListensTakeNoDetour() throws Exception {
         JoinedSite home = join();
         JoinedSite cloud = join(token(), 0);
