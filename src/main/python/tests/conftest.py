@@ -12,6 +12,9 @@ from pathlib import Path
 
 import pytest
 
+# On a busy machine, PyTorch's threads would spin while they wait for each other.
+os.environ.setdefault("OMP_NUM_THREADS", "1")
+
 collect_ignore = (
     ["test_accelerate.py", "test_lightning_pace.py", "test_site_marks.py", "test_site_trainer.py", "test_trainers.py"]
     if sys.version_info < (3, 10) and not find_spec("accelerate")

@@ -8,7 +8,7 @@ from textwrap import dedent, indent
 
 import pytest
 from dealer import Rota
-from forks import PACKAGE, TIMEOUT
+from forks import COLD, PACKAGE, TIMEOUT
 from safetensors.numpy import load_file
 from standin import IMPORTS
 
@@ -77,14 +77,14 @@ def flat(value):
     return [leaf for each in value for leaf in flat(each)] if isinstance(value, (list, tuple)) else [value]
 
 
-@pytest.mark.parametrize(("workers", "processes"), [(2, 1), (2, 2)])
+@pytest.mark.parametrize(("workers", "processes"), [(2, 1), pytest.param(2, 2, marks=pytest.mark.slow)])
 def test_a_script_computes_what_it_does_under_torchrun(finished, tmp_path, workers, processes):
     """With plain SGD and an exchange after each step the models are equal, too."""
     counts = "record(counts=[len(loader), len(test), accelerator.num_processes, accelerator.is_main_process])"
     text = script(
         f"with accelerator.main_process_first(): {counts}", epoch=EVALUATION, after="accelerator.wait_for_everyone()"
     )
-    run = finished(text, workers=workers, processes=processes, local_steps=1)
+    run = finished(f"{COLD}\n{text}", workers=workers, processes=processes, forks_followers=True, local_steps=1)
     (tmp_path / "train.py").write_text(IMPORTS + text)
     torchrun = [
         sys.executable,

@@ -51,7 +51,7 @@ def assert_all_have_the_runs_model(run):
 
 @pytest.mark.parametrize("order", ["shuffle=True", "sampler=DistributedSampler(data)"])
 def test_all_processes_share_the_rows_and_end_with_one_model(new_run, order):
-    run = new_run(script(order=order), processes=2).start().train(1)
+    run = new_run(script(order=order), processes=2, forks_followers=True).start().train(1)
     assert run.request("look", 0)[0] == {"loss": 1}
     run.train().finish()
     assert_all_have_the_runs_model(run)
@@ -117,13 +117,13 @@ def test_a_group_ends_with_any_of_its_processes_and_resumes_at_the_runs_step(new
     ],
 )
 def test_an_error_of_the_group_is_the_workers_reply(finished, changes, error, code):
-    answer = finished(script(**changes), workers=1, processes=2).errors[0]
+    answer = finished(script(**changes), workers=1, processes=2, forks_followers=True).errors[0]
     assert error in answer["error"] and answer["code"] == code
 
 
 def test_a_step_that_only_the_leader_takes_is_refused(finished):
     text = script().replace("run.average()", "run.average()\n        if run.rank == 0: optimizer.step()")
-    answer = finished(text, workers=1, processes=2).errors[0]
+    answer = finished(text, workers=1, processes=2, forks_followers=True).errors[0]
     assert "must take the same steps, and make the same calls of run" in answer["error"] and answer["code"] == 2
 
 

@@ -4,6 +4,7 @@ from textwrap import dedent
 
 import numpy as np
 import pytest
+from forks import COLD
 from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
 
@@ -119,6 +120,15 @@ def test_hugging_face_ends_with_the_best_model_and_counts_all_workers(new_run, h
     if how is None:
         tokens = np.sum(run.values("tokens"))
         assert run.values("totals") == [[pytest.approx([np.mean(run.values("loss")), tokens, 6 * 5 * tokens])]] * 2
+
+
+@pytest.mark.parametrize("text", [HUGGING_FACE, lightning()], ids=["hugging face", "lightning"])
+def test_a_worker_that_imports_its_library_itself_trains_as_a_fork_does(new_run, finished, text):
+    run = new_run(text).start(0)
+    run.script.write_text(f"{run.script.read_text()}\n{COLD}")
+    run.start(1).train().finish()
+    assert run.codes == {0: 0, 1: 0}
+    assert lists(run.model) == lists(finished(text).model)
 
 
 def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finished):

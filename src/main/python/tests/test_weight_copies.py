@@ -145,6 +145,6 @@ ZERO = """
 
 
 def test_an_optimizer_that_is_sharded_in_a_group_resumes_with_all_its_moments(finished, new_run):
-    whole = finished(ZERO, processes=2)
-    run = new_run(ZERO, processes=2).start().train(2).resume().train().finish()
+    whole = finished(ZERO, processes=2, forks_followers=True)
+    run = new_run(ZERO, processes=2, forks_followers=True).start().train(2).resume().train().finish()
     assert run.x.tolist() == whole.x.tolist() and not run.warnings and not run.errors
