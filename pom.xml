@@ -30,6 +30,8 @@
     <jvm.unsafe></jvm.unsafe>
     <!-- Surefire's: tests that are tagged "long" or "chaos" wait for the profile of that name. -->
     <excludedGroups>long,chaos</excludedGroups>
+    <!-- Most code of the tests runs too briefly to pay for Java's second compiler. That file names the code that gets it. -->
+    <jvm.compiler>-XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/resources/compiler-directives.json</jvm.compiler>
     <!-- Surefire's: how many test classes run at a time, and where their reports go. -->
     <forks>2</forks>
     <reports>${project.build.directory}/surefire-reports</reports>
@@ -484,17 +486,10 @@
           <!-- Surefire hands -D options of the command line (golden.dir) to the tests' JVM as system properties. -->
           <forkCount>${forks}</forkCount>
           <reportsDirectory>${reports}</reportsDirectory>
-          <!-- Most classes are over before the second compiler would have paid. -->
-          <argLine>-Xmx2g -XX:TieredStopAtLevel=1 ${jvm.unsafe}</argLine>
-          <properties>
-            <configurationParameters>
-              junit.jupiter.execution.parallel.enabled = true
-              junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 2
-            </configurationParameters>
-          </properties>
+          <argLine>-Xmx2g ${jvm.compiler} ${jvm.unsafe}</argLine>
           <environmentVariables>
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
+            <LACONIC_TIMEOUTS>include required(file("${project.basedir}/src/test/resources/timeouts.conf"))</LACONIC_TIMEOUTS>
           </environmentVariables>
           <trimStackTrace>false</trimStackTrace>
         </configuration>
@@ -503,6 +498,12 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <version>3.5.0</version>
+        <configuration>
+          <excludes>
+            <!-- The tests' scripts import from target/classes, and Python leaves its bytecode there. -->
+            <exclude>**/__pycache__/**</exclude>
+          </excludes>
+        </configuration>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -629,6 +630,8 @@
         <groups>long</groups>
         <!-- Many of them wait for a cluster. -->
         <forks>3</forks>
+        <!-- Each mutant has classes of its own, which the second compiler would compile in vain. -->
+        <jvm.compiler>-XX:+UseSerialGC -Xms256m -XX:TieredStopAtLevel=1</jvm.compiler>
         <excludedGroups></excludedGroups>
       </properties>
     </profile>

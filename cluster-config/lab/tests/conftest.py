@@ -1,9 +1,12 @@
 """What all tests of the main job share."""
 
+import os
 import sys
 from pathlib import Path
 
 import pytest
+
+ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture(autouse=True)
@@ -13,7 +16,19 @@ def short_lived_jvms(monkeypatch):
 
 
 @pytest.fixture(autouse=True)
-def forked_python(request, monkeypatch):
-    """The slow tests start hundreds of scripts, and each import of PyTorch would take seconds."""
-    if request.node.get_closest_marker("slow"):
-        monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {Path(__file__).parents[3]}/.ci/forked_python.py")
+def forked_python(monkeypatch):
+    """Each import of PyTorch would take seconds."""
+    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {ROOT}/.ci/forked_python.py")
+
+
+@pytest.fixture(autouse=True)
+def timeouts(request, monkeypatch):
+    """Sets the long time-outs of all tests. A test calls the result to change the time-out that it waits for."""
+
+    def change(setting):
+        monkeypatch.setenv("LACONIC_TIMEOUTS", f"{os.environ['LACONIC_TIMEOUTS']}\n{setting}")
+
+    monkeypatch.setenv("LACONIC_TIMEOUTS", f'include required(file("{ROOT}/src/test/resources/timeouts.conf"))')
+    if request.node.get_closest_marker("slow"):  # Nearly all of these wait until a silent machine counts as lost.
+        change("heartbeat = 10s")
+    return change

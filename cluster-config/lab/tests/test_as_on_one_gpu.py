@@ -15,11 +15,6 @@ sys.path.append(str(HERE.parents[2] / "src/main/python/tests"))
 from composed import Case, faults, verdict
 
 
-@pytest.fixture(autouse=True)
-def forked_python(monkeypatch):
-    monkeypatch.setenv("LACONIC_PYTHON", f"{sys.executable} -S {HERE.parents[2]}/.ci/forked_python.py")
-
-
 def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_path):
     with Job(tmp_path, 2, [HERE / "counted.py", HERE / "task.py"], ["500"], padding=0.02) as job:
         job.inject([again(0, 1)])

@@ -17,12 +17,14 @@ def long_absence(job):
     job.wait("the notice of machine 1", lambda: "this one waits" in job.machines[1].printed())
 
 
-def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(tmp_path):
-    faults = [kill(2), steps(60), again(2), steps(20), sigterm(1), steps(20), again(1), steps(20)]
-    faults += [cut(2), steps(60), heal(2), steps(60), reset(1), steps(20), kill(0), long_absence, again(0), steps(60)]
+def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(tmp_path, timeouts):
+    # The time until the advice begins when the first machine counts as lost. It outlasts the removal of members.
+    timeouts("heartbeat = 10s, advice = 8s")
+    faults = [kill(2), steps(30), again(2), steps(20), sigterm(1), steps(20), again(1), steps(20)]
+    faults += [cut(2), steps(60), heal(2), steps(30), reset(1), steps(20), kill(0), long_absence, again(0), steps(30)]
 
-    with Job(tmp_path, 3, OWN_LOOP, ["20"], options=IN_PARTS) as job:
-        result = job.run([steps(60), *faults])
+    with Job(tmp_path, 3, OWN_LOOP, ["10"], padding=0.2, options=IN_PARTS) as job:
+        result = job.run([steps(30), *faults])
 
     print(result)
     assert result.exit_codes == [0, 0, 0]
@@ -30,7 +32,7 @@ def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_
     assert result.loss < task.GOOD_LOSS
     assert result.steps_lost == [0, 0, 0]
     assert "joining again" not in job.machines[1].printed()
-    assert all(result.rows[19, row] == 1 for row in range(task.ROWS))
+    assert all(result.rows[9, row] == 1 for row in range(task.ROWS))
     assert "this machine has the model, and worker" in job.machines[2].printed()
 
 

@@ -1,9 +1,13 @@
 """Runs a few seeds of the search over what users do. `User.act` raises a violation of the guide's promises."""
 
+import os
+
 import pytest
 from histories import standins
 from histories.by_token import ByToken
 from histories.user import User
+
+SEEDS = 48 if os.environ.get("ALL_SEEDS") == "1" else 24
 
 
 @pytest.fixture(scope="module")
@@ -12,7 +16,7 @@ def machines():
         yield make
 
 
-@pytest.mark.parametrize("seed", [*range(48), 78, 282, 340, 574, 1406, 1990])  # The last seeds have found faults.
+@pytest.mark.parametrize("seed", [*range(SEEDS), 78, 282, 340, 574, 1406, 1990])  # The last seeds have found faults.
 def test_a_history_keeps_the_promises(machines, tmp_path, seed):
     User(seed, machines(tmp_path)).act()
 
@@ -26,6 +30,7 @@ def test_a_seed_always_has_the_same_commands_and_steps(machines, tmp_path):
 
 
 @pytest.mark.parametrize("seed", [10, *(pytest.param(each, marks=pytest.mark.slow) for each in (0, 14))])
-def test_the_real_commands_keep_the_promises(tmp_path, seed):
+def test_the_real_commands_keep_the_promises(tmp_path, timeouts, seed):
+    timeouts("heartbeat = 10s")
     user = User(seed, ByToken(tmp_path))
     user.act(user.trainings)

@@ -11,10 +11,11 @@ from job import Job
 RELEASED = Path(__file__).resolve().parents[3] / "src/test/resources/released"
 
 WITH_SPLIT_RULE = "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/sites"
-SLOW = [pytest.param(f"6ea7c4b2/{each}", marks=pytest.mark.slow) for each in ("join", "sites", "gossip")]
+OTHERS = "f44fc60b/join", "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/gossip"
+SLOW = [pytest.param(each, marks=pytest.mark.slow) for each in OTHERS]
 
 
-@pytest.mark.parametrize("name", ["1ae2d15/join", "f44fc60b/join", "d744de27/join", *SLOW])
+@pytest.mark.parametrize("name", ["1ae2d15/join", "6ea7c4b2/sites", *SLOW])
 def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tmp_path, name):
     stored = RELEASED / name
     with Job(tmp_path, 2, [stored / "train.py"]) as job:

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import laconic.timing.Timeouts;
 
 /** Runs a child process to its end and holds its exit code and standard output. */
 public record ChildProcess(int code, String stdout) {
@@ -34,20 +35,38 @@ public record ChildProcess(int code, String stdout) {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /**
-     * The words that start the program under test in a new JVM, with these arguments. Such a JVM lives for seconds, so its start counts.
-     * With {@code -Dlaconic.jar=FILE} it runs that jar, whose archive of classes spares a third of the start.
-     */
-    public static List<String> laconic(Object... arguments) {
-        List<String> words = new ArrayList<>(List.of(java(), "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    /** The program under test. With {@code -Dlaconic.jar=FILE} it is that jar, whose archive of classes shortens a start. */
+    public static String classPath() {
+        return System.getProperty("laconic.jar", System.getProperty("java.class.path"));
+    }
+
+    /** The options for a JVM that lives for seconds. */
+    public static List<String> quickStart() {
+        List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms64m"));
         String jar = System.getProperty("laconic.jar");
         if (jar != null) {
             String archive = jar.replaceFirst("\\.jar$", "-" + Runtime.version().feature() + ".jsa");
-            words.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
+            options.addAll(List.of("-XX:SharedArchiveFile=" + archive, "-Xlog:cds*=off"));
         }
-        words.addAll(List.of("-cp", jar != null ? jar : System.getProperty("java.class.path"), "laconic.app.Main"));
+        return options;
+    }
+
+    /** The words that start the program under test in a new JVM, with these arguments. */
+    public static List<String> laconic(Object... arguments) {
+        List<String> words = new ArrayList<>(List.of(java()));
+        words.addAll(quickStart());
+        words.addAll(List.of("-cp", classPath(), "laconic.app.Main"));
         Stream.of(arguments).map(Object::toString).forEach(words::add);
         return words;
+    }
+
+    /**
+     * All tests have the long time-outs of {@code timeouts.conf}. A test that kills or cuts off a member waits until the others notice that,
+     * so its processes get the usual time-out for heartbeats.
+     */
+    public static ProcessBuilder noticingLosses(ProcessBuilder program) {
+        program.environment().merge(Timeouts.VARIABLE, "heartbeat = 10s", (all, own) -> all + "\n" + own);
+        return program;
     }
 
     /** As {@link #laconic} without arguments, for a shell. */

@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
+import laconic.ChildProcess;
+import laconic.timing.Timeouts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -25,19 +27,18 @@ class ChaosTest {
     @Timeout(value = 1, unit = TimeUnit.HOURS)
     void aClusterUnderFaultsEndsAtThePlainMethodsModel(@TempDir Path directory) throws Exception {
         Path verdict = directory.resolve("verdict");
-        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
-        String laconic = java + " -cp " + System.getProperty("java.class.path") + " " + Main.class.getName();
-        Process script = new ProcessBuilder(
+        ProcessBuilder program = new ProcessBuilder(
                         "cluster-config/lab/chaos.py",
                         "--seconds",
                         System.getProperty("laconic.chaos", "600"),
                         "--seed",
                         System.getProperty("laconic.chaos.seed", "1"),
                         "--laconic",
-                        laconic)
+                        ChildProcess.laconicInShell())
                 .redirectErrorStream(true)
-                .redirectOutput(verdict.toFile())
-                .start();
+                .redirectOutput(verdict.toFile());
+        program.environment().remove(Timeouts.VARIABLE); // The deadlines hold for the users' time-outs.
+        Process script = program.start();
         try {
             int code = script.waitFor();
             assumeTrue(code != UNABLE, Files.readString(verdict));

@@ -19,6 +19,7 @@ class DevicesTest {
     private static final Path FILE = Path.of("docs", "examples", "gossip", "devices.conf");
 
     @Test
+    @Tag("slow")
     void slowDevicesAreNotWaitedFor() throws InterruptedException {
         PythonScripts.assumePython("torch");
 

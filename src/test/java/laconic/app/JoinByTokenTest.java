@@ -65,7 +65,7 @@ class JoinByTokenTest {
                 .redirectOutput(directory.resolve(node + ".log").toFile());
         program.environment()
                 .putAll(Map.of("LACONIC_STATE", directory.resolve("state").toString(), "LACONIC_TOKEN", token));
-        members.put(node, program.start());
+        members.put(node, ChildProcess.noticingLosses(program).start());
     }
 
     private String invite(String... options) throws IOException {

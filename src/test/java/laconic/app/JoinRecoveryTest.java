@@ -97,7 +97,7 @@ class JoinRecoveryTest {
                 .redirectOutput(directory.resolve(name + ".log").toFile());
         program.environment().put("LACONIC_STATE", directory.resolve("state").toString());
         program.environment().putAll(variables);
-        processes.add(program.start());
+        processes.add(ChildProcess.noticingLosses(program).start());
         return processes.get(processes.size() - 1);
     }
 
@@ -383,6 +383,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void allMembersHaveTheExitCodeOfAScriptOutsideTheExperimentsFolder() throws Exception {
         PythonScripts.assumePython("torch");
         Files.writeString(

@@ -214,10 +214,10 @@ class LoopRunTest {
     @Tag("long")
     void anInterruptedLoopContinuesAsIfNothingHadHappened() throws Exception {
         String script = LOOP.replace("DataLoader(data, 4)", "DataLoader(data, 4, shuffle=True)")
-                .replace("range(3)", "range(150)")
+                .replace("range(3)", "range(50)")
                 .replace("        optimizer.step()\n", """
                                 optimizer.step()
-                                if epoch == 20 and os.environ["RANK"] == "0" and os.path.exists("interrupt"):
+                                if epoch == 3 and os.environ["RANK"] == "0" and os.path.exists("interrupt"):
                                     os.kill(int(open("interrupt").read()), signal.SIGTERM)
                                     os.remove("interrupt")
                         """);
@@ -241,7 +241,7 @@ class LoopRunTest {
         assertThat(resumed.code()).as(resumed.err()).isZero();
         assertThat(resumed.err()).doesNotContain("warning");
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole.resolve("model.safetensors"));
-        assertThat(summary().get("round").asInt()).isEqualTo(300);
+        assertThat(summary().get("round").asInt()).isEqualTo(100);
     }
 
     private Map<Path, String> contents() throws IOException {

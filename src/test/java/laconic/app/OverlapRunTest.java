@@ -171,6 +171,7 @@ class OverlapRunTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterWithSlicesAndRangesTrainsTheSimulatorsBits() throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
         List<String> keys = keys(3, "3", true, "slices=2", "range=16", "evaluate.every=2");
@@ -186,6 +187,7 @@ class OverlapRunTest {
     /** Round 4 ends in the midst of an epoch, round 5 before its average, and round 6 with it. */
     @ParameterizedTest
     @CsvSource({"2, false, 4", "3, true, 5", "2, true, 6"})
+    @Tag("slow")
     void resumeContinuesWithTheSameBits(String delay, boolean inModel, int rounds) throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
         train(script, keys(3, delay, inModel), "run");
@@ -323,6 +325,7 @@ class OverlapRunTest {
     }
 
     @Test
+    @Tag("slow")
     void theAutomaticSettingsWorkWithASingleSlice() throws Exception {
         submit(EPOCHS.replace("INSIDE", ""), List.of("slice-shares=[0,1]", "local.steps=auto"));
 

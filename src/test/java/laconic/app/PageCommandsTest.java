@@ -125,15 +125,20 @@ class PageCommandsTest {
                 new ProcessBuilder(words).directory(directory.toFile()).redirectErrorStream(true);
         program.environment()
                 .putAll(Map.of(
-                        "PROJECT", Path.of("").toAbsolutePath().toString(),
+                        "PROJECT",
+                        Path.of("").toAbsolutePath().toString(),
                         "PROGRAM",
-                                Main.class
-                                        .getProtectionDomain()
-                                        .getCodeSource()
-                                        .getLocation()
-                                        .getPath(),
-                        "JAVA", ChildProcess.java(),
-                        "CLASSES", System.getProperty("java.class.path")));
-        return ChildProcess.run(program);
+                        Main.class
+                                .getProtectionDomain()
+                                .getCodeSource()
+                                .getLocation()
+                                .getPath(),
+                        "JAVA",
+                        ChildProcess.java(),
+                        "OPTIONS",
+                        String.join("\n", ChildProcess.quickStart()),
+                        "CLASSES",
+                        ChildProcess.classPath()));
+        return ChildProcess.run(ChildProcess.noticingLosses(program));
     }
 }

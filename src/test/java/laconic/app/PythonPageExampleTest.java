@@ -22,6 +22,7 @@ class PythonPageExampleTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void theExampleRuns() throws IOException, InterruptedException {
         PythonScripts.assumePython("numpy");
         List<String> blocks = Pattern.compile("```python\\n(.*?)```", Pattern.DOTALL)

@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.Seeds;
 import laconic.cluster.host.EmbeddedRun;
 import laconic.cluster.host.InjectedFaults;
 import laconic.experiment.BadInputException;
@@ -38,7 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class RangesTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 12);
+    private static final int SEEDS = Seeds.of(12);
 
     /** 28 coordinates: five ranges of 5, and one of 3. */
     private static final String TEXT = """

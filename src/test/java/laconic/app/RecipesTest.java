@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests the scripts of docs/guide/recipes.md, and both trainer integrations under faults. {@link LoopExamplesTest} has LoRA and the loop without
@@ -32,7 +33,9 @@ class RecipesTest {
 
     /** Two workers run a copy of a folder's script. */
     private Cli train(Path folder, String script, String options, Object... arguments) throws Exception {
-        PythonScripts.assumePython("transformers", "accelerate", "lightning", "pytest");
+        for (String library : List.of("transformers", "accelerate", "lightning", "pytest")) {
+            PythonScripts.assumePython("torch", library); // one at a time, as the scripts import them
+        }
         try (Stream<Path> files = Files.list(folder)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 Files.copy(file, directory.resolve(file.getFileName()));
@@ -66,11 +69,16 @@ class RecipesTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"transformers", "lightning"})
+    void aTrainerSurvivesAKill(String library) throws Exception {
+        aTrainerSharesRowsFollowsItsScheduleAndEndsWithTheRunsModel(library, "kill", "--set local.steps=3");
+    }
+
+    @Tag("slow")
+    @ParameterizedTest
     @CsvSource({
-        "transformers, kill, --set local.steps=3",
         "transformers, stop, --set local.steps=auto",
         "transformers, group, --set local.steps=3 --processes-per-worker 2",
-        "lightning, kill, --set local.steps=3",
         "lightning, stop, --set local.steps=auto",
         "lightning, group, --set local.steps=3 --processes-per-worker 2"
     })
@@ -142,11 +150,13 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("slow")
     void twoOptimizers() throws Exception {
         assertThat(printed("gan.py", "")).containsPattern("mean (2\\.[6-9]|3\\.[0-3])\\d after 2400 steps");
     }
 
     @Test
+    @Tag("slow")
     void aGroupOfProcessesWithTheAutomaticSettings() throws Exception {
         assertThat(printed("ddp.py", "--processes-per-worker 2 --set local.steps=auto"))
                 .contains(" has 2 processes")

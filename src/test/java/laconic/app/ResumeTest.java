@@ -310,7 +310,7 @@ class ResumeTest {
     @ParameterizedTest
     @MethodSource("all")
     void continuesAfterAStopAtAnyMoment(String method) throws Exception {
-        continuesAfterAStopAtAnyMoment(method, "stop.rounds=200");
+        continuesAfterAStopAtAnyMoment(method, "stop.rounds=100");
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
+import laconic.Seeds;
 import laconic.experiment.Experiment;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,7 +29,7 @@ class ShippedFaultsTest {
         assertThat(Files.readAllLines(scenario)).anyMatch(line -> line.startsWith("# Expect: "));
         assertThat(Experiment.read(scenario, List.of()).faults().none()).isFalse();
 
-        Cli ran = Cli.run("simulate", scenario, "--seeds", "1..4");
+        Cli ran = Cli.run("simulate", scenario, "--seeds", "1.." + Seeds.of(4));
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Plants marks at two sites of a run by token, and searches each machine's files, its terminal, and all that its script receives. */
-@Tag("slow")
+@Tag("long")
 class SitePrivacyTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(4);
@@ -132,7 +132,7 @@ class SitePrivacyTest {
     }
 
     @Test
-    @Tag("long")
+    @Tag("slow")
     void aFirstMachineWithoutPythonGetsTheModelAndNoMark() throws Exception {
         train("rented", "--no-training --members 2 --out run", "north", "south");
 

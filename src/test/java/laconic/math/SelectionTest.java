@@ -12,7 +12,12 @@ import org.junit.jupiter.api.Test;
 class SelectionTest {
 
     private static int[] sorted(double[] x, int offset, int m, int k) {
+        // Boxed numbers sort slowly, so only those are sorted that can be among the largest.
+        double[] sizes =
+                Arrays.stream(x, offset, offset + m).map(Math::abs).sorted().toArray();
+        double least = sizes[Math.max(0, m - Math.max(1, k))];
         return IntStream.range(0, m)
+                .filter(j -> Math.abs(x[offset + j]) >= least)
                 .boxed()
                 .filter(j -> x[offset + j] != 0)
                 .sorted(Comparator.comparingDouble((Integer j) -> -Math.abs(x[offset + j]))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import laconic.Seeds;
 import laconic.coding.DecodeException;
 import laconic.compress.Size;
 import laconic.compress.TopK;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.Test;
 /** Tests asynchronous gossip, which has no global round, in the simulator. {@code -Dseeds=} runs more. */
 class AsynchronousGossipTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 300);
+    private static final int SEEDS = Seeds.of(300);
     private static final int N = 10;
     private static final int D = 20;
     private static final long MILLI = 1_000_000L;

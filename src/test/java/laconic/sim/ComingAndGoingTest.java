@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
+import laconic.Seeds;
 import laconic.check.Invariants;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -39,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Tests workers that return, come late or are told to leave, in a run with slices and fragments. {@code -Dseeds=} runs more seeds. */
 class ComingAndGoingTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 30);
+    private static final int SEEDS = Seeds.of(30);
     private static final int DIMENSION = 600;
     private static final int RANGE = 50;
     private static final long NEVER = Long.MAX_VALUE;

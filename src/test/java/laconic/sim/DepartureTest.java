@@ -32,7 +32,7 @@ class DepartureTest {
 
     private static final String COMMON = """
             workers = 5, evaluate.every = 5, stop.rounds = 40
-            problem { type = logistic, l2 = 0.01 }
+            problem { type = logistic, data { type = synthetic, rows = 100, features = 10 }, l2 = 0.01 }
             network { latency = 10ms, compute = 5ms }
             """;
 

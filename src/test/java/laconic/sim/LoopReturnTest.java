@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import laconic.Seeds;
 import laconic.coding.Ring;
 import laconic.coding.SavedState;
 import laconic.compress.BlockSigns;
@@ -53,7 +54,7 @@ class LoopReturnTest {
     private static final int RANGE = 1024;
     private static final int DIMENSION = 24 * RANGE;
     private static final int ROUNDS = 300;
-    private static final int SEEDS = Integer.getInteger("seeds", 6);
+    private static final int SEEDS = Seeds.of(6);
 
     /** A round takes about 0.11 s, and a turn four rounds. The whole model takes 0.4 s. */
     private static final String TEXT = """

@@ -2,6 +2,7 @@ package laconic.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import laconic.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,7 +13,7 @@ class MainJobTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theRunEndsWithOneModelAndEveryStepIsTrainedOrReported(boolean hasOwnData) {
-        for (int seed = 1; seed <= Integer.getInteger("seeds", hasOwnData ? 20 : 40); seed++) {
+        for (int seed = 1; seed <= Seeds.of(hasOwnData ? 20 : 40); seed++) {
             MainJob job = new MainJob(seed, hasOwnData);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
@@ -33,7 +34,7 @@ class MainJobTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void thatHoldsIfHalfOfTheWorkersSend(boolean hasOwnData) {
-        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
             MainJob job = new MainJob(seed, hasOwnData).withParticipation(0.5);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
@@ -42,7 +43,7 @@ class MainJobTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void gossipKeepsTheMeanAndEndsWithOneModel(boolean hasOwnData) {
-        for (int seed = 1; seed <= Integer.getInteger("seeds", hasOwnData ? 10 : 20); seed++) {
+        for (int seed = 1; seed <= Seeds.of(hasOwnData ? 10 : 20); seed++) {
             MainJob job = new MainJob(seed, hasOwnData, seed % 4 > 0).withGossip();
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }
@@ -51,7 +52,7 @@ class MainJobTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void theRareNotesOfASlowLinkLoseNoStep(boolean hasOwnData) {
-        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
             MainJob job = new MainJob(seed, hasOwnData).withMeasuredRate(30_000);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
         }

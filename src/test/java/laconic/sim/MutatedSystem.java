@@ -28,6 +28,10 @@ final class MutatedSystem extends ClassLoader {
 
     private static final Path SOURCES = Path.of("src/main/java/laconic");
 
+    /** Opening the libraries' jars for each mutant would take longer than compiling it. */
+    private static final JavaFileManager LIBRARIES =
+            ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
+
     private final Map<String, byte[]> compiled = new HashMap<>();
 
     /** @throws IllegalArgumentException if a line is not in the source exactly once, or the mutant does not compile */
@@ -54,7 +58,7 @@ final class MutatedSystem extends ClassLoader {
                 .toList();
         StringWriter errors = new StringWriter();
         List<String> options = List.of("-proc:none", "-nowarn", "-classpath", System.getProperty("java.class.path"));
-        JavaFileManager files = new Memory(compiler.getStandardFileManager(null, null, null));
+        JavaFileManager files = new Memory(LIBRARIES);
         if (!compiler.getTask(errors, files, null, options, null, units).call()) {
             throw new IllegalArgumentException("the mutant does not compile: " + errors);
         }

@@ -12,8 +12,6 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,7 +19,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Tests that the simulations detect every mutant within 200 seeds, unless it is argued to be equivalent. Prints each mutant, the seeds
  * needed and the violation.
  */
-@Execution(ExecutionMode.CONCURRENT)
 class MutationGateTest {
 
     private static final int SEEDS = 200;

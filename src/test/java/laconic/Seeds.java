@@ -1,0 +1,12 @@
+package laconic;
+
+/** Says how many seeds a costly search takes. */
+public final class Seeds {
+
+    private Seeds() {}
+
+    /** Half of the full number. With {@code ALL_SEEDS=1}, as under {@code .ci/run --all}, it is the full number. {@code -Dseeds=N} overrides both. */
+    public static int of(int full) {
+        return Integer.getInteger("seeds", "1".equals(System.getenv("ALL_SEEDS")) ? full : full / 2);
+    }
+}
