@@ -14,7 +14,7 @@ def main(directory: Path) -> None:
     tests = [
         (float(case.attrib["time"]), f"{report.parent.name}: {case.attrib['classname']}#{case.attrib['name']}")
         for report in directory.glob("*/TEST-*.xml")
-        for case in ElementTree.parse(report).iter("testcase")
+        for case in ElementTree.parse(report).iterfind(".//testcase[@name]")  # An interrupted test has no name.
     ]
     for seconds, name in sorted(tests, reverse=True)[:10]:
         print(f"{seconds:5.0f} s  {name}")

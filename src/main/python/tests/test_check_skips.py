@@ -11,8 +11,8 @@ import pytest
 CHECK = Path(__file__).resolve().parents[4] / ".ci/check-skips"
 
 
-def check(directory: Path) -> subprocess.CompletedProcess[str]:
-    return subprocess.run([sys.executable, CHECK, directory], capture_output=True, text=True, check=False)
+def check(directory: Path, *options: str) -> subprocess.CompletedProcess[str]:
+    return subprocess.run([sys.executable, CHECK, *options, directory], capture_output=True, text=True, check=False)
 
 
 @pytest.mark.parametrize(
@@ -57,6 +57,15 @@ def test_only_listed_tests_may_be_skipped(tmp_path, suite, method, inside, code,
     ran = check(tmp_path)
 
     assert (ran.returncode, ran.stdout) == (code, said)
+
+
+def test_an_allowed_skip_is_named_with_its_reason(tmp_path):
+    case = '<testcase name="c" classname="a.BTest"><skipped message="no promtool"/></testcase>'
+    (tmp_path / "TEST-a.BTest.xml").write_text(f'<testsuite name="a.BTest">{case}</testsuite>')
+
+    ran = check(tmp_path, "--allow")
+
+    assert (ran.returncode, ran.stdout) == (0, "left out: a.BTest#c: no promtool\n")
 
 
 def test_a_run_without_reports_has_failed(tmp_path):
