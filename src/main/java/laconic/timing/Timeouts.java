@@ -85,7 +85,7 @@ public record Timeouts(
         for (String name : given.root().keySet()) {
             if (!names.contains(name)) {
                 throw new IllegalArgumentException(
-                        VARIABLE + " names " + name + "; the time-outs are " + String.join(", ", names));
+                        VARIABLE + " has the unknown name " + name + "; the time-outs are " + String.join(", ", names));
             }
         }
         return given.withFallback(defaults);
@@ -106,6 +106,6 @@ public record Timeouts(
 
     private static IllegalArgumentException refusal(Config all, String name) {
         return new IllegalArgumentException(VARIABLE + " has " + name + " = "
-                + all.root().get(name).unwrapped() + "; give a duration with its unit, from 1s to 1d");
+                + all.root().get(name).unwrapped() + "; give a duration with the unit s, m, h or d, from 1s to 1d");
     }
 }

@@ -33,8 +33,8 @@ class TimeoutsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "hartbeat = 1m    | names hartbeat; the time-outs are advice, connect,",
-                "heartbeat = 60   | has heartbeat = 60; give a duration with its unit",
+                "hartbeat = 1m    | has the unknown name hartbeat; the time-outs are advice, connect,",
+                "heartbeat = 60   | has heartbeat = 60; give a duration with the unit s, m, h or d",
                 "heartbeat = soon | has heartbeat = soon; give a duration",
                 "heartbeat = null | has heartbeat = null; give a duration",
                 "reply = 30d      | from 1s to 1d",
