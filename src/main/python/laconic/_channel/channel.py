@@ -172,7 +172,7 @@ def _accept_connection(path: str) -> socket.socket:
     with socket.socket(socket.AF_UNIX) as listener:
         if Path(path).is_socket():
             os.unlink(path)  # left by a process that was killed while it waited
-        mask = os.umask(0o177)
+        mask = os.umask(0o077)  # `bind` may make a folder, which this user must be able to enter.
         try:
             bind(listener, os.path.abspath(path))
         finally:
