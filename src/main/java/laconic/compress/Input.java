@@ -9,6 +9,7 @@ import laconic.math.Span;
 final class Input {
 
     private static final int KIND = 31;
+    private static final Wire[] WIRES = Wire.values();
 
     final Source source;
     final Wire wire;
@@ -31,7 +32,7 @@ final class Input {
         if (head >>> 6 != Format.VERSION) {
             throw new DecodeException("wire version " + (head >>> 6) + " where " + Format.VERSION + " is spoken");
         }
-        wire = Wire.values()[head >>> 5 & 1];
+        wire = WIRES[head >>> 5 & 1];
         int announced = source.varint();
         if (announced != dimension) {
             throw new DecodeException("a vector of " + announced + " coordinates where " + dimension + " are due");

@@ -23,7 +23,12 @@ public final class StartVector {
 
     /** Whether all bits are zero. */
     public static boolean isZero(double[] entries) {
-        return Arrays.stream(entries).allMatch(entry -> Double.doubleToRawLongBits(entry) == 0);
+        for (double entry : entries) {
+            if (Double.doubleToRawLongBits(entry) != 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     public boolean isZero() {

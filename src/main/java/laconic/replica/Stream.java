@@ -1,5 +1,6 @@
 package laconic.replica;
 
+import java.util.List;
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
 import laconic.math.StartVector;
@@ -149,5 +150,16 @@ public record Stream(
     @Override
     public String toString() {
         return "stream " + name + (isRange() ? " of range " + range : "");
+    }
+
+    /** As {@link List#indexOf}. Each message needs this search, so the names are compared first. */
+    public int indexIn(List<Stream> streams) {
+        for (int k = 0; k < streams.size(); k++) {
+            Stream each = streams.get(k);
+            if (each == this || each.name.equals(name) && each.equals(this)) {
+                return k;
+            }
+        }
+        return -1;
     }
 }

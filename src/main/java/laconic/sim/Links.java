@@ -118,7 +118,7 @@ final class Links {
         Link link = links.computeIfAbsent((long) from * (n + 1) + to, Link::new);
         long number = link.sent++;
         boolean full = !calm && config.queue() > 0 && link.underWay >= config.queue();
-        if (full || config.partitions().stream().anyMatch(each -> each.cuts(from, to, now))) {
+        if (full || isCut(from, to, now)) {
             faults++;
             return List.of();
         }
@@ -208,5 +208,14 @@ final class Links {
             left -= rate * (until - at) / 1e9;
             at = until;
         }
+    }
+
+    private boolean isCut(int from, int to, long now) {
+        for (var partition : config.partitions()) {
+            if (partition.cuts(from, to, now)) {
+                return true;
+            }
+        }
+        return false;
     }
 }

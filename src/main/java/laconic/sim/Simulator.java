@@ -3,7 +3,6 @@ package laconic.sim;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.function.Consumer;
@@ -41,7 +40,13 @@ public final class Simulator {
     private static final long DETECTION_NANOS = 1_000_000_000L;
 
     /** @param link on which a message arrives; null for none */
-    private record Event(long at, long order, Links.Link link, int node, Action action) {}
+    private record Event(long at, long order, Links.Link link, int node, Action action) implements Comparable<Event> {
+
+        @Override
+        public int compareTo(Event other) {
+            return at == other.at ? Long.compare(order, other.order) : Long.compare(at, other.at);
+        }
+    }
 
     private interface Action {
         void on(Node node, Host out);
@@ -52,8 +57,7 @@ public final class Simulator {
     private final SeededRandomness randomness;
     private final NodeFactory processes;
     private final Consumer<Report> reports;
-    private final PriorityQueue<Event> events =
-            new PriorityQueue<>(Comparator.comparingLong(Event::at).thenComparingLong(Event::order));
+    private final PriorityQueue<Event> events = new PriorityQueue<>();
     private final Node[] nodes;
     private final Host[] hosts;
     private final int[] starts;

@@ -213,12 +213,12 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
 
     @Override
     public Writer down(Stream stream, int copy) {
-        return (Outlet) copies[streams.indexOf(stream)][copy];
+        return (Outlet) copies[stream.indexIn(streams)][copy];
     }
 
     @Override
     public Reader up(Stream stream, int worker) {
-        return copies[streams.indexOf(stream)][worker];
+        return copies[stream.indexIn(streams)][worker];
     }
 
     @Override

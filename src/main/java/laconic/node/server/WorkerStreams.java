@@ -88,12 +88,12 @@ public final class WorkerStreams implements ServerMethod.WorkerEnds {
 
     @Override
     public Reader down(Stream stream) {
-        return ends.get(streams.indexOf(stream));
+        return ends.get(stream.indexIn(streams));
     }
 
     @Override
     public Writer up(Stream stream) {
-        return (Proposal) ends.get(streams.indexOf(stream));
+        return (Proposal) ends.get(stream.indexIn(streams));
     }
 
     @Override
