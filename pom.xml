@@ -32,6 +32,8 @@
     <excludedGroups>long,chaos</excludedGroups>
     <!-- Most code of the tests runs too briefly to pay for Java's second compiler. That file names the code that gets it. -->
     <jvm.compiler>-XX:+UseSerialGC -Xms256m -XX:+UnlockDiagnosticVMOptions -XX:-DisplayVMOutput -XX:CompilerDirectivesFile=src/test/resources/compiler-directives.json</jvm.compiler>
+    <!-- .ci/run asks for large pages here, where Linux offers them. -->
+    <jvm.pages></jvm.pages>
     <!-- Surefire's: how many test classes run at a time, and where their reports go. -->
     <forks>2</forks>
     <reports>${project.build.directory}/surefire-reports</reports>
@@ -57,6 +59,7 @@
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <bytebuddy.version>1.18.17</bytebuddy.version>
     <archunit.version>1.5.0</archunit.version>
     <palantir.version>2.81.0</palantir.version>
   </properties>
@@ -297,6 +300,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Lets the mutation tests replace a loaded class. -->
+      <groupId>net.bytebuddy</groupId>
+      <artifactId>byte-buddy-agent</artifactId>
+      <version>${bytebuddy.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>org.awaitility</groupId>
       <artifactId>awaitility</artifactId>
       <version>${awaitility.version}</version>
@@ -486,7 +496,7 @@
           <!-- Surefire hands -D options of the command line (golden.dir) to the tests' JVM as system properties. -->
           <forkCount>${forks}</forkCount>
           <reportsDirectory>${reports}</reportsDirectory>
-          <argLine>-Xmx2g ${jvm.compiler} ${jvm.unsafe}</argLine>
+          <argLine>-Xmx2g ${jvm.compiler} ${jvm.pages} ${jvm.unsafe}</argLine>
           <environmentVariables>
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             <LACONIC_TIMEOUTS>include required(file("${project.basedir}/src/test/resources/timeouts.conf"))</LACONIC_TIMEOUTS>

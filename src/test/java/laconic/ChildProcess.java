@@ -1,6 +1,7 @@
 package laconic;
 
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,6 +13,8 @@ import laconic.timing.Timeouts;
 
 /** Runs a child process to its end and holds its exit code and standard output. */
 public record ChildProcess(int code, String stdout) {
+
+    private static final String LARGE_PAGES = "-XX:+UseTransparentHugePages";
 
     /** Runs it. A test that is given up, because it hangs, takes its child along: nothing here waits without a way out. */
     public static ChildProcess run(ProcessBuilder program) throws IOException, InterruptedException {
@@ -43,6 +46,9 @@ public record ChildProcess(int code, String stdout) {
     /** The options for a JVM that lives for seconds. */
     public static List<String> quickStart() {
         List<String> options = new ArrayList<>(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xms64m"));
+        if (ManagementFactory.getRuntimeMXBean().getInputArguments().contains(LARGE_PAGES)) {
+            options.add(LARGE_PAGES);
+        }
         String jar = System.getProperty("laconic.jar");
         if (jar != null) {
             String archive = jar.replaceFirst("\\.jar$", "-" + Runtime.version().feature() + ".jsa");

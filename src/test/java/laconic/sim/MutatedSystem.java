@@ -6,12 +6,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.StringWriter;
 import java.io.UncheckedIOException;
+import java.lang.instrument.ClassDefinition;
+import java.lang.instrument.UnmodifiableClassException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import javax.tools.FileObject;
 import javax.tools.ForwardingJavaFileManager;
 import javax.tools.JavaCompiler;
@@ -19,6 +23,7 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import net.bytebuddy.agent.ByteBuddyAgent;
 
 /**
  * A class loader that compiles mutated source files in memory and reloads every class of the project. Production code needs no switch for
@@ -32,11 +37,18 @@ final class MutatedSystem extends ClassLoader {
     private static final JavaFileManager LIBRARIES =
             ToolProvider.getSystemJavaCompiler().getStandardFileManager(null, null, null);
 
+    /** A copy of the project without a change, in which {@link #use} replaces classes. */
+    private static final MutatedSystem SHARED = new MutatedSystem();
+
     private final Map<String, byte[]> compiled = new HashMap<>();
+
+    private MutatedSystem() {
+        super(MutatedSystem.class.getClassLoader());
+    }
 
     /** @throws IllegalArgumentException if a line is not in the source exactly once, or the mutant does not compile */
     MutatedSystem(List<Mutant.Change> changes) throws IOException {
-        super(MutatedSystem.class.getClassLoader());
+        this();
         Map<String, String> sources = new HashMap<>();
         for (Mutant.Change change : changes) {
             String source = sources.containsKey(change.file())
@@ -49,6 +61,41 @@ final class MutatedSystem extends ClassLoader {
             sources.put(change.file(), source.replace(change.from(), change.to()));
         }
         compile(sources);
+    }
+
+    /**
+     * Gives {@code work} a loader with the mutated classes. Loading and compiling the whole project again takes a second. So the mutated
+     * methods replace those of a shared copy meanwhile, where Java allows that.
+     */
+    <T> T use(Function<ClassLoader, T> work) {
+        synchronized (SHARED) {
+            List<ClassDefinition> mutated = new ArrayList<>();
+            List<ClassDefinition> originals = new ArrayList<>();
+            try {
+                for (String name : compiled.keySet()) {
+                    // It is initialized first, so that no mutant leaves a constant behind.
+                    Class<?> loaded = Class.forName(name, true, SHARED);
+                    mutated.add(new ClassDefinition(loaded, compiled.get(name)));
+                    originals.add(new ClassDefinition(loaded, original(name)));
+                }
+                redefine(mutated);
+            } catch (ClassNotFoundException | UnsupportedOperationException e) {
+                return work.apply(this); // The mutant adds or removes a class, a field or a lambda.
+            }
+            try {
+                return work.apply(SHARED);
+            } finally {
+                redefine(originals);
+            }
+        }
+    }
+
+    private static void redefine(List<ClassDefinition> classes) {
+        try {
+            ByteBuddyAgent.install().redefineClasses(classes.toArray(ClassDefinition[]::new));
+        } catch (ClassNotFoundException | UnmodifiableClassException e) {
+            throw new IllegalStateException(e);
+        }
     }
 
     private void compile(Map<String, String> sources) {
