@@ -104,9 +104,10 @@ class Machine:
         with suppress(FileNotFoundError), (self.folder / witness.STEPS).open("rb") as file:
             file.seek(self._steps_read)
             for line in file:
-                if line.endswith(b"\n"):
-                    self._steps.append(Step(**json.loads(line)))
-                    self._steps_read += len(line)
+                if not line.endswith(b"\n"):  # The script is writing it. The next read would return only its rest.
+                    break
+                self._steps.append(Step(**json.loads(line)))
+                self._steps_read += len(line)
         return self._steps
 
     def pad(self, seconds: float) -> None:
@@ -155,6 +156,9 @@ Fault = Callable[["Job"], None]
 
 
 class Job:
+    bits_a_second: int | None = None
+    """The rate of each machine's link; None for no limit."""
+
     def __init__(
         self,
         folder: Path,
@@ -200,6 +204,8 @@ class Job:
                 shutil.copyfile(file, machine.folder / file.name)
             machine.pad(self._padding)
         self._cleanup.enter_context(switch.hosts(len(self.machines)))
+        if self.bits_a_second:
+            switch.limit(len(self.machines), self.bits_a_second)
         return self
 
     def __exit__(

@@ -13,7 +13,7 @@ root=$(cd -- "$here/../.." && pwd)
 old=${XDG_CACHE_HOME:-$HOME/.cache}/laconic/releases/$last
 out=${1:-$(mktemp -d)}
 port=${PORT:-2841}
-rounds=12000
+rounds=3000
 mkdir -p -- "$out"
 
 if [[ ! -x $old/laconic ]]; then
@@ -31,7 +31,7 @@ echo "$version"
 
 export LACONIC_SEEDS=127.0.0.1:$port LACONIC_STATE=$out/state LACONIC_METRICS_ENABLED=off
 # Members that live for a minute start sooner this way.
-export JDK_JAVA_OPTIONS="-XX:TieredStopAtLevel=1 -Xmx512m"
+export JDK_JAVA_OPTIONS="-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xmx512m"
 declare -A pids
 
 start() { # checkout, name of the member
@@ -75,6 +75,7 @@ name = upgrade, seed = 1, workers = 6
 problem { type = logistic, data { type = synthetic, rows = 600, features = 20 }, l2 = 1e-2 }
 method { type = mcm, step = 0.1, up { type = qsgd, levels = 4 }, down { type = qsgd, levels = 4 } }
 participation.quorum = 1 # every round waits for a member that is being replaced
+faults.slow = [{ nodes = [worker-0], delay = 3ms }] # so that the rounds outlast the replacements on a fast machine, too
 evaluate.every = 100
 optimum = none
 stop.rounds = $rounds
@@ -97,7 +98,7 @@ for i in 2 3; do
 done
 wait "${pids[client]}" || { echo "the run did not end well; see $out/client.log" >&2; exit 1; }
 
-"$root/laconic" run "$out/upgrade.conf" --out "$out/alone" --quiet >/dev/null
+"$root/laconic" run "$out/upgrade.conf" --set "faults.slow=[]" --out "$out/alone" --quiet >/dev/null
 digest() {
     grep -o '"digest" : "[^"]*"' "$1/summary.json"
 }

@@ -5,14 +5,22 @@ import sys
 from pathlib import Path
 
 import pytest
+from job import Job
 
 ROOT = Path(__file__).parents[3]
 
 
 @pytest.fixture(autouse=True)
 def short_lived_jvms(monkeypatch):
-    """Most commands here end before Java's second compiler pays off."""
-    monkeypatch.setenv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1")
+    """Most commands here end before Java's second compiler and its concurrent collector pay off."""
+    monkeypatch.setenv("JDK_JAVA_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms128m")
+
+
+@pytest.fixture(autouse=True)
+def slow_links(request, monkeypatch):
+    """Measuring a link without a limit keeps all cores busy for seconds. Only the slow tests have large models."""
+    if not request.node.get_closest_marker("slow"):
+        monkeypatch.setattr(Job, "bits_a_second", 2_000_000)
 
 
 @pytest.fixture(autouse=True)

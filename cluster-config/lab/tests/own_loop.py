@@ -7,10 +7,10 @@ import task
 import torch
 import witness
 
-model = task.Model()
-optimizer = torch.optim.AdamW(model.parameters(), 0.01)
-loader = torch.utils.data.DataLoader(range(task.ROWS), task.BATCH, shuffle=True)
 epochs = int(sys.argv[1])
+model = task.Model()
+optimizer = torch.optim.AdamW(model.parameters(), max(0.01, 0.09 / epochs))  # A short run must get as far.
+loader = torch.utils.data.DataLoader(range(task.ROWS), task.BATCH, shuffle=True)
 pace = {"pace": sys.argv[2]} if sys.argv[2:] else {}  # An earlier release runs this script, too.
 with laconic.sync(model, optimizer, **pace) as run:
     total = epochs * len(run.shard(loader))

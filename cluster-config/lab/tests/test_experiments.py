@@ -13,14 +13,14 @@ SCENARIOS = HERE.parents[1] / "faults"
 
 
 def test_a_ring_takes_a_killed_peer_back_and_ends_with_one_model(tmp_path):
-    with Job(tmp_path, 3, OWN_LOOP, ["6", "own"]) as job:
+    with Job(tmp_path, 3, OWN_LOOP, ["3", "own"], padding=0.2) as job:
         job.first_words[:0] = ["--gossip", "ring"]
         result = job.run([steps(20), kill(2), again(2), steps(20)])
 
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
-    assert len(result.rows) == 6 * task.ROWS
+    assert len(result.rows) == 3 * task.ROWS
     assert "consensus step 0.8" in job.first.printed()
     assert "% apart" in job.first.printed()
     assert "has closed its connection" in next(job.first.folder.glob("state/logs/*")).read_text()

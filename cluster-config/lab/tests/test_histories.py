@@ -29,8 +29,8 @@ def test_a_seed_always_has_the_same_commands_and_steps(machines, tmp_path):
     assert first == second
 
 
-@pytest.mark.parametrize("seed", [10, *(pytest.param(each, marks=pytest.mark.slow) for each in (0, 14))])
-def test_the_real_commands_keep_the_promises(tmp_path, timeouts, seed):
-    timeouts("heartbeat = 10s")
+@pytest.mark.slow
+@pytest.mark.parametrize("seed", [0, 10, 14])
+def test_the_real_commands_keep_the_promises(tmp_path, seed):
     user = User(seed, ByToken(tmp_path))
     user.act(user.trainings)

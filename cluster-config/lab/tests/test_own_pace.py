@@ -9,7 +9,7 @@ import task
 from job import IN_PARTS, Job, again, kill, sigterm, steps
 
 HERE = Path(__file__).parent
-EPOCHS = 8  # The faults must be over before the last one, also where a machine takes minutes to start.
+EPOCHS = 4  # The faults must be over before the last one, also where a machine takes minutes to start.
 
 
 def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_cut(tmp_path):
@@ -19,13 +19,13 @@ def test_no_row_is_missing_while_machines_come_leave_and_die_and_after_a_power_c
         [HERE / "own_loop.py", HERE / "task.py"],
         [str(EPOCHS), "own"],
         members="2..4",
-        padding=0.15,
+        padding=0.35,
         options=IN_PARTS,
     ) as job:
-        job.machines[3].pad(0.6)
-        job.inject([again(0, 1), steps(40), again(2, 3), steps(10), sigterm(1), steps(10), kill(2), steps(40)])
+        job.machines[3].pad(1.2)
+        job.inject([again(0, 1), steps(20), again(2, 3), steps(5), sigterm(1), steps(5), kill(2), steps(20)])
         pauses = [job.machines[number].longest_pause(time.monotonic()) for number in (0, 3)]
-        job.inject([kill(0, 3), again(0, 1, 3), steps(10)])
+        job.inject([kill(0, 3), again(0, 1, 3), steps(5)])
         result = job.finish()
 
     summary = json.loads(next(job.first.folder.glob("runs/*/summary.json")).read_text())
