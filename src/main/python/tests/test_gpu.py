@@ -119,8 +119,16 @@ def last_counts(run):
     return [json.loads(line) for file in files for line in file.read_text().splitlines()[8:12]]
 
 
-@pytest.mark.parametrize("processes", [1, 2])
-@pytest.mark.parametrize("delay, fragments", [(0, 0), (1, 0), (1, 3)])
+@pytest.mark.parametrize(
+    "delay, fragments, processes",
+    [
+        (0, 0, 1),
+        (1, 0, 1),
+        (1, 3, 1),
+        (1, 3, 2),
+        *(pytest.param(each, 0, 2, marks=pytest.mark.slow) for each in (0, 1)),
+    ],
+)
 def test_a_round_synchronises_once_and_pins_only_its_fragment(new_run, delay, fragments, processes):
     run = steady(new_run, delay=delay, fragments=fragments, processes=processes)
     fragment = 4 * len(run.x) / (fragments or 1)

@@ -170,6 +170,7 @@ def test_refusals(groups, text, error):
     assert error in groups(text, 1).start().train().errors[1]["error"]
 
 
+@pytest.mark.slow
 def test_the_doctor_tries_a_group(monkeypatch):
     monkeypatch.setenv("PYTHONPATH", PACKAGE)
     assert doctor.check_fsdp() == ("FSDP2", "ok", "a group of 2 on cpu steps, reports, merges and saves its shards")

@@ -18,6 +18,7 @@ s/rounds = 2000/rounds = 200/
 s/stop.rounds = 1000/stop.rounds = 20/
 s/(laconic_example\.py) 0\.35/\1/
 s/at = ([27])0s, back = ([49])0s/at = \100s, back = \200s/
+s/run\.epochs\(10\)/run.epochs(2)/
 s/workers=8/workers=2/
 s/sweep mine\.conf/& --set stop.rounds=100/
 s/run .*lossy-link\.conf/& --set stop.rounds=20/
@@ -26,6 +27,7 @@ s/(reproduce faults)$/\1-diana/
 s/(bench \w+) .*/\1 1000/
 
 # Other machines are processes here, and terminals are jobs.
+s/--invite 10\.0\.0\.1:/--invite 127.0.0.1:/ # Links on the loopback are not measured, which saves seconds.
 s/^laconic join --invite [^#]*/& >invited \& /
 s/^laconic join --token TOKEN ([^#]*)/for machine in 1 2; do laconic join --token $(token) \1 \& done; wait /
 s/^laconic join --server 10[^#]*/for machine in 1 2 3; do & \& done; wait /

@@ -26,7 +26,7 @@ cp "$tests/data/iris.csv" mine.csv
 cp "$tests/data/windows.txt" a9a
 mkdir runs
 cp -r "$tests/released/4b8f47a/interrupted/mcm" runs/mine-20260101-120000
-sed -E -i -f "$tests/pages/changes.sed" "$1" ./*.conf
+sed -E -i -f "$tests/pages/changes.sed" "$1" ./*.conf train.py
 commands=$(<"$1")
 [[ -n $commands ]] || exit 77
 

@@ -123,6 +123,7 @@ class Float64RunTest {
     }
 
     @Test
+    @Tag("slow")
     void aClusterIsExact() throws Exception {
         Members members = new Members(new ClusterProgram(false, false, null));
         try {

@@ -113,6 +113,7 @@ class JoinTest {
 
     @Test
     @Tag("long")
+    @Tag("slow")
     void anExperimentIsTrained() throws Exception {
         Files.writeString(directory.resolve("mine.conf"), """
                 workers = 3, optimum = none, stop.rounds = 50

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -94,7 +95,9 @@ class LoopExamplesTest {
                 + " bos_token_id=None, eos_token_id=1));"
                 + " model = PeftModel.from_pretrained(base, 'adapter');"
                 + " assert all(p.any() for name, p in model.named_parameters() if 'lora_B' in name)";
-        Process python = new ProcessBuilder(List.of(PythonScripts.PYTHON.get(0), "-c", loads))
+        List<String> command = new ArrayList<>(PythonScripts.PYTHON);
+        command.addAll(List.of("-c", "import torch; " + loads));
+        Process python = new ProcessBuilder(command)
                 .directory(scripts.toFile())
                 .inheritIO()
                 .start();

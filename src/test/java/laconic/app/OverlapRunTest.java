@@ -215,9 +215,15 @@ class OverlapRunTest {
         assertThat(run.resolve("model.safetensors")).hasSameBinaryContentAs(whole);
     }
 
+    @Test
+    @Tag("slow")
+    void fragmentsHaveTheSameBitsWithEqualSlices() throws Exception {
+        fragmentsHaveTheSameBitsOnAClusterAndAfterResume("slices=2");
+    }
+
     /** Round 5 is in the midst of the turn that the first average takes. */
     @ParameterizedTest
-    @ValueSource(strings = {"slices=2", "slice-shares=[1,3]"})
+    @ValueSource(strings = "slice-shares=[1,3]")
     void fragmentsHaveTheSameBitsOnAClusterAndAfterResume(String slices) throws Exception {
         String script = EPOCHS.replace("INSIDE", "");
         List<String> keys = keys(2, "2", true, "fragments=3", slices, "range=16", "evaluate.every=4");
@@ -310,7 +316,7 @@ class OverlapRunTest {
     /** One worker is slower, so the two take different numbers of steps in a round. */
     @Test
     void aScriptWithoutAMethodChoosesItsSettingsOnACluster() throws Exception {
-        String inside = "torch.randn(1 + 1500 * rank, 1500).sort(); laconic.log(answer=42.0)";
+        String inside = "time.sleep(0.1 * rank); laconic.log(answer=42.0)";
 
         Cli ran = submit(EPOCHS.replace("INSIDE", inside), List.of());
 

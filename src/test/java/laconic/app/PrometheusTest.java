@@ -56,11 +56,13 @@ class PrometheusTest {
     private static final Pattern NUMBERLESS =
             Pattern.compile("laconic_(accuracy|certificate_left|checkpoint_age|checkpoint_size)");
 
+    /** The runs must last for several scrapes. With a slow link they leave the processor to other tests meanwhile. */
     private static final String WITH_A_SERVER = """
             name = with-a-server, seed = 1, workers = 6
             problem { type = logistic, data { type = synthetic, rows = 600, features = 50 }, l2 = 1e-3, batch = 5 }
             method { type = mcm, step = 0.05, up { type = qsgd, levels = 4 }, down { type = qsgd, levels = 4 } }
             evaluate { every = 20 }
+            faults.slow = [{ nodes = [worker-1], delay = 30ms }]
             stop { seconds = 12 }
             """;
 
@@ -70,12 +72,13 @@ class PrometheusTest {
             method { type = choco-sgd, step = 0.05, consensus-step = 0.1, gossip { type = top-k, ratio = 0.1 } }
             topology { type = ring }
             evaluate { every = 50 }
-            stop { seconds = 60 }
+            faults.slow = [{ nodes = [worker-1], delay = 30ms }]
+            stop { seconds = 20 }
             """;
 
     /** It trains until the run is stopped. */
     private static final String LOOP = """
-            import laconic, torch
+            import time, laconic, torch
             model = torch.nn.Linear(20, 1)
             optimizer = torch.optim.SGD(model.parameters(), 0.01)
             with laconic.sync(model, optimizer, pace="own") as run:
@@ -86,6 +89,7 @@ class PrometheusTest {
                         optimizer.step()
                         optimizer.zero_grad()
                         laconic.log(loss=loss, tokens=80)
+                        time.sleep(0.05)
             """;
 
     private static final ObjectMapper JSON = new ObjectMapper();

@@ -154,6 +154,7 @@ class RunsServerTest {
 
     @Test
     @Tag("long")
+    @Tag("slow")
     void fiveRunsAtOnceShareFourMembers() throws Exception {
         for (int k = 1; k < 4; k++) {
             startWorker();

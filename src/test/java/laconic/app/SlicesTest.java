@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import laconic.Seeds;
 import laconic.app.join.ClusterProgram;
 import laconic.check.Invariants;
 import laconic.cluster.host.EmbeddedRun;
@@ -40,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class SlicesTest {
 
     private static final int SEEDS = Integer.getInteger("seeds", 5);
+    private static final int SWARM_SEEDS = Seeds.of(20);
 
     private static final String TEXT = """
             workers = 5
@@ -223,12 +225,12 @@ class SlicesTest {
     void aSwarmOfFaultsViolatesNothing(String method) throws IOException {
         Path file = Files.writeString(directory.resolve("swarm.conf"), TEXT + "slices = 2");
         List<Object> words =
-                new ArrayList<>(List.of("simulate", file, "--seeds", "1.." + 4 * SEEDS, "--swarm", "--quiet"));
+                new ArrayList<>(List.of("simulate", file, "--seeds", "1.." + SWARM_SEEDS, "--swarm", "--quiet"));
         Catalogue.exampleOverrides(method).forEach(each -> words.addAll(List.of("--set", each)));
 
         Cli ran = Cli.run(words.toArray());
 
-        assertThat(ran.out()).as(ran.err()).startsWith(4 * SEEDS + " runs, 0 violations");
+        assertThat(ran.out()).as(ran.err()).startsWith(SWARM_SEEDS + " runs, 0 violations");
     }
 
     /** With this seed two workers return shortly before an evaluation. One of their slices has paused for it, and the other has not. */

@@ -29,7 +29,17 @@ class StalledRunTest {
     @Test
     void oneThatDoesWithoutContinues() {
         Cli ran = Cli.run(
-                "simulate", "--set", FAULT, "--set", NETWORK, "--set", "participation.quorum=0.5", "--out", out());
+                "simulate",
+                "--set",
+                FAULT,
+                "--set",
+                NETWORK,
+                "--set",
+                "participation.quorum=0.5",
+                "--set",
+                "stop.rounds=200",
+                "--out",
+                out());
 
         assertThat(ran.code()).as(ran.out() + ran.err()).isZero();
     }

@@ -43,7 +43,7 @@ class HeldModelTest {
 
     private static final String COMMON = """
             workers = 4, evaluate.every = 3, stop.rounds = 20
-            problem { type = logistic, l2 = 0.01 }
+            problem { type = logistic, data { type = synthetic, rows = 80, features = 14 }, l2 = 0.01 }
             network { latency = 10ms, compute = 5ms }
             """;
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import java.util.TreeMap;
+import laconic.Seeds;
 import laconic.node.Report;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -11,7 +12,7 @@ import org.junit.jupiter.api.Test;
 /** Tests gossip with peers that crash, restart and are partitioned, on random graphs and schedules. {@code -Dseeds=} runs more. */
 class MembershipTest {
 
-    private static final int SEEDS = Integer.getInteger("seeds", 300);
+    private static final int SEEDS = Seeds.of(300);
 
     @Test
     @Tag("long")

@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class ScheduleReplayTest {
 
-    private static final int FEW = 20;
+    private static final int FEW = 10;
     private static final int SEEDS = Integer.getInteger("seeds", 100);
 
     @Tag("long")

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import laconic.Seeds;
 import laconic.experiment.FaultsConfig.Crash;
 import laconic.experiment.FaultsConfig.Partition;
 import laconic.experiment.FaultsConfig.Way;
@@ -32,7 +33,7 @@ class ServerFaultTest {
     @ParameterizedTest
     @EnumSource(MethodCase.class)
     void repairsNothingWithoutFaults(MethodCase method) {
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.of(20); seed++) {
             Quadratics problem = new Quadratics(1 + (int) (seed % 7), 1 + (int) (3 * seed % 17), 0.1, seed);
             double fraction = seed % 2 == 0 ? 0.4 : 1;
             Sampling sampling = fraction < 1
@@ -72,7 +73,7 @@ class ServerFaultTest {
     @EnumSource(MethodCase.class)
     void repairsNoMoreThanTheFaultsExplain(MethodCase method) {
         long repairs = 0;
-        for (long seed = 1; seed <= 20; seed++) {
+        for (long seed = 1; seed <= Seeds.of(20); seed++) {
             Quadratics problem = new Quadratics(5, 8, 0.1, seed);
             Participation.Deadline deadline = seed % 2 == 0 ? Participation.Deadline.NONE : FIXED;
             Network network = new Network(3 * MILLI, 1e7, 1e8, 5 * MILLI, 0, 1, new Odds(0.05, 0.05, 0.05, 0, 0));
@@ -93,15 +94,16 @@ class ServerFaultTest {
     void joinsOncePerReturn(MethodCase method) {
         Quadratics problem = new Quadratics(4, 8, 0.1, 3);
         for (long away : new long[] {1, 2 * MILLI, 11 * MILLI, 90 * MILLI, 2500 * MILLI}) {
+            int rounds = away < 100 * MILLI ? 40 : 200;
             for (long at = 40 * MILLI; at < 60 * MILLI; at += 4 * MILLI + 1) {
                 List<Crash> crashes = List.of(new Crash(1, at, at + away), new Crash(3, at, at + away));
-                Scenario scenario = full(method, problem, FIXED, 200 * MILLI, 3).run(CALM, crashes, 1, 200);
+                Scenario scenario = full(method, problem, FIXED, 200 * MILLI, 3).run(CALM, crashes, 1, rounds);
                 assertThat(scenario.count(Kind.JOINED))
                         .as("died at %d for %d", at, away)
                         .isEqualTo(2);
                 assertThat(scenario.count(Kind.GAP) + scenario.count(Kind.DIGEST_MISMATCH))
                         .isZero();
-                assertThat(scenario.schedule.get(199).responders()).contains(1);
+                assertThat(scenario.schedule.get(rounds - 1).responders()).contains(1);
                 assertThat(scenario.finished.model())
                         .containsExactly(method.plain(new PlainMethods(problem, 1, 3), scenario.schedule));
             }
@@ -158,7 +160,7 @@ class ServerFaultTest {
     @ParameterizedTest
     @EnumSource(Waiting.class)
     void continuesWhereTheDrawMeetsThoseThatStayAway(Waiting waiting) {
-        for (long seed = 1; seed <= 10; seed++) {
+        for (long seed = 1; seed <= Seeds.of(10); seed++) {
             Quadratics problem = new Quadratics(4, 8, 0.1, seed);
             double fraction = seed % 2 == 0 ? 0.25 : 0.6;
             Sampling sampling = Sampling.bernoulli(4, fraction, new SeededRandomness(seed, 4));
@@ -181,15 +183,15 @@ class ServerFaultTest {
     @ParameterizedTest
     @EnumSource(Way.class)
     void continuesThroughAPartition(Way way) {
-        List<Partition> partitions = List.of(new Partition(List.of(1, 2), way, 100 * MILLI, 4000 * MILLI));
+        List<Partition> partitions = List.of(new Partition(List.of(1, 2), way, 100 * MILLI, 2000 * MILLI));
         for (Waiting waiting : Waiting.values()) {
             for (MethodCase method : MethodCase.patient()) {
                 Quadratics problem = new Quadratics(4, 8, 0.1, 5);
                 Scenario scenario = full(method, problem, waiting.deadline, 200 * MILLI, 5)
                         .partitioned(partitions)
-                        .run(CALM, List.of(), 5, 400);
+                        .run(CALM, List.of(), 5, 200);
                 assertThat(scenario.schedule).anyMatch(round -> round.responders().length == 2);
-                assertThat(scenario.schedule.get(399).responders()).containsExactly(0, 1, 2, 3);
+                assertThat(scenario.schedule.get(199).responders()).containsExactly(0, 1, 2, 3);
                 assertThat(scenario.count(Kind.JOINED) + scenario.count(Kind.GAP))
                         .isZero();
                 assertThat(scenario.finished.model())

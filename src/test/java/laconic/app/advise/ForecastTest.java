@@ -48,6 +48,7 @@ class ForecastTest {
 
     @Tag("long")
     @Test
+    @Tag("slow")
     void ranksFourConfigurationsAsTheSimulatorDoes() {
         List<Probe> probes = METHODS.stream()
                 .map(each -> Probe.of(Trial.of(experiment(each))))

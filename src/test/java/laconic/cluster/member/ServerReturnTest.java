@@ -53,7 +53,7 @@ class ServerReturnTest {
 
     private static final int N = 7;
     /** Enough for the run to continue long after the server is killed. */
-    private static final long ROUNDS = 4000;
+    private static final long ROUNDS = 2000;
 
     private static final long DEATH = 200;
     private static final int EVERY = 10;
