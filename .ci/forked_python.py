@@ -7,7 +7,7 @@ fork gets this process's arguments, folder, environment, network namespace and s
 signals, and ends as the fork does. The fork dies with this process. Everything else, such as `-m pytest`, runs in a
 plain Python.
 
-The first script starts the server, which ends after five idle minutes. Libraries read some variables when they are
+The first script starts the server, which ends after ten idle minutes. Libraries read some variables when they are
 imported. So each set of libraries and of those variables has a server of its own.
 
 The Python package's tests fork their scripts with the same functions, in src/main/python/tests/forks.py.
@@ -44,7 +44,7 @@ LIBRARIES = {
 }
 READ_AT_IMPORT = re.compile(r"(OMP|MKL|OPENBLAS|TORCH|CUDA|HIP|HF|TRANSFORMERS|XDG_CACHE)_|PYTHON(?!PATH)|HOME$")
 FORWARDED = signal.SIGTERM, signal.SIGINT, signal.SIGHUP
-IDLE_SECONDS = 300
+IDLE_SECONDS = 600
 POLL_SECONDS = 0.2
 NETWORK = "/proc/self/ns/net"
 
