@@ -13,7 +13,7 @@ root=$(cd -- "$here/../.." && pwd)
 old=${XDG_CACHE_HOME:-$HOME/.cache}/laconic/releases/$last
 out=${1:-$(mktemp -d)}
 port=${PORT:-2841}
-rounds=3000
+rounds=1800
 mkdir -p -- "$out"
 
 if [[ ! -x $old/laconic ]]; then
