@@ -187,7 +187,7 @@ class ArchitectureTest {
                 "cluster.protocol",
                 "cluster.rules",
                 "cluster.tls",
-                "cluster.site",
+                "cluster.link",
                 "cluster.wire",
                 "cluster.host",
                 "cluster.client",

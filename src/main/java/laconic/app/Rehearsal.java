@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import laconic.app.terminal.TerminalLog;
-import laconic.cluster.site.Site;
+import laconic.cluster.link.Station;
 
 /**
  * Loads the classes that a member needs, so that the launcher can put them into an archive. For that, two machines train a few rounds by
@@ -28,7 +28,7 @@ public final class Rehearsal {
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
         CompletableFuture.delayedExecutor(TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .execute(() -> Runtime.getRuntime().halt(1));
-        System.setProperty(Site.LOOPBACK_ONLY, "true");
+        System.setProperty(Station.LOOPBACK_ONLY, "true");
         PrintWriter err = new PrintWriter(System.err, true);
         TerminalLog.install(err);
         loadClassesOfScripts();

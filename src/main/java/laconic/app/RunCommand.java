@@ -15,7 +15,7 @@ import laconic.app.training.MetricsOption;
 import laconic.app.training.ParticipationOption;
 import laconic.app.training.Subcommand;
 import laconic.app.training.Training;
-import laconic.cluster.site.HostPort;
+import laconic.cluster.link.HostPort;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import picocli.CommandLine;

@@ -24,9 +24,9 @@ import laconic.cluster.host.InjectedFaults;
 import laconic.cluster.host.LocalClient;
 import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.host.Program;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.Station;
 import laconic.cluster.rules.Seating;
-import laconic.cluster.site.FirstSite;
-import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -107,7 +107,7 @@ public final class ClusterProgram implements Program.Assembler {
     private volatile ServingMachines machines;
 
     /** Null without a token. */
-    private volatile Site site;
+    private volatile Station station;
     /** Null except in {@code laconic join}. */
     private volatile TrainingCheck check;
 
@@ -123,8 +123,8 @@ public final class ClusterProgram implements Program.Assembler {
     }
 
     /** In a run with a token, a server announces its experiments, and a member runs no others. */
-    public ClusterProgram in(Site of) {
-        site = of;
+    public ClusterProgram in(Station of) {
+        station = of;
         return this;
     }
 
@@ -140,9 +140,9 @@ public final class ClusterProgram implements Program.Assembler {
     }
 
     private void checkAnnounced(String text) {
-        if (site instanceof FirstSite first && !hosts) {
+        if (station instanceof ServerStation first && !hosts) {
             first.announce(text);
-        } else if (site != null && !site.isAnnounced(text)) {
+        } else if (station != null && !station.isAnnounced(text)) {
             throw new BadInputException("this is not the experiment of the token's run");
         }
     }
@@ -239,7 +239,7 @@ public final class ClusterProgram implements Program.Assembler {
         Trial trial = trial(text, worker);
         try {
             trial.experiment().checkActors();
-            if (site == null) {
+            if (station == null) {
                 ExperimentOptions.refusingCrashes(trial.experiment());
             }
         } catch (BadInputException e) {
@@ -337,7 +337,7 @@ public final class ClusterProgram implements Program.Assembler {
 
     /** The first machine, as the run's record names it. */
     String first() {
-        return site == null ? "--server" : site.server();
+        return station == null ? "--server" : station.server();
     }
 
     /** As {@link KeptRun#finish}; empty if nothing stays. */
@@ -396,8 +396,10 @@ public final class ClusterProgram implements Program.Assembler {
         }
         Trial trial = persistent ? stateless.withLog() : stateless;
         hosted = new WeakReference<>(trial);
-        if (site != null) {
-            trial.processes().map(ModelProcesses::automatic).ifPresent(each -> each.expectLinks(site::measuredLinks));
+        if (station != null) {
+            trial.processes()
+                    .map(ModelProcesses::automatic)
+                    .ifPresent(each -> each.expectLinks(station::measuredLinks));
         }
         if (command != null && !besideServer) {
             FaultSummary.planned(trial.experiment().faults(), nodes::contains).stream()
@@ -431,7 +433,7 @@ public final class ClusterProgram implements Program.Assembler {
                 contract,
                 trial,
                 RunOutline.of(trial),
-                InjectedFaults.of(trial.experiment(), site),
+                InjectedFaults.of(trial.experiment(), station),
                 trial.durability().mode(),
                 !(trial.method() instanceof GossipMethod gossip) || gossip.survives());
     }

@@ -19,12 +19,12 @@ import laconic.app.training.ShowOptions;
 import laconic.app.training.Training;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.PlannedReturn;
+import laconic.cluster.link.ServerStation;
 import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.Roster;
-import laconic.cluster.site.FirstSite;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.node.Report;
@@ -46,7 +46,7 @@ final class FirstMachine {
     private final MemberRange members;
     private final JoinMembers settings;
     private final ClusterProgram workers;
-    private final FirstSite site;
+    private final ServerStation station;
     private final Consumer<String> notices;
     /** Null if this machine trains. */
     private final RemoteScripts remote;
@@ -62,12 +62,12 @@ final class FirstMachine {
     /** Whether a signal has stopped the first machine. */
     private volatile boolean isStopped;
 
-    /** @param site null without a token */
-    FirstMachine(JoinCommand command, JoinMembers settings, ClusterProgram workers, FirstSite site) {
+    /** @param station null without a token */
+    FirstMachine(JoinCommand command, JoinMembers settings, ClusterProgram workers, ServerStation station) {
         this.command = command;
         this.settings = settings;
         this.workers = workers;
-        this.site = site;
+        this.station = station;
         asked = command.asked();
         members = asked.members();
         notices = ProgressLine.notices(false, command.err());
@@ -81,7 +81,7 @@ final class FirstMachine {
      */
     int serve(Experiment checked, boolean choosesSlices, JoinState state) throws Exception {
         notices.accept(JoinLog.open(settings.worker().recovery().workers()));
-        if (site == null) {
+        if (station == null) {
             notices.accept("this machine runs a server at " + settings.seed() + ", and looks for its cluster");
         }
         record = state.folder().record();
@@ -93,15 +93,16 @@ final class FirstMachine {
                 ? new CompletableFuture<>()
                 : CompletableFuture.supplyAsync(() -> completed(checked, state), SCRIPT_THREAD);
         ClusterProgram hubs = new ClusterProgram(false, settings.isPersistent(), null)
-                .in(site)
+                .in(station)
                 .asServerOfJoin(members.max(), workers, remote, new PlannedReturn(before.returnsAfter()));
         if (remote != null) {
-            site.onlyRelay();
-        } else if (site != null) { // A continued run may place its workers before this machine's member has its port.
-            hubs.assignFirstWorkers(List.of(site.name()));
+            station.onlyRelay();
+        } else if (station
+                != null) { // A continued run may place its workers before this machine's member has its port.
+            hubs.assignFirstWorkers(List.of(station.name()));
         }
-        if (site != null && choosesSlices && remote == null) {
-            hubs.seat(new ServingMachines(record.folder().resolve("machines"), site::addressOf));
+        if (station != null && choosesSlices && remote == null) {
+            hubs.seat(new ServingMachines(record.folder().resolve("machines"), station::addressOf));
         }
         ClusterMember hub = ClusterMember.start(settings.server(state.server()), Version.text(), hubs);
         long listens = System.nanoTime();
@@ -129,8 +130,8 @@ final class FirstMachine {
             boolean needsShares = complete.handle((first, e) -> e == null && first.isAutomatic())
                     .getNow(true);
             // The links are measured while the scripts start.
-            CompletableFuture<Void> measured = site != null && checked.isAutomatic() && needsShares
-                    ? site.measureLinks()
+            CompletableFuture<Void> measured = station != null && checked.isAutomatic() && needsShares
+                    ? station.measureLinks()
                     : CompletableFuture.completedFuture(null);
             Experiment placed = choosesSlices && !state.isResumed() && needsShares
                     ? withShares(checked, hubs.firstMembers())
@@ -150,7 +151,7 @@ final class FirstMachine {
             }
             asked.options(List.of())
                     .whyNotAutomatic(ready.join())
-                    .filter(why -> site == null) // A run with a token has said so before its token.
+                    .filter(why -> station == null) // A run with a token has said so before its token.
                     .ifPresent(notices);
             if (!state.isResumed()) {
                 measured.join();
@@ -235,19 +236,19 @@ final class FirstMachine {
 
     /** Gives the slices to the present members. Returns {@code checked} if that changes nothing. */
     private Experiment withShares(Experiment checked, List<String> present) {
-        if (site == null) {
+        if (station == null) {
             return present.size() == members.max()
                     ? checked
                     : asked.sharing(SliceShares.ofPresent(present.size(), members.max(), checked.workers()), false);
         }
-        List<Double> rates = new ArrayList<>(site.linkRates(present));
+        List<Double> rates = new ArrayList<>(station.linkRates(present));
         rates.addAll(Collections.nCopies(members.max() - present.size(), 0.0));
         List<Integer> shares = SliceShares.of(rates, checked.workers());
         return shares.equals(SliceShares.ofFirst(checked.workers())) ? checked : asked.sharing(shares, true);
     }
 
     private Experiment announcingShares(Experiment placed) {
-        if (site != null) {
+        if (station != null) {
             notices.accept("the workers serve the model in the shares "
                     + placed.settings().get(ExperimentKeys.SLICE_SHARES) + ", by their links");
         }
@@ -291,8 +292,8 @@ final class FirstMachine {
 
     private String question(Experiment checked, Integer worker) {
         String text = asked.options(List.of()).question(checked, worker).text();
-        if (site != null) {
-            site.announce(text);
+        if (station != null) {
+            station.announce(text);
         }
         return text;
     }

@@ -18,13 +18,13 @@ import laconic.app.training.ParticipationOption;
 import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
+import laconic.cluster.link.HostPort;
+import laconic.cluster.link.Invitation;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.Token;
+import laconic.cluster.link.WorkerStation;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.rules.Roster;
-import laconic.cluster.site.FirstSite;
-import laconic.cluster.site.HostPort;
-import laconic.cluster.site.Invitation;
-import laconic.cluster.site.JoinedSite;
-import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
@@ -207,7 +207,7 @@ public final class JoinCommand extends Subcommand {
             Invitation invitation = state.invitation();
             HostPort invited = HostPort.parse(place.invite);
             int port = place.listen != null ? place.listen : invited.port();
-            try (FirstSite first = new FirstSite(invitation, port, check.terms(experiment.overrides()))) {
+            try (ServerStation first = new ServerStation(invitation, port, check.terms(experiment.overrides()))) {
                 settings = new JoinMembers(first, metricsAddress);
                 workers.in(first);
                 check.onToken();
@@ -230,8 +230,8 @@ public final class JoinCommand extends Subcommand {
         MemberRange typed = members;
         members = typed == null ? new MemberRange(2, 2) : typed;
         asked().read(); // Bad input is refused before any wait. The number of members may still change it.
-        JoinedSite joined =
-                JoinedSite.open(token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices);
+        WorkerStation joined = WorkerStation.open(
+                token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices);
         try {
             TrainingDescription first = TrainingDescription.parse(joined.terms());
             members = first.members();

@@ -10,10 +10,10 @@ import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.LocalClient;
+import laconic.cluster.link.HostPort;
+import laconic.cluster.link.Station;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
-import laconic.cluster.site.HostPort;
-import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
 import laconic.experiment.BadInputException;
@@ -58,28 +58,28 @@ final class JoinMembers {
 
     private final String binding;
     /** Null without a token. */
-    private final Site site;
+    private final Station station;
 
     /** As {@code --metrics} gives it; null if the environment decides. */
     private final HostPort metricsAddress;
 
-    JoinMembers(Site site, HostPort metricsAddress) {
+    JoinMembers(Station station, HostPort metricsAddress) {
         this.metricsAddress = metricsAddress;
-        this.site = site;
+        this.station = station;
         options = binding = "";
         serverHost = "127.0.0.1";
-        address = new InetSocketAddress(serverHost, Site.SERVER_PORT);
+        address = new InetSocketAddress(serverHost, Station.SERVER_PORT);
         MemberConfig given = read("worker", "127.0.0.1:1", "akka.cluster.seed-node-timeout = 500ms");
-        worker = site == null ? given : given.in(site);
+        worker = station == null ? given : given.in(station);
     }
 
-    /** The settings of the environment, before this process has its site. */
+    /** The settings of the environment, before this process has its station. */
     static MemberConfig ofEnvironment() {
         return new JoinMembers(null, null).worker;
     }
 
     ClusterSubmission.Client client(LocalClient local) {
-        return new ClusterSubmission.Client(worker.certificates(), null, site, local);
+        return new ClusterSubmission.Client(worker.certificates(), null, station, local);
     }
 
     /**
@@ -88,7 +88,7 @@ final class JoinMembers {
      */
     JoinMembers(String server, Path tls, boolean plaintext, HostPort metricsAddress, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        site = null;
+        station = null;
         this.metricsAddress = metricsAddress;
         options = (tls == null ? "" : "tls.directory = " + ConfigUtil.quoteString(tls.toString()) + "\n")
                 + (plaintext ? "plaintext = on\n" : "");
@@ -173,7 +173,7 @@ final class JoinMembers {
 
     /** The server, as host:port. */
     String seed() {
-        return site != null ? site.server() : serverHost + ":" + address.getPort();
+        return station != null ? station.server() : serverHost + ":" + address.getPort();
     }
 
     /** The workers' member on a machine without the server. */
@@ -186,7 +186,7 @@ final class JoinMembers {
         MemberConfig.Metrics metrics = worker.metrics();
         return new MemberConfig(
                 worker.role(),
-                site != null ? site.name() : System.getenv().getOrDefault("LACONIC_HOST", serverHost),
+                station != null ? station.name() : System.getenv().getOrDefault("LACONIC_HOST", serverHost),
                 worker.port() == address.getPort() ? worker.port() + 1 : worker.port(),
                 worker.seeds(),
                 worker.joinTimeout(),
@@ -196,7 +196,7 @@ final class JoinMembers {
                 worker.recovery(),
                 worker.scripts(),
                 worker.akka().withValue(DirectPort.PORT, ConfigValueFactory.fromAnyRef(next(direct))),
-                site);
+                station);
     }
 
     private static int next(int port) {
@@ -215,7 +215,7 @@ final class JoinMembers {
                 serverHost + ":" + address.getPort(),
                 binding + "host = " + ConfigUtil.quoteString(serverHost) + ", port = " + address.getPort()
                         + ", state = " + ConfigUtil.quoteString(isPersistent() ? states.toString() : ""));
-        MemberConfig server = site == null ? given : given.in(site);
+        MemberConfig server = station == null ? given : given.in(station);
         return server.forOneRun().withAkka(AkkaSettings.SHARE_PAGE, false);
     }
 }

@@ -1,9 +1,9 @@
 package laconic.app.join;
 
 import java.nio.file.Path;
+import laconic.cluster.link.HostPort;
+import laconic.cluster.link.Token;
 import laconic.cluster.protocol.ClusterException;
-import laconic.cluster.site.HostPort;
-import laconic.cluster.site.Token;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
 

@@ -9,7 +9,7 @@ import java.time.Clock;
 import java.util.List;
 import laconic.app.training.ClusterRun;
 import laconic.app.training.RunFolder;
-import laconic.cluster.site.Invitation;
+import laconic.cluster.link.Invitation;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.StoredText;

@@ -27,7 +27,7 @@ final class ServingMachines implements Seating {
     private final Map<Integer, String> members = new HashMap<>();
     private List<Integer> withShares = List.of();
 
-    /** @param addressOf as {@link laconic.cluster.site.FirstSite#addressOf} */
+    /** @param addressOf as {@link laconic.cluster.link.ServerStation#addressOf} */
     ServingMachines(Path file, UnaryOperator<String> addressOf) throws IOException {
         this.file = file;
         this.addressOf = addressOf;

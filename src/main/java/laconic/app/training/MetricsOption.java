@@ -3,7 +3,7 @@ package laconic.app.training;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
-import laconic.cluster.site.HostPort;
+import laconic.cluster.link.HostPort;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
 

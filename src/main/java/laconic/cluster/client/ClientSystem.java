@@ -58,10 +58,10 @@ public final class ClientSystem implements AutoCloseable {
             Function<List<ActorRef<Commands.Contact>>, Behavior<?>> actor,
             Consumer<Throwable> failed)
             throws ClusterException, InterruptedException {
-        if (client.site() != null) {
+        if (client.station() != null) {
             return new ClientSystem(
                     ActorSystems.create(
-                            guardian(List.of(hostPort), actor, failed), client.settingsInSite(), client.site()),
+                            guardian(List.of(hostPort), actor, failed), client.settingsInStation(), client.station()),
                     failed);
         }
         InetSocketAddress contact = contact("--cluster", hostPort);

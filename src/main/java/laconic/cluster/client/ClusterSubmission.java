@@ -14,13 +14,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.cluster.host.LocalClient;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.Station;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
-import laconic.cluster.site.FirstSite;
-import laconic.cluster.site.Site;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.Reassembler;
 import laconic.cluster.wire.TransportMessage;
@@ -67,20 +67,20 @@ public final class ClusterSubmission implements AutoCloseable {
      * @param tls the client's certificate directory; null without TLS. The certificate names this machine's address on the route to the
      *     cluster, or its name in the domain
      * @param hostDomain if set, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
-     * @param site carries the client's messages in a run with a token; else null
+     * @param station carries the client's messages in a run with a token; else null
      * @param local shared with the server, if that runs in the client's process
      */
-    public record Client(Path tls, String hostDomain, Site site, LocalClient local) {
+    public record Client(Path tls, String hostDomain, Station station, LocalClient local) {
 
-        public Client(Path tls, String hostDomain, Site site) {
-            this(tls, hostDomain, site, new LocalClient());
+        public Client(Path tls, String hostDomain, Station station) {
+            this(tls, hostDomain, station, new LocalClient());
         }
 
-        Config settingsInSite() {
-            Config port = ConfigFactory.parseMap(Map.of("akka.remote.artery.canonical.port", site.newPort()));
+        Config settingsInStation() {
+            Config port = ConfigFactory.parseMap(Map.of("akka.remote.artery.canonical.port", station.newPort()));
             return AkkaSettings.client(
-                    port.withFallback(AkkaSettings.inSite()),
-                    site instanceof FirstSite first ? first.client() : site.name());
+                    port.withFallback(AkkaSettings.inStation()),
+                    station instanceof ServerStation first ? first.client() : station.name());
         }
 
         Config settings(String address) {

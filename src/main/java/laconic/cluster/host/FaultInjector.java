@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import laconic.cluster.site.FirstSite;
+import laconic.cluster.link.ServerStation;
 import laconic.experiment.FaultsConfig;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
@@ -84,7 +84,7 @@ final class FaultInjector {
     }
 
     private boolean cuts(int from, int to, long now) {
-        return injected.site() == null && faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
+        return injected.station() == null && faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
     }
 
     /** Counts a message as in flight. */
@@ -107,15 +107,15 @@ final class FaultInjector {
     /**
      * Begins a fault, and returns it with the workers that it has hit. Of a partition's two sides, the one without the hub is cut off.
      *
-     * @param hosts each worker's site; empty for a worker that has none
+     * @param hosts each worker's station; empty for a worker that has none
      */
     Fault begin(Fault fault, IntFunction<String> hosts) {
-        if (!(injected.site() instanceof FirstSite first)) {
+        if (!(injected.station() instanceof ServerStation first)) {
             return fault;
         }
         Set<String> named = fault.workers().stream().map(hosts::apply).collect(Collectors.toSet());
         if (fault.kind() == Fault.Kind.PAUSE) {
-            named.forEach(site -> first.inject(site, fault));
+            named.forEach(station -> first.inject(station, fault));
             return fault;
         }
         boolean isOtherSide = fault.kind() == Fault.Kind.PARTITION && named.contains(first.name());
@@ -123,8 +123,8 @@ final class FaultInjector {
         IntStream.range(0, n)
                 .boxed()
                 .collect(Collectors.groupingBy(hosts::apply))
-                .forEach((site, workers) -> {
-                    if (named.contains(site) != isOtherSide && first.inject(site, fault.of(workers))) {
+                .forEach((station, workers) -> {
+                    if (named.contains(station) != isOtherSide && first.inject(station, fault.of(workers))) {
                         hit.addAll(workers);
                     }
                 });

@@ -1,6 +1,6 @@
 package laconic.cluster.host;
 
-import laconic.cluster.site.Site;
+import laconic.cluster.link.Station;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 
@@ -10,9 +10,9 @@ import laconic.experiment.FaultsConfig;
  * @param isReported whether the hub reports the timed faults, and notices a partition in its own JVM
  * @param retransmits whether a lost message is sent again as by TCP, and not by the protocol. The automatic settings would take the
  *     protocol's long time-outs for a slow link
- * @param site of this process, if crashes and partitions hit whole machines; else null
+ * @param station of this process, if crashes and partitions hit whole machines; else null
  */
-public record InjectedFaults(FaultsConfig faults, long seed, boolean isReported, boolean retransmits, Site site) {
+public record InjectedFaults(FaultsConfig faults, long seed, boolean isReported, boolean retransmits, Station station) {
 
     public static final InjectedFaults NONE = new InjectedFaults(FaultsConfig.NONE, 0);
 
@@ -20,12 +20,16 @@ public record InjectedFaults(FaultsConfig faults, long seed, boolean isReported,
         this(faults, seed, false, false, null);
     }
 
-    /** @param site null without a token */
-    public static InjectedFaults of(Experiment experiment, Site site) {
+    /** @param station null without a token */
+    public static InjectedFaults of(Experiment experiment, Station station) {
         boolean isReported = experiment.hasLoop()
-                || site != null && !experiment.faults().crashes().isEmpty();
+                || station != null && !experiment.faults().crashes().isEmpty();
         return new InjectedFaults(
-                experiment.faults(), experiment.seed(), isReported, experiment.isAutomatic(), isReported ? site : null);
+                experiment.faults(),
+                experiment.seed(),
+                isReported,
+                experiment.isAutomatic(),
+                isReported ? station : null);
     }
 
     /** The injector for one process of a node; null if there are no faults. */

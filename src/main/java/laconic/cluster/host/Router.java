@@ -114,7 +114,7 @@ public final class Router {
         if (message instanceof TransportMessage.Direct direct) {
             direct.taken().run();
             frame = direct.frame();
-        } else if (transports.site() != null) { // Akka does not prove who has sent a message.
+        } else if (transports.station() != null) { // Akka does not prove who has sent a message.
             return null;
         } else if (message instanceof TransportMessage.Frame small) {
             frame = CompositeBuffer.of(small.bytes());
@@ -132,7 +132,7 @@ public final class Router {
         }
         return envelope == null
                         || !(message instanceof TransportMessage.Direct direct)
-                        || isFrom(envelope.from(), direct.site())
+                        || isFrom(envelope.from(), direct.station())
                 ? envelope
                 : null;
     }
@@ -144,13 +144,13 @@ public final class Router {
                 : isRemote(envelope.from()) && SenderRules.toWorker(envelope.message());
     }
 
-    /** Whether a site hosts the node that a frame names as its sender. So no site speaks for another, whatever keys it has. */
-    private boolean isFrom(int node, String site) {
-        return site == null
-                || isRemote(node) && Addresses.hostName(actors.get(node)).equals(site);
+    /** Whether a station hosts the node that a frame names as its sender. So no station speaks for another, whatever keys it has. */
+    private boolean isFrom(int node, String station) {
+        return station == null
+                || isRemote(node) && Addresses.hostName(actors.get(node)).equals(station);
     }
 
-    /** The host or site of a node in another member; else empty. */
+    /** The host or station of a node in another member; else empty. */
     String host(int node) {
         return isRemote(node) ? Addresses.hostName(actors.get(node)) : "";
     }

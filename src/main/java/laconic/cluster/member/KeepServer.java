@@ -4,6 +4,7 @@ import akka.actor.AbstractActorWithTimers;
 import akka.actor.ActorSystem;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Receive;
 import akka.cluster.Cluster;
 import akka.cluster.DowningProvider;
 import akka.cluster.Member;
@@ -18,9 +19,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
+import laconic.cluster.link.Station;
 import laconic.cluster.protocol.Addresses;
-import laconic.cluster.site.Site;
-import laconic.cluster.wire.SiteTransport;
+import laconic.cluster.wire.StationTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Option;
@@ -120,27 +121,27 @@ public class KeepServer extends DowningProvider {
         public Receive createReceive() {
             return receiveBuilder()
                     .matchEquals(EVERY, tick -> {
-                        SiteTransport transport = SiteTransport.of(Adapter.toTyped(system));
-                        Site site = transport == null ? null : transport.site();
-                        if (site != null && isServer(cluster.selfMember())) {
-                            removeDisconnected(site);
-                        } else if (site != null && !site.isConnected(site.server())) {
+                        StationTransport transport = StationTransport.of(Adapter.toTyped(system));
+                        Station station = transport == null ? null : transport.station();
+                        if (station != null && isServer(cluster.selfMember())) {
+                            removeDisconnected(station);
+                        } else if (station != null && !station.isConnected(station.server())) {
                             relayMissedAt = System.nanoTime();
                         }
-                        downOverdue(site);
+                        downOverdue(station);
                     })
                     .build();
         }
 
         /** Akka removes a member that is down only once its heartbeats are overdue, but a quarantined one at once. */
-        private void removeDisconnected(Site site) {
+        private void removeDisconnected(Station station) {
             List<UniqueAddress> up = StreamSupport.stream(
                             cluster.state().getMembers().spliterator(), false)
                     .filter(member -> member.status() == MemberStatus.up())
                     .map(Member::uniqueAddress)
                     .toList();
             List<UniqueAddress> connected = up.stream()
-                    .filter(member -> site.isConnected(Addresses.hostPort(member.address())))
+                    .filter(member -> station.isConnected(Addresses.hostPort(member.address())))
                     .toList();
             everConnected.retainAll(up);
             everConnected.addAll(connected);
@@ -156,10 +157,10 @@ public class KeepServer extends DowningProvider {
             }
         }
 
-        private void downOverdue(Site site) {
+        private void downOverdue(Station station) {
             boolean hearsAll = System.nanoTime() - relayMissedAt >= HEARTBEATS_RESUME_NANOS;
             List<Member> silent = cluster.state().getUnreachable().stream()
-                    .filter(member -> hearsAll || member.address().host().contains(site.firstName()))
+                    .filter(member -> hearsAll || member.address().host().contains(station.serverName()))
                     .sorted(Member.ordering())
                     .toList();
             Set<UniqueAddress> servers = silent.stream()

@@ -27,7 +27,7 @@ import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.tls.PortProbe;
-import laconic.cluster.wire.SiteTransport;
+import laconic.cluster.wire.StationTransport;
 import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -136,9 +136,10 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
             return this;
         }
         List<String> addresses = formerContacts.stream().map(Addresses::name).toList();
-        SiteTransport transport = SiteTransport.of(getContext().getSystem());
-        Predicate<String> listens =
-                transport == null ? each -> PortProbe.isListening(PortProbe.at(each)) : transport.site()::isConnected;
+        StationTransport transport = StationTransport.of(getContext().getSystem());
+        Predicate<String> listens = transport == null
+                ? each -> PortProbe.isListening(PortProbe.at(each))
+                : transport.station()::isConnected;
         getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(

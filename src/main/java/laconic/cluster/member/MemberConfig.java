@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import laconic.cluster.site.Site;
+import laconic.cluster.link.Station;
 import laconic.cluster.tls.TlsEngines;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
@@ -32,7 +32,7 @@ import laconic.store.WorkerFolders;
  * @param membersTimeout how long a run waits for the members that it needs (server only)
  * @param scripts the scripts that this member may run; null for none
  * @param akka Akka settings that override Laconic's defaults; includes {@code discovery}, {@code tls} and {@code plaintext}
- * @param site carries all messages in a run with a token; else null
+ * @param station carries all messages in a run with a token; else null
  */
 public record MemberConfig(
         Role role,
@@ -45,21 +45,21 @@ public record MemberConfig(
         Recovery recovery,
         Scripts scripts,
         Config akka,
-        Site site) {
+        Station station) {
 
-    /** This member in a run with a token. It has the site's name, and opens no port for the cluster or for runs. */
-    public MemberConfig in(Site of) {
+    /** This member in a run with a token. It has the station's name, and opens no port for the cluster or for runs. */
+    public MemberConfig in(Station of) {
         return new MemberConfig(
                 role,
                 of.name(),
-                role == Role.SERVER ? Site.SERVER_PORT : 0,
+                role == Role.SERVER ? Station.SERVER_PORT : 0,
                 List.of(of.server()),
                 joinTimeout,
                 membersTimeout,
                 metrics,
                 new Recovery(recovery.states, -1, recovery.serverTimeout, recovery.workers),
                 scripts,
-                AkkaSettings.inSite().withFallback(akka.withoutPath(TlsEngines.DIRECTORY)),
+                AkkaSettings.inStation().withFallback(akka.withoutPath(TlsEngines.DIRECTORY)),
                 of);
     }
 
@@ -312,7 +312,7 @@ public record MemberConfig(
     public MemberConfig withAkka(String key, Object value) {
         Config marked = akka.withFallback(ConfigFactory.parseMap(Map.of(key, value)));
         return new MemberConfig(
-                role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, site);
+                role, host, port, seeds, joinTimeout, membersTimeout, metrics, recovery, scripts, marked, station);
     }
 
     /** A copy that keeps its nodes for longer when the server is gone. */
@@ -320,7 +320,7 @@ public record MemberConfig(
         Recovery longer =
                 new Recovery(recovery.states, recovery.httpPort, recovery.serverTimeout.plus(more), recovery.workers);
         return new MemberConfig(
-                role, host, port, seeds, joinTimeout, membersTimeout, metrics, longer, scripts, akka, site);
+                role, host, port, seeds, joinTimeout, membersTimeout, metrics, longer, scripts, akka, station);
     }
 
     /** TLS and plaintext settings override the file's {@code akka} section, which overrides all other derived settings. */

@@ -100,7 +100,7 @@ final class Membership {
         this.page = page;
         String own = config.host() + ":" + config.port();
         seeds = config.seeds().stream()
-                .map(seed -> config.site() == null && HostAliases.isThis(seed, own) ? own : seed)
+                .map(seed -> config.station() == null && HostAliases.isThis(seed, own) ? own : seed)
                 .toList();
         boolean ofJoin = config.akka().hasPath(AkkaSettings.ONE_RUN);
         // A server that has reported its own name was able to connect back to this member.
@@ -112,13 +112,13 @@ final class Membership {
                         config.akka(),
                         config.role().configName(),
                         config.host(),
-                        config.site() != null && config.port() == 0
-                                ? config.site().newPort()
+                        config.station() != null && config.port() == 0
+                                ? config.station().newPort()
                                 : config.port(),
-                        remembers() || config.site() != null ? List.of() : seeds),
-                config.site());
+                        remembers() || config.station() != null ? List.of() : seeds),
+                config.station());
         cluster = Cluster.get(Adapter.toClassic(system));
-        if (config.site() != null && !remembers()) { // Only now does the site carry the system's messages.
+        if (config.station() != null && !remembers()) { // Only now does the station carry the system's messages.
             cluster.joinSeedNodes(seeds.stream().map(Addresses::parse).toList());
         }
         end = system.getWhenTerminated().thenAccept(done -> {}).toCompletableFuture();
@@ -135,7 +135,7 @@ final class Membership {
     /** Opens the direct port, and looks for contact points if there are no seeds. */
     void open() throws ClusterException {
         try {
-            if (DirectPort.of(system) == null && config.site() == null) {
+            if (DirectPort.of(system) == null && config.station() == null) {
                 LOG.info("all messages go through Akka: direct = false");
             }
         } catch (UncheckedIOException e) {
@@ -194,8 +194,8 @@ final class Membership {
             context.spawn(HostAliases.seedResolver(seeds, names::add), ClientSystem.ACTOR);
             if (config.role() != MemberConfig.Role.SERVER) {
                 ClusterSubmission.Client client =
-                        config.site() != null || config.akka().hasPath(AkkaSettings.ONE_RUN)
-                                ? new ClusterSubmission.Client(config.certificates(), null, config.site())
+                        config.station() != null || config.akka().hasPath(AkkaSettings.ONE_RUN)
+                                ? new ClusterSubmission.Client(config.certificates(), null, config.station())
                                 : null;
                 context.spawn(
                         ServerWatch.create(seeds, client, () -> metrics.nodesHosted() > 0, () -> {
@@ -255,9 +255,9 @@ final class Membership {
         if (remembers() && !isKnown() && seeds.equals(List.of(config.host() + ":" + config.port()))) {
             return List.of(Finding.waiting("this server looks for its former members before it begins a cluster"));
         }
-        if (config.site() != null && !isKnown()) {
+        if (config.station() != null && !isKnown()) {
             return List.of(Finding.waiting(
-                    config.site().isConnected(seeds.get(0))
+                    config.station().isConnected(seeds.get(0))
                             ? "the server has not let this member in yet"
                             : "the first machine does not answer"));
         }

@@ -26,7 +26,7 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.rules.MemberReservations;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.SiteTransport;
+import laconic.cluster.wire.StationTransport;
 import laconic.cluster.wire.TrafficMeter;
 import laconic.cluster.wire.TransportMessage;
 import laconic.cluster.wire.Transports;
@@ -218,7 +218,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
             request.client.tell(new Control.Notice(newest.text));
         }
         getContext().watchWith(request.client, new Gone(request.client));
-        if (SiteTransport.of(getContext().getSystem()) == null) { // With a token, the client's name is a secret.
+        if (StationTransport.of(getContext().getSystem()) == null) { // With a token, the client's name is a secret.
             LOG.info("run {} is followed by {}", name, Addresses.name(request.client));
         }
         try {

@@ -23,15 +23,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import laconic.cluster.link.ServerStation;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Run;
 import laconic.cluster.protocol.Services;
-import laconic.cluster.site.FirstSite;
 import laconic.cluster.tls.RateLimiter;
-import laconic.cluster.wire.SiteTransport;
+import laconic.cluster.wire.StationTransport;
 import laconic.metrics.LiveRun;
 import laconic.metrics.Traffic;
 import laconic.store.RunLogs;
@@ -126,9 +126,9 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
 
     /** In a run with a token, only the first machine's own client commands the server. */
     private boolean isForeign(ActorRef<?> client) {
-        SiteTransport transport = SiteTransport.of(getContext().getSystem());
+        StationTransport transport = StationTransport.of(getContext().getSystem());
         return transport != null
-                && !(transport.site() instanceof FirstSite first
+                && !(transport.station() instanceof ServerStation first
                         && first.client().equals(Addresses.hostName(client)));
     }
 

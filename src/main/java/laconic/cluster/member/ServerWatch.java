@@ -27,7 +27,7 @@ import laconic.cluster.client.ExclusionProbe;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.AkkaSettings;
-import laconic.cluster.wire.SiteTransport;
+import laconic.cluster.wire.StationTransport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -168,13 +168,13 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         } else {
             List<String> addresses = List.copyOf(servers);
             List<String> members = present.stream().map(Addresses::hostPort).toList();
-            SiteTransport transport = SiteTransport.of(getContext().getSystem());
+            StationTransport transport = StationTransport.of(getContext().getSystem());
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(
                                     () -> transport == null
                                             ? hasForeignListener(addresses, members)
-                                            : addresses.stream().anyMatch(transport.site()::isConnected),
+                                            : addresses.stream().anyMatch(transport.station()::isConnected),
                                     getContext().getSystem().dispatchers().lookup(DispatcherSelector.blocking())),
                             (open, e) -> new Probed(open != null && open));
         }

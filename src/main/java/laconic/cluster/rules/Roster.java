@@ -28,7 +28,7 @@ public final class Roster<M> {
     /** A block of slots that a member is asked to host. */
     public record Task<M>(M member, List<Integer> slots) {}
 
-    private static final Pattern SITE = Pattern.compile("(?:server|at-([0-9a-f-]+))-[0-9a-f]{16}:\\d+");
+    private static final Pattern STATION = Pattern.compile("(?:server|at-([0-9a-f-]+))-[0-9a-f]{16}:\\d+");
 
     private final Comparator<? super M> order;
     private final Map<String, Set<M>> present = new HashMap<>();
@@ -48,11 +48,11 @@ public final class Roster<M> {
 
     /** Names a member for the user. With a token its host:port has its certificate's hash, and a port that is never opened. */
     public static String readable(String member) {
-        Matcher site = SITE.matcher(member);
-        if (!site.matches()) {
+        Matcher station = STATION.matcher(member);
+        if (!station.matches()) {
             return member;
         }
-        String address = site.group(1);
+        String address = station.group(1);
         return address == null
                 ? "the first machine"
                 : "the machine at " + address.replace('-', address.matches("\\d+(-\\d+){3}") ? '.' : ':');

@@ -21,7 +21,7 @@ import laconic.coding.Chunks;
  * A server's HTTP API to list, submit, cancel and download runs, for programs that do not use Akka. Anyone who may connect to the member
  * may use it: with TLS, both ends present a certificate from the cluster's authority.
  *
- * <p>Two checks block cross-site requests from a browser: the Host header, and a Content-Type that a foreign page may not send.
+ * <p>Two checks block cross-station requests from a browser: the Host header, and a Content-Type that a foreign page may not send.
  *
  * @param name of this member's host
  */

@@ -13,9 +13,9 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import laconic.cluster.link.Station;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.protocol.ClusterException;
-import laconic.cluster.site.Site;
 import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.tls.TlsEngines;
 
@@ -27,9 +27,9 @@ public final class ActorSystems {
     /**
      * Creates an actor system with remoting. A failure's message is one sentence for the user.
      *
-     * @param site carries the system's messages; null for TCP. The guardian must be the first to send any
+     * @param station carries the system's messages; null for TCP. The guardian must be the first to send any
      */
-    public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings, Site site)
+    public static ActorSystem<Void> create(Behavior<Void> guardian, Config settings, Station station)
             throws ClusterException {
         if (settings.getBoolean("akka.actor.allow-java-serialization")) {
             throw ClusterException.badInput(
@@ -56,11 +56,11 @@ public final class ActorSystems {
             attached.join();
             return guardian;
         });
-        ActorSystem<Void> created = ActorSystem.create(site == null ? guardian : first, Addresses.SYSTEM, settings);
+        ActorSystem<Void> created = ActorSystem.create(station == null ? guardian : first, Addresses.SYSTEM, settings);
         try {
             Remoting.patch(Adapter.toClassic(created));
-            if (site != null) {
-                SiteTransport.attach(created, site);
+            if (station != null) {
+                StationTransport.attach(created, station);
             }
         } catch (ReflectiveOperationException e) {
             throw new IllegalStateException("this is not the Akka that Laconic is built with", e);

@@ -108,8 +108,8 @@ public final class AkkaSettings {
         return ConfigFactory.parseMap(Map.of(PLAINTEXT, true));
     }
 
-    /** Additional settings for a system whose messages a site carries. Akka still binds a port, which {@link SiteTransport} closes. */
-    public static Config inSite() {
+    /** Additional settings for a system whose messages a station carries. Akka still binds a port, which {@link StationTransport} closes. */
+    public static Config inStation() {
         return ConfigFactory.parseMap(Map.ofEntries(
                 Map.entry("akka.remote.artery.transport", "tcp"),
                 Map.entry("akka.remote.artery.bind.hostname", "127.0.0.1"),

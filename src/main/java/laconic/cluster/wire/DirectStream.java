@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import laconic.cluster.site.WaitingFrames;
+import laconic.cluster.link.WaitingFrames;
 import laconic.frame.CompositeBuffer;
 import laconic.frame.CompositeBufferReader;
 import laconic.frame.CompositeBufferWriter;

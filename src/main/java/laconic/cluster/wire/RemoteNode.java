@@ -17,8 +17,8 @@ public final class RemoteNode implements FrameSender.Transports {
     private final int number;
     private final ActorRef<Commands.Node> actor;
     private final DirectPort port;
-    /** Sends frames through this member's site; null unless the run has a token. */
-    private final BiConsumer<CompositeBuffer, Consumer<Boolean>> site;
+    /** Sends frames through this member's station; null unless the run has a token. */
+    private final BiConsumer<CompositeBuffer, Consumer<Boolean>> station;
 
     private final TrafficMeter meter;
     private final FrameSender sender;
@@ -34,7 +34,7 @@ public final class RemoteNode implements FrameSender.Transports {
         this.number = number;
         this.actor = actor;
         port = transports.port();
-        site = transports.site() == null ? null : transports.site().to(actor);
+        station = transports.station() == null ? null : transports.station().to(actor);
         this.meter = meter;
         sender = new FrameSender(self, false, QUEUE_MAX, this);
     }
@@ -92,16 +92,16 @@ public final class RemoteNode implements FrameSender.Transports {
 
     @Override
     public boolean isDirectOpen() {
-        return site != null || connection != null && connection.isOpen();
+        return station != null || connection != null && connection.isOpen();
     }
 
     @Override
     public void sendDirectly(CompositeBuffer frame) {
         meter.count(number, frame.length());
-        if (site == null) {
+        if (station == null) {
             connection.send(name, frame, written -> onDone(frame, written));
         } else {
-            site.accept(frame, written -> onDone(frame, written));
+            station.accept(frame, written -> onDone(frame, written));
         }
     }
 

@@ -47,12 +47,12 @@ public sealed interface TransportMessage extends Commands.Node, Commands.Run, Co
     }
 
     /**
-     * A frame that has arrived over a direct connection or a site's link. Akka never serializes it.
+     * A frame that has arrived over a direct connection or a station's link. Akka never serializes it.
      *
-     * @param site the sending site; null for a direct connection
+     * @param station the sending station; null for a direct connection
      * @param taken the receiver runs this when it has the frame, which makes room for further frames
      */
-    record Direct(CompositeBuffer frame, String site, Runnable taken) implements TransportMessage {
+    record Direct(CompositeBuffer frame, String station, Runnable taken) implements TransportMessage {
 
         @Override
         public int size() {

@@ -6,13 +6,13 @@ import akka.actor.typed.ActorSystem;
  * What carries a member's frames besides Akka.
  *
  * @param port for direct connections; null for none
- * @param site null unless the run has a token. A site then carries all frames
+ * @param station null unless the run has a token. A station then carries all frames
  */
-public record Transports(DirectPort port, SiteTransport site) {
+public record Transports(DirectPort port, StationTransport station) {
 
     public static final Transports ONLY_AKKA = new Transports(null, null);
 
     public static Transports of(ActorSystem<?> system) {
-        return new Transports(DirectPort.of(system), SiteTransport.of(system));
+        return new Transports(DirectPort.of(system), StationTransport.of(system));
     }
 }

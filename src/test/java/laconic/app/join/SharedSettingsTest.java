@@ -8,7 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.app.training.ExperimentOptions;
-import laconic.cluster.site.Invitation;
+import laconic.cluster.link.Invitation;
 import laconic.experiment.BadInputException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;

@@ -7,10 +7,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.LocalClient;
+import laconic.cluster.link.Invitation;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.WorkerStation;
 import laconic.cluster.member.ClusterMember;
-import laconic.cluster.site.FirstSite;
-import laconic.cluster.site.Invitation;
-import laconic.cluster.site.JoinedSite;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,8 +24,8 @@ class TokenHolderTest {
     @Test
     void aHolderNeitherSubmitsARunNorHasAnExperimentRead(@TempDir Path states) throws Exception {
         Invitation invitation = Invitation.create();
-        try (FirstSite first = new FirstSite(invitation, 0, "");
-                JoinedSite holder = JoinedSite.open(
+        try (ServerStation first = new ServerStation(invitation, 0, "");
+                WorkerStation holder = WorkerStation.open(
                         invitation.token("127.0.0.1:" + first.port()), null, Duration.ofMinutes(1), text -> {})) {
             JoinMembers settings = new JoinMembers(first, null);
             ClusterMember server = ClusterMember.start(

@@ -94,7 +94,7 @@ class RosterTest {
     }
 
     @Test
-    void aSiteIsNamedByItsAddress() {
+    void aStationIsNamedByItsAddress() {
         assertThat(Roster.readable("at-10-0-0-2-a36a4967a94fff9d:47968")).isEqualTo("the machine at 10.0.0.2");
         assertThat(Roster.readable("server-f193f1ec161b47d9:34570")).isEqualTo("the first machine");
         assertThat(Roster.readable("server-0:2551")).isEqualTo("server-0:2551");

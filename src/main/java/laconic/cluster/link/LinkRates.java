@@ -1,0 +1,118 @@
+package laconic.cluster.link;
+
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import laconic.node.MeasuredLinks;
+
+/** The server station's table of the rates that the stations have measured with {@link Filler}, in bits a second. */
+final class LinkRates {
+
+    private record Direction(String from, String to) {}
+
+    private final Map<Direction, Double> reported = new ConcurrentHashMap<>();
+
+    /** @param from the station whose filler has arrived at this rate */
+    static byte[] report(String from, double rate) {
+        byte[] name = from.getBytes(StandardCharsets.UTF_8);
+        return ByteBuffer.allocate(Double.BYTES + name.length)
+                .putDouble(rate)
+                .put(name)
+                .array();
+    }
+
+    void onReport(String station, byte[] report) {
+        ByteBuffer in = ByteBuffer.wrap(report);
+        double rate = in.getDouble();
+        if (rate > 0 && Double.isFinite(rate)) {
+            String from = StandardCharsets.UTF_8.decode(in).toString();
+            reported.put(new Direction(from, station), rate);
+            Filler.LOG.debug("the link from {} to {} carries {} kbit/s", from, station, Math.round(rate / 1e3));
+        }
+    }
+
+    /** The slower direction of a station's link; 0 if nothing was measured. */
+    double rate(String station) {
+        return Math.min(uplink(station), downlink(station));
+    }
+
+    private double uplink(String station) {
+        return sum(each -> each.from.equals(station));
+    }
+
+    private double downlink(String station) {
+        return sum(each -> each.to.equals(station));
+    }
+
+    private double sum(Predicate<Direction> which) {
+        return reported.keySet().stream()
+                .filter(which)
+                .mapToDouble(reported::get)
+                .sum();
+    }
+
+    /**
+     * The rates as one station needs them. The slowest is unknown until all worker stations have a rate. The server station's uplink is never slow,
+     * because it carries the answers.
+     *
+     * @param joined the stations that are connected to the first one
+     */
+    MeasuredLinks of(String station, String first, Set<String> joined, double roundTrip) {
+        double downlink = joined.stream()
+                .filter(each -> rate(each) > 0)
+                .mapToDouble(this::downlink)
+                .min()
+                .orElse(Double.NaN);
+        Predicate<String> counts =
+                each -> each.equals(first) || joined.contains(each) && !MeasuredLinks.isSlow(uplink(each), downlink);
+        double slowest = reported.entrySet().stream()
+                .filter(each -> counts.test(each.getKey().from))
+                .filter(each -> each.getKey().to.equals(first) || joined.contains(each.getKey().to))
+                .mapToDouble(Map.Entry::getValue)
+                .min()
+                .orElse(Double.NaN);
+        return new MeasuredLinks(
+                joined.stream().allMatch(each -> rate(each) > 0) ? slowest : Double.NaN,
+                downlink,
+                joined.contains(station) && rate(station) > 0 ? uplink(station) : Double.NaN,
+                roundTrip);
+    }
+
+    /**
+     * As {@link #of}, if the server station only relays. The worker stations' uplinks then carry the answers, and a message crosses two links. A
+     * station's link is shared by its messages to all other stations.
+     */
+    MeasuredLinks relayed(String station, Set<String> joined, double roundTrip) {
+        List<String> measured = joined.stream().filter(each -> rate(each) > 0).toList();
+        double answers = Math.min(
+                measured.stream().mapToDouble(this::uplink).max().orElse(Double.NaN),
+                measured.stream().mapToDouble(this::downlink).min().orElse(Double.NaN));
+        double slowest = measured.stream()
+                .mapToDouble(this::uplink)
+                .filter(uplink -> !MeasuredLinks.isSlow(uplink, answers))
+                .reduce(answers, Math::min);
+        return new MeasuredLinks(
+                measured.size() == joined.size() ? slowest / Math.max(1, joined.size() - 1) : Double.NaN,
+                answers,
+                measured.contains(station) ? uplink(station) : Double.NaN,
+                2 * roundTrip);
+    }
+
+    static byte[] bytes(MeasuredLinks links) {
+        return ByteBuffer.allocate(4 * Double.BYTES)
+                .putDouble(links.slowest())
+                .putDouble(links.downlink())
+                .putDouble(links.uplink())
+                .putDouble(links.roundTrip())
+                .array();
+    }
+
+    static MeasuredLinks read(byte[] bytes) {
+        ByteBuffer in = ByteBuffer.wrap(bytes);
+        return new MeasuredLinks(in.getDouble(), in.getDouble(), in.getDouble(), in.getDouble());
+    }
+}

@@ -1,0 +1,278 @@
+package laconic.cluster.link;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import laconic.cluster.link.Connection.Hello;
+import laconic.cluster.link.Connection.Welcome;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.rules.Roster;
+import laconic.coding.Records;
+import laconic.node.Fault;
+import laconic.node.MeasuredLinks;
+
+/** The station of {@code laconic join --invite}. It has the server, admits the other stations, and relays between them. */
+public final class ServerStation extends Station {
+
+    /** How long the reports on links between other stations may take. While a station has no rate, the wait goes on to the second limit. */
+    private static final long REPORTS_MILLIS = 700;
+
+    private static final long REPORTS_MILLIS_MAX = 8400;
+    private static final long POLL_MILLIS = 50;
+
+    /** How long the other stations get to leave the cluster, for which they need the relay. */
+    private static final long LINGER_SECONDS = 5;
+
+    /** The content of a {@code MEASURE} packet that does not mean all links. */
+    private static final byte[] ONLY_TO_FIRST = {1};
+
+    private final String terms;
+    private final int port;
+    private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
+    /** For each station, its host:port, or empty if it cannot be dialled. Completes when the probe has ended. */
+    private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
+
+    /** For each station with a port, the host:port that is being probed, or has answered. */
+    private final Map<String, String> ports = new ConcurrentHashMap<>();
+
+    private final Set<String> experiments = new HashSet<>();
+    private volatile Directory directory = Directory.EMPTY;
+    private volatile boolean onlyRelays;
+    /** Null until the links are measured. */
+    private CompletableFuture<Void> measurement;
+
+    private final LinkRates rates = new LinkRates();
+
+    /**
+     * Opens the port.
+     *
+     * @param port 0 for any
+     * @param terms what every station learns of the run when it connects
+     */
+    public ServerStation(Invitation invitation, int port, String terms) throws ClusterException {
+        super(invitation.identity(), invitation.token(""), new ProxySettings(System.getenv()));
+        this.terms = terms;
+        Listener listener = listener(port);
+        this.port = listener.port();
+        listener.start(threads());
+    }
+
+    /** This station will serve no slice. So the others do, also without an open port. Call it before the links are measured. */
+    public void onlyRelay() {
+        onlyRelays = true;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public String name() {
+        return serverName();
+    }
+
+    /** The host name of this process's client. No other station learns the name, so the server recognizes its client by it. */
+    public String client() {
+        return client;
+    }
+
+    @Override
+    Directory directory() {
+        return directory;
+    }
+
+    /** Where a member's station can be dialled; empty if it has no open port. This station has the word "first". */
+    public String addressOf(String member) {
+        String station = member.substring(0, member.lastIndexOf(':'));
+        return station.equals(name()) ? "first" : ports.getOrDefault(station, "");
+    }
+
+    /** Allows the members to run an experiment. The stations learn it before any later message of Akka. */
+    public synchronized void announce(String experiment) {
+        if (experiments.add(hash(experiment))) {
+            publish();
+        }
+    }
+
+    /** Makes a fault hit another station now. Returns false if that station is not connected. */
+    public boolean inject(String station, Fault fault) {
+        Link link = links().get(station);
+        if (link != null) {
+            send(link, Packet.Kind.FAULT, Records.encode(Fault.class, fault));
+        }
+        return link != null;
+    }
+
+    private synchronized void publish() {
+        addresses.keySet().retainAll(links().keySet());
+        Map<String, String> stations = new TreeMap<>();
+        addresses.forEach((station, address) -> stations.put(station, address.getNow("")));
+        directory = new Directory(stations, Set.copyOf(experiments));
+        sendAll(Packet.Kind.DIRECTORY, directory.bytes());
+        publishRates();
+    }
+
+    private void sendAll(Packet.Kind kind, byte[] bytes) {
+        links().values().forEach(link -> send(link, kind, bytes));
+    }
+
+    private void send(Link link, Packet.Kind kind, byte[] bytes) {
+        link.send(new Packet(kind, name(), link.peer(), bytes), sent -> {});
+    }
+
+    @Override
+    synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        CompletableFuture<String> address = new CompletableFuture<>();
+        addresses.put(link.peer(), address);
+        if (hello.port() != 0) {
+            ports.put(link.peer(), new HostPort(control.host(), hello.port()).toString());
+        }
+        publish();
+        measureNewcomer(link);
+        link.threads().ended().thenAcceptAsync(reason -> {
+            LOG.debug("the link to {} has ended: {}", link.peer(), reason);
+            links().remove(link.peer(), link);
+            publish();
+        });
+        threads().start(() -> {
+            address.complete(
+                    hello.port() == 0 ? "" : probed(link, new HostPort(control.host(), hello.port()).toString()));
+            publish();
+        });
+        return new Welcome(link.peer(), terms);
+    }
+
+    private String probed(Link link, String address) {
+        try {
+            dialer(link.peer()).probe(address, name());
+            return address;
+        } catch (IOException e) {
+            ports.remove(link.peer());
+            String text = "the first machine cannot connect to this one at " + address
+                    + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
+                    + ", so --listen has no effect";
+            send(link, Packet.Kind.NOTICE, text.getBytes(StandardCharsets.UTF_8));
+            return "";
+        }
+    }
+
+    @Override
+    void onOwnPacket(Packet packet) {
+        if (packet.kind() == Packet.Kind.RATE) {
+            onReport(packet.from(), packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.NOTICE) {
+            String why = new String(packet.content().toBytes(), StandardCharsets.UTF_8);
+            String line = "%.500s".formatted(why).replaceAll("\\p{Cc}", " ");
+            LOG.warn("{} is refused, and reads: {}", Roster.readable(packet.from() + ":0"), line);
+            Link link = links().get(packet.from());
+            if (link != null) {
+                link.threads().end("the station is refused");
+            }
+        }
+    }
+
+    private synchronized void onReport(String station, byte[] report) {
+        rates.onReport(station, report);
+        publishRates();
+    }
+
+    private void publishRates() {
+        links().values().forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(link.peer()))));
+    }
+
+    /**
+     * Measures the links to the stations that have joined, once and at the same time. The result completes when their reports are here. From
+     * now on, each new link is measured when it is opened.
+     */
+    public synchronized CompletableFuture<Void> measureLinks() {
+        if (measurement == null) {
+            sendAll(Packet.Kind.MEASURE, new byte[0]);
+            measurement = links().isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : measure(links().values().stream(), report -> onReport(name(), report))
+                            .thenCompose(measured -> awaitReports(0));
+        }
+        return measurement;
+    }
+
+    /** On a slow link a report waits behind the filler. */
+    private CompletableFuture<Void> awaitReports(long waitedMillis) {
+        boolean allLinksEndHere = ports.isEmpty();
+        boolean mayBeComplete = allLinksEndHere || waitedMillis >= REPORTS_MILLIS;
+        if (waitedMillis >= REPORTS_MILLIS_MAX
+                || mayBeComplete && measuredLinks().slowest() > 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(() -> waitedMillis + POLL_MILLIS, later)
+                .thenCompose(this::awaitReports);
+    }
+
+    /** Measures only the station's link to this station, because the other stations do not take part. */
+    private synchronized void measureNewcomer(Link link) {
+        if (measurement != null) {
+            send(link, Packet.Kind.MEASURE, ONLY_TO_FIRST);
+            measure(Stream.of(link), report -> onReport(name(), report));
+        }
+    }
+
+    @Override
+    public MeasuredLinks measuredLinks() {
+        return measuredLinks(name());
+    }
+
+    private MeasuredLinks measuredLinks(String station) {
+        double roundTrip = links().values().stream()
+                .mapToDouble(link -> link.filler().roundTrip())
+                .max()
+                .orElse(Double.POSITIVE_INFINITY);
+        Set<String> joined = Set.copyOf(links().keySet());
+        return onlyRelays ? rates.relayed(station, joined, roundTrip) : rates.of(station, name(), joined, roundTrip);
+    }
+
+    /**
+     * The bits a second of these members' links. A member that cannot be dialled has 0. If only this station can be dialled, the call does
+     * not wait for a measurement, and may give 0 for all. If this station only relays, every member has its rate.
+     *
+     * @param members as host:port
+     */
+    public List<Double> linkRates(List<String> members) {
+        Map<String, CompletableFuture<String>> known;
+        synchronized (this) {
+            known = new TreeMap<>(addresses);
+        }
+        if (onlyRelays
+                || known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
+            measureLinks().join();
+        }
+        return members.stream()
+                .map(member -> member.substring(0, member.lastIndexOf(':')))
+                .map(station -> onlyRelays
+                                || station.equals(name())
+                                || known.containsKey(station)
+                                        && !known.get(station).join().isEmpty()
+                        ? rates.rate(station)
+                        : 0)
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture.allOf(links().values().stream()
+                        .map(link -> link.threads().ended())
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LINGER_SECONDS, TimeUnit.SECONDS)
+                .join();
+        super.close();
+    }
+}

@@ -1,0 +1,259 @@
+package laconic.cluster.link;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import laconic.cluster.link.Connection.Hello;
+import laconic.cluster.link.Connection.Welcome;
+import laconic.cluster.protocol.ClusterException;
+import laconic.coding.Sha256;
+import laconic.frame.CompositeBuffer;
+import laconic.node.MeasuredLinks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One process's end of the network of a run with a token. Akka's members have a station's name as their host, so no member needs an address.
+ *
+ * <p>Every station has a {@link Link} to the {@link ServerStation}. A station that opens a port also gets links from the others. A packet takes the
+ * link to its station if there is one, and else the server station relays it. Akka's packets always pass the server station.
+ */
+public abstract sealed class Station implements AutoCloseable permits ServerStation, WorkerStation {
+
+    /** A member or client in this process. It is called on any thread, and must not wait. */
+    public interface Endpoint {
+
+        void onAkka(String from, byte[] bytes);
+
+        /** @param taken to be run when the node has the frame */
+        void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken);
+    }
+
+    static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+
+    /** The port in the server's host:port name. It is never opened: such ports only tell the members of a station apart. */
+    public static final int SERVER_PORT = 1;
+
+    /** With this system property a station listens only on the loopback, as the rehearsal for the archive of classes needs it. */
+    public static final String LOOPBACK_ONLY = "laconic.loopback-only";
+
+    private static final int PORTS_FROM = 1000;
+    private static final int PORTS = 60_000;
+
+    private final Identity identity;
+    private final Token token;
+    private final ProxySettings proxies;
+    private final Threads threads = new Threads("station");
+    private final Outage outage = new Outage();
+    private final Map<String, Link> links = new ConcurrentHashMap<>();
+    private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
+    private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
+
+    Station(Identity identity, Token token, ProxySettings proxies) {
+        this.identity = identity;
+        this.token = token;
+        this.proxies = proxies;
+    }
+
+    /** The station's name, which is the host name of this process's members. */
+    public abstract String name();
+
+    /** The rates that the server station has measured. */
+    public abstract MeasuredLinks measuredLinks();
+
+    abstract Directory directory();
+
+    /** Handles a packet that is about the stations themselves. */
+    abstract void onOwnPacket(Packet packet);
+
+    /** Handles a new control connection. {@code link} is not started yet. */
+    abstract Welcome onLinkAccepted(Link link, Connection control, Hello hello);
+
+    final Token token() {
+        return token;
+    }
+
+    final Outage outage() {
+        return outage;
+    }
+
+    final Threads threads() {
+        return threads;
+    }
+
+    final Map<String, Link> links() {
+        return links;
+    }
+
+    public final String serverName() {
+        return Identity.name("server", token.fingerprint());
+    }
+
+    /** The server, as host:port. */
+    public final String server() {
+        return serverName() + ":" + SERVER_PORT;
+    }
+
+    /** A port number for a member's name. A restarted server station has its old name, so the numbers begin at random. */
+    public final int newPort() {
+        return PORTS_FROM + ports.getAndIncrement() % PORTS;
+    }
+
+    /** Whether the station of a member, host:port, is connected. */
+    public final boolean isConnected(String member) {
+        String station = member.substring(0, member.lastIndexOf(':'));
+        if (station.equals(name())) {
+            return endpoints.containsKey(member);
+        }
+        return links.containsKey(station)
+                || links.containsKey(serverName()) && directory().stations().containsKey(station);
+    }
+
+    /** Whether the server station has {@linkplain ServerStation#announce announced} this experiment. Any member can send a request, in any name. */
+    public final boolean isAnnounced(String experiment) {
+        return directory().experiments().contains(hash(experiment));
+    }
+
+    static String hash(String experiment) {
+        return HexFormat.of().formatHex(Sha256.of(experiment.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** @param member as host:port; running the returned task detaches its endpoint */
+    public final Runnable attach(String member, Endpoint endpoint) {
+        endpoints.put(member, endpoint);
+        return () -> endpoints.remove(member, endpoint);
+    }
+
+    /** @param member as host:port */
+    public final void sendAkka(String member, byte[] bytes) {
+        route(new Packet(Packet.Kind.AKKA, name(), member, bytes), sent -> {});
+    }
+
+    /** Sends a frame without blocking. {@code done} is told, on any thread, whether the frame has left. */
+    public final void sendFrame(String member, String actor, CompositeBuffer frame, Consumer<Boolean> done) {
+        CompositeBuffer sealed = endpoints.containsKey(member) ? CompositeBuffer.of(frame.toBytes()) : frame;
+        route(new Packet(Packet.Kind.FRAME, name(), member + " " + actor, sealed), done);
+    }
+
+    final void route(Packet packet, Consumer<Boolean> done) {
+        String[] to = packet.to().split(" ", 2);
+        Endpoint endpoint = endpoints.get(to[0]);
+        boolean direct =
+                packet.kind() != Packet.Kind.AKKA && links.containsKey(packet.station()) || name().equals(serverName());
+        Link link = packet.station().equals(name()) ? null : links.get(direct ? packet.station() : serverName());
+        if (endpoint != null && packet.kind() == Packet.Kind.AKKA) {
+            endpoint.onAkka(packet.from(), packet.content().toBytes());
+            done.accept(true);
+        } else if (endpoint != null && to.length == 2) {
+            endpoint.onFrame(packet.from(), to[1], packet.content(), () -> done.accept(true));
+        } else if (link != null) {
+            link.send(packet, done);
+        } else {
+            done.accept(false);
+        }
+    }
+
+    /** Only the server station relays, and only it may name another sender. */
+    final void onPacket(Link link, Packet sent, Runnable taken) {
+        Packet packet = link.peer().equals(serverName()) ? sent : sent.withFrom(link.peer());
+        boolean isMembers = packet.kind() == Packet.Kind.AKKA || packet.kind() == Packet.Kind.FRAME;
+        if (isMembers && (name().equals(serverName()) || packet.station().equals(name()))) {
+            route(packet, done -> taken.run());
+            return;
+        }
+        if (packet.kind() == Packet.Kind.FILLER) {
+            link.filler().onFiller(packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.HEARTBEAT) {
+            link.filler().onHeartbeat(packet.content().toBytes());
+        } else if (!isMembers) {
+            onOwnPacket(packet);
+        }
+        taken.run();
+    }
+
+    /** Sends filler over these links, and then reports for each how much has arrived. */
+    final CompletableFuture<Void> measure(Stream<Link> which, Consumer<byte[]> reports) {
+        return CompletableFuture.allOf(which.map(link ->
+                        link.filler().measure().thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Registers a link to a station, in place of any earlier link to that station. */
+    final void add(Link link) {
+        Link earlier = links.put(link.peer(), link);
+        if (earlier != null) {
+            earlier.threads().end("the station has connected again");
+        }
+        link.threads().ended().thenRun(() -> links.remove(link.peer(), link));
+        if (threads.ended().isDone()) {
+            link.threads().end("this station has ended");
+        }
+    }
+
+    final Dialer dialer(String peer) {
+        boolean isFirst = peer.equals(serverName());
+        return new Dialer(
+                peer,
+                identity.context(
+                        shown -> isFirst ? Arrays.equals(shown, token.fingerprint()) : Identity.proves(shown, peer)),
+                token,
+                proxies);
+    }
+
+    /** Binds a port on all of this machine's addresses; 0 for any. */
+    final Listener listener(int port) throws ClusterException {
+        InetAddress host = Boolean.getBoolean(LOOPBACK_ONLY) ? InetAddress.getLoopbackAddress() : null;
+        try {
+            return new Listener(new InetSocketAddress(host, port), identity, token, this::accept);
+        } catch (IOException e) {
+            throw ClusterException.badInput("cannot listen on port " + port + ": " + e.getMessage(), e);
+        }
+    }
+
+    private void accept(Connection connection, Hello hello) throws IOException {
+        byte[] fingerprint = connection.peerFingerprint();
+        // Members take their workers in the order of their names. With the address in front, that order survives a
+        // restart.
+        String label = "at-" + connection.host().replaceAll("%.*", "").replaceAll("[.:]", "-");
+        String peer = hello.name().isEmpty() ? Identity.name(label, fingerprint) : hello.name();
+        if (!Identity.proves(fingerprint, peer) || peer.equals(name())) {
+            throw new IOException("the certificate is not that of " + peer);
+        }
+        if (hello.purpose() == Connection.Purpose.CONTROL) {
+            Link link = new Link(peer, hello.link(), connection, this::onPacket);
+            add(link);
+            try {
+                connection.welcome(onLinkAccepted(link, connection, hello));
+            } finally {
+                link.start(outage); // The link ends at once if the connection has failed.
+            }
+            return;
+        }
+        Link link = links.get(peer);
+        if (hello.purpose() == Connection.Purpose.BULK && (link == null || link.number() != hello.link())) {
+            throw new IOException("the link has ended");
+        }
+        connection.welcome(new Welcome(peer, ""));
+        if (hello.purpose() == Connection.Purpose.BULK) {
+            link.addBulk(connection);
+        } else {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.end("this station has ended");
+        links.values().forEach(link -> link.threads().end("this station has ended"));
+    }
+}

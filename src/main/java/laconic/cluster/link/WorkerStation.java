@@ -1,0 +1,276 @@
+package laconic.cluster.link;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import laconic.cluster.link.Connection.Hello;
+import laconic.cluster.link.Connection.Welcome;
+import laconic.cluster.protocol.ClusterException;
+import laconic.coding.DecodeException;
+import laconic.coding.Records;
+import laconic.node.Fault;
+import laconic.node.MeasuredLinks;
+
+/** The station of {@code laconic join --token}. It dials the server station and the stations that listen, again whenever a link breaks. */
+public final class WorkerStation extends Station {
+
+    private static final long RETRY_MILLIS = 500;
+
+    /** The wait before a station is dialled again. Meanwhile the server station relays the frames. */
+    private static final long PEER_RETRY_MILLIS = 5000;
+
+    /** The wait after a proxy's denial during a run. Frequent wrong passwords may lock an account. */
+    private static final long DENIED_RETRY_MILLIS = 30_000;
+
+    /** The proxy on the way to the server station; null for none. */
+    private final Proxy proxy;
+
+    private final Consumer<String> notices;
+    private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final CompletableFuture<Link> firstLink = new CompletableFuture<>();
+    private final Set<String> dialled = ConcurrentHashMap.newKeySet();
+    private volatile MeasuredLinks measured = MeasuredLinks.UNKNOWN;
+    private volatile Consumer<Fault> crash = fault -> {};
+    private volatile Directory directory = Directory.EMPTY;
+    /** Why the last attempt to reach the server station has failed; null if none has. */
+    private volatile IOException obstacle;
+
+    private WorkerStation(Token token, ProxySettings proxies, Consumer<String> notices) throws ClusterException {
+        super(Identity.create(), token, proxies);
+        try {
+            proxy = proxies.proxyFor(HostPort.parse(token.address()));
+        } catch (Proxy.Denied e) {
+            throw ClusterException.badInput(e.getMessage(), e);
+        }
+        this.notices = notices;
+    }
+
+    /**
+     * Returns when the server station has admitted this one.
+     *
+     * @param port on which to listen; null for none, 0 for any
+     * @throws ClusterException if the server station refuses the token or does not answer in time, or the proxy denies the connection
+     */
+    public static WorkerStation open(Token token, Integer port, Duration timeout, Consumer<String> notices)
+            throws ClusterException, InterruptedException {
+        return open(token, port, timeout, new ProxySettings(System.getenv()), notices);
+    }
+
+    static WorkerStation open(
+            Token token, Integer port, Duration timeout, ProxySettings proxies, Consumer<String> notices)
+            throws ClusterException, InterruptedException {
+        WorkerStation station = new WorkerStation(token, proxies, notices);
+        if (station.proxy != null) {
+            notices.accept("this machine connects through " + station.proxy);
+        }
+        Listener listener = port == null ? null : station.listener(port);
+        station.threads().start(() -> station.stayConnected(listener == null ? 0 : listener.port()));
+        if (listener != null) {
+            listener.start(station.threads());
+        }
+        try {
+            CompletableFuture.anyOf(station.welcome, station.refusal).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (station.welcome.isDone()) {
+                return station;
+            }
+            throw ClusterException.badInput(station.refusal.join());
+        } catch (TimeoutException | ExecutionException e) {
+            throw ClusterException.notFinished(
+                    station.silence() + " within " + timeout.toSeconds() + " s" + station.causes());
+        } finally {
+            if (!station.welcome.isDone()) {
+                station.close();
+            }
+        }
+    }
+
+    private String silence() {
+        return "no run has answered at " + token().address();
+    }
+
+    private String causes() {
+        IOException last = obstacle;
+        if (last instanceof Proxy.Unusable) {
+            return ": " + last.getMessage();
+        }
+        return " (" + (last == null ? "no answer" : last.getMessage())
+                + "): the token's run has ended or is not started, or "
+                + (proxy == null
+                        ? "a firewall blocks that port"
+                        : "the proxy cannot reach that port (NO_PROXY names the hosts that need no proxy)")
+                + ", or the port is mapped to another and the first machine lacks --listen";
+    }
+
+    private void stayConnected(int port) throws InterruptedException {
+        Dialer dialer = dialer(serverName());
+        while (true) {
+            if (!outage().endsWithin(RETRY_MILLIS)) {
+                continue;
+            }
+            try {
+                String reason = use(dialer.open(
+                        token().address(), welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete));
+                obstacle = null;
+                LOG.debug("the link to the first machine has ended: {}", reason);
+            } catch (Connection.Refused e) {
+                refusal.complete("the machine at " + token().address() + " " + e.getMessage());
+                return;
+            } catch (Proxy.Denied e) {
+                if (!welcome.isDone()) {
+                    refusal.complete(e.getMessage());
+                    return;
+                }
+                notices.accept(e.getMessage() + "; retrying");
+                Thread.sleep(DENIED_RETRY_MILLIS);
+            } catch (IOException e) {
+                // During a run the member reports a lost server, but it knows of no proxy.
+                boolean isNews = e instanceof Proxy.Unusable
+                        ? !(obstacle instanceof Proxy.Unusable)
+                        : !welcome.isDone() && (obstacle == null || obstacle instanceof Proxy.Unusable);
+                obstacle = e;
+                if (isNews) {
+                    notices.accept(silence() + " yet" + causes() + "; retrying");
+                }
+            }
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** Uses a link until it ends, and returns the reason why it ended. */
+    private String use(Link link) {
+        add(link);
+        link.filler().assume(measured.uplink());
+        link.start(outage());
+        firstLink.complete(link);
+        return link.threads().ended().join();
+    }
+
+    private void stayConnected(String peer) throws InterruptedException {
+        Dialer dialer = dialer(peer);
+        while (true) {
+            Directory now = directory;
+            long pause = RETRY_MILLIS;
+            synchronized (dialled) {
+                if (!directory.dials(name(), peer)) {
+                    dialled.remove(peer);
+                    return;
+                }
+            }
+            try {
+                if (now.listens(peer) && !outage().isOn()) {
+                    use(dialer.open(now.stations().get(peer), name(), 0, this::onPacket, answer -> {}));
+                }
+            } catch (IOException e) {
+                LOG.debug("frames to {} pass the first machine", peer, e);
+                pause = e instanceof Proxy.Denied ? DENIED_RETRY_MILLIS : PEER_RETRY_MILLIS;
+            }
+            Thread.sleep(pause);
+        }
+    }
+
+    @Override
+    public String name() {
+        return welcome.join().name();
+    }
+
+    /** What the server station has said of its run. */
+    public String terms() {
+        return welcome.join().terms();
+    }
+
+    /** Tells the server station why this one cannot join. That station confirms by ending the link. */
+    public void reportRefusal(String why) {
+        Packet notice = new Packet(Packet.Kind.NOTICE, name(), serverName(), why.getBytes(StandardCharsets.UTF_8));
+        firstLink.thenAccept(link -> link.send(notice, sent -> {}));
+        CompletableFuture<String> ended =
+                firstLink.thenCompose(link -> link.threads().ended());
+        ended.completeOnTimeout("", PEER_RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
+    }
+
+    /** Completes with a sentence if another run has taken the first machine's place. */
+    public CompletableFuture<String> refusal() {
+        return refusal.copy();
+    }
+
+    @Override
+    public MeasuredLinks measuredLinks() {
+        return measured;
+    }
+
+    @Override
+    Directory directory() {
+        return directory;
+    }
+
+    @Override
+    Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        link.filler().assume(measured.uplink());
+        return new Welcome(link.peer(), "");
+    }
+
+    @Override
+    void onOwnPacket(Packet packet) {
+        if (!packet.from().equals(serverName())) {
+            return;
+        }
+        switch (packet.kind()) {
+            case DIRECTORY -> onDirectory(Directory.of(packet.content().toBytes()));
+            case NOTICE -> notices.accept(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
+            case MEASURE -> {
+                boolean all = packet.content().length() == 0;
+                measure(
+                        links().values().stream()
+                                .filter(link -> all || link.peer().equals(serverName())),
+                        report -> route(new Packet(Packet.Kind.RATE, name(), serverName(), report), sent -> {}));
+            }
+            case RATE -> {
+                measured = LinkRates.read(packet.content().toBytes());
+                links().values().forEach(link -> link.filler().assume(measured.uplink()));
+            }
+            case FAULT -> onFault(packet.content().toBytes());
+            default -> {}
+        }
+    }
+
+    /** Sets what an injected crash does besides cutting the network. */
+    public void onCrash(Consumer<Fault> action) {
+        crash = action;
+    }
+
+    private void onFault(byte[] bytes) {
+        Fault fault;
+        try {
+            fault = Records.decode(Fault.class, bytes);
+        } catch (DecodeException e) {
+            LOG.warn("the first machine has sent an unknown fault", e);
+            return;
+        }
+        if (fault.kind() != Fault.Kind.PAUSE) { // A node pauses itself.
+            outage().begin(fault.backNanos() - fault.atNanos());
+        }
+        notices.accept("an injected fault hits this machine: " + fault.description());
+        if (fault.kind() == Fault.Kind.CRASH) {
+            crash.accept(fault);
+            links().values().forEach(link -> link.threads().end("an injected crash"));
+        }
+    }
+
+    private void onDirectory(Directory next) {
+        synchronized (dialled) {
+            directory = next;
+            for (String peer : next.stations().keySet()) {
+                if (next.dials(name(), peer) && dialled.add(peer)) {
+                    threads().start(() -> stayConnected(peer));
+                }
+            }
+        }
+    }
+}

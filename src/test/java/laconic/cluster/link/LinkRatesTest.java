@@ -1,0 +1,55 @@
+package laconic.cluster.link;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import laconic.node.MeasuredLinks;
+import org.junit.jupiter.api.Test;
+
+/** Tests which link sets the turn, and which uplink counts as slow. */
+class LinkRatesTest {
+
+    private final LinkRates rates = new LinkRates();
+
+    private void link(String station, double up, double down) {
+        rates.onReport("first", LinkRates.report(station, up));
+        rates.onReport(station, LinkRates.report("first", down));
+    }
+
+    private MeasuredLinks of(String station, String... joined) {
+        return LinkRates.read(LinkRates.bytes(rates.of(station, "first", Set.of(joined), 0.02)));
+    }
+
+    @Test
+    void aSlowUplinkIsNotTheSlowestLink() {
+        link("office", 15, 20);
+        link("home", 2, 50);
+
+        assertThat(of("home", "office", "home")).isEqualTo(new MeasuredLinks(15, 20, 2, 0.02));
+        assertThat(of("home", "office", "home").hasSlowUplink()).isTrue();
+        assertThat(of("office", "office", "home").hasSlowUplink()).isFalse();
+        assertThat(of("first", "office", "home").hasSlowUplink()).isFalse();
+    }
+
+    @Test
+    void throughARelayAnUplinkIsSlowOnlyBesideAFasterOne() {
+        link("home", 4, 50);
+        link("office", 5, 40);
+        link("phone", 1, 30);
+        Set<String> all = Set.of("home", "office", "phone");
+
+        assertThat(rates.relayed("home", all, 0.02)).isEqualTo(new MeasuredLinks(2, 5, 4, 0.04));
+        assertThat(all)
+                .filteredOn(station -> rates.relayed(station, all, 0.02).hasSlowUplink())
+                .containsExactly("phone");
+    }
+
+    @Test
+    void aStationThatHasLeftDoesNotCount() {
+        link("office", 15, 100);
+        link("phone", 3, 4);
+
+        assertThat(of("office", "office", "phone")).isEqualTo(new MeasuredLinks(3, 4, 15, 0.02));
+        assertThat(of("office", "office")).isEqualTo(new MeasuredLinks(100, 100, 15, 0.02));
+    }
+}

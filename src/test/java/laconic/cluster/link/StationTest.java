@@ -1,0 +1,388 @@
+package laconic.cluster.link;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import laconic.cluster.protocol.ClusterException;
+import laconic.frame.CompositeBuffer;
+import laconic.node.Fault;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests stations on the loopback. The first one is behind a {@link Relay}. */
+class StationTest {
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    private record Arrived(String from, byte[] bytes, Runnable taken) {}
+
+    private static final class Inbox implements Station.Endpoint {
+        private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
+
+        @Override
+        public void onAkka(String from, byte[] bytes) {
+            arrived.add(new Arrived(from, bytes, () -> {}));
+        }
+
+        @Override
+        public void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken) {
+            arrived.add(new Arrived(from, frame.toBytes(), taken));
+        }
+
+        Arrived next() throws InterruptedException {
+            return arrived.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        }
+    }
+
+    private final Deque<AutoCloseable> open = new ArrayDeque<>();
+    private final List<String> notices = new CopyOnWriteArrayList<>();
+    private final Invitation invitation = Invitation.create();
+    private Relay relay;
+    private ServerStation first;
+
+    @BeforeEach
+    void invite() throws Exception {
+        relay = opened(new Relay());
+        first = first(invitation);
+    }
+
+    @AfterEach
+    void closeAll() throws Exception {
+        relay.close();
+        while (!open.isEmpty()) {
+            open.pop().close();
+        }
+    }
+
+    private <T extends AutoCloseable> T opened(T each) {
+        open.push(each);
+        return each;
+    }
+
+    private ServerStation first(Invitation of) throws ClusterException {
+        ServerStation station = new ServerStation(of, 0, "the terms");
+        open.addLast(station);
+        relay.leadTo(station.port());
+        return station;
+    }
+
+    private Token token() {
+        return invitation.token(relay.address());
+    }
+
+    private WorkerStation join(Token token, Integer port) throws Exception {
+        return opened(WorkerStation.open(token, port, TIMEOUT, notices::add));
+    }
+
+    private WorkerStation join() throws Exception {
+        WorkerStation station = join(token(), null);
+        await().atMost(TIMEOUT).until(() -> station.isConnected(station.server()));
+        return station;
+    }
+
+    private static Inbox inboxOf(Station station) {
+        Inbox inbox = new Inbox();
+        station.attach(station.name() + ":7", inbox);
+        return inbox;
+    }
+
+    private static void send(Station from, Station to, byte[] bytes) {
+        from.sendFrame(to.name() + ":7", "node", CompositeBuffer.of(bytes), sent -> {});
+    }
+
+    private static byte[] random(int length) {
+        byte[] bytes = new byte[length];
+        new Random(length).nextBytes(bytes);
+        return bytes;
+    }
+
+    private void assertRefused(Token token, String sentence) {
+        assertThatThrownBy(() -> join(token, null))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(2))
+                .hasMessageContaining(sentence)
+                .hasMessageNotContaining(token.text());
+    }
+
+    @Test
+    void everyChangedCharacterOfATokenIsFound() throws ClusterException {
+        String text = token().text();
+        assertThat(Token.parse(text + "\n").address()).isEqualTo(relay.address());
+        for (int at = 0; at < text.length(); at++) {
+            String changed = text.substring(0, at) + (text.charAt(at) == 'A' ? 'B' : 'A') + text.substring(at + 1);
+            String cut = text.substring(0, at);
+            assertThatThrownBy(() -> Token.parse(changed)).hasMessageStartingWith("the token is damaged");
+            assertThatThrownBy(() -> Token.parse(cut)).hasMessageStartingWith("the token is damaged");
+        }
+    }
+
+    @Test
+    void aShortPartitionHoldsFramesBackAndLosesNone() throws Exception {
+        WorkerStation station = join();
+        Inbox inbox = inboxOf(station);
+        Fault cut = new Fault(Fault.Kind.PARTITION, List.of(1), 0, 400_000_000);
+        long began = System.nanoTime();
+
+        assertThat(first.inject(station.name(), cut)).isTrue();
+        send(first, station, random(10));
+
+        assertThat(inbox.next().bytes()).isEqualTo(random(10));
+        assertThat(System.nanoTime() - began).isGreaterThan(cut.backNanos());
+        assertThat(notices).anyMatch(each -> each.endsWith("a partition of worker 1 from 0 s to 0.4 s"));
+    }
+
+    @Test
+    void aSlowLinkDropsARetryOnlyWhileItsFrameHasNotLeft() throws Exception {
+        WorkerStation station = join();
+        station.links().get(first.name()).filler().assume(100_000);
+        Inbox inbox = inboxOf(first);
+        CompletableFuture<Void> free = new CompletableFuture<>();
+        station.sendFrame(first.name() + ":7", "node", CompositeBuffer.of(random(20_000)), sent -> free.join());
+
+        for (int length : new int[] {20_001, 20_001, 20_002}) {
+            send(station, first, random(length));
+        }
+        free.complete(null);
+
+        for (int length : new int[] {20_000, 20_001, 20_002}) {
+            assertThat(inbox.next().bytes).isEqualTo(random(length));
+        }
+        send(station, first, random(20_001));
+        assertThat(inbox.next().bytes).hasSize(20_001);
+    }
+
+    @Test
+    void aSlowLinkDeliversAPacketOfAkkaThatNoOtherFollows() throws Exception {
+        WorkerStation station = join();
+        station.links().get(first.name()).filler().assume(100_000);
+        Inbox inbox = inboxOf(first);
+
+        station.sendAkka(first.name() + ":7", random(30));
+
+        assertThat(inbox.next().bytes).isEqualTo(random(30));
+    }
+
+    @Test
+    void anotherSecretIsRefused() {
+        assertRefused(
+                new Token(relay.address(), token().fingerprint(), Token.newSecret()), "does not accept the token");
+        assertThat(first.links()).isEmpty();
+    }
+
+    @Test
+    void aServerWithAnotherCertificateIsRefused() {
+        assertRefused(
+                new Token(relay.address(), Identity.create().fingerprint(), token().secret()),
+                "has another certificate");
+    }
+
+    @Test
+    void theTokenOfAnEndedRunIsRefusedByTheNextRun() throws Exception {
+        WorkerStation waiting = join();
+        first(Invitation.create());
+        relay.reset();
+
+        assertRefused(token(), "the token's run has ended");
+        assertThat(waiting.refusal()).succeedsWithin(TIMEOUT).asString().contains("the token's run has ended");
+    }
+
+    @Test
+    void aStationCannotTakeAnotherStationsName() throws Exception {
+        String name = join().name();
+        Dialer dialer = new Dialer(
+                first.name(), Identity.create().context(shown -> true), token(), new ProxySettings(Map.of()));
+
+        dialer.probe(relay.address(), "");
+        assertThatThrownBy(() -> dialer.probe(relay.address(), name)).isInstanceOf(IOException.class);
+    }
+
+    @Test
+    void aRestartedServerTakesItsTokenAndItsStationsBack(@TempDir Path folder) throws Exception {
+        WorkerStation station = join();
+        String name = station.name();
+        Path file = folder.resolve("invitation");
+        invitation.write(file);
+        ServerStation restarted = first(Invitation.read(file));
+        relay.reset();
+
+        await().atMost(TIMEOUT).until(() -> restarted.isConnected(name + ":7"));
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+    }
+
+    @Test
+    void theFirstStationRelaysFramesUnderTheirTrueSendersName() throws Exception {
+        WorkerStation one = join();
+        WorkerStation other = join();
+        Inbox inbox = inboxOf(other);
+
+        for (int length : new int[] {1, Link.SMALL + 1, 3_000_000}) {
+            one.route(
+                    new Packet(Packet.Kind.FRAME, first.name(), other.name() + ":7 node", random(length)), sent -> {});
+            Arrived arrived = inbox.next();
+            assertThat(arrived.from).isEqualTo(one.name());
+            assertThat(arrived.bytes).isEqualTo(random(length));
+        }
+        assertThat(one.terms()).isEqualTo("the terms");
+    }
+
+    @Test
+    void aStationThatComesAfterTheMeasurementIsMeasuredAloneAndLearnsItsRates() throws Exception {
+        WorkerStation early = join();
+        assertThat(first.measuredLinks().slowest()).isNaN();
+        first.measureLinks().join();
+        await().atMost(TIMEOUT).until(() -> early.measuredLinks().slowest() > 0);
+
+        WorkerStation late = join();
+
+        assertThat(first.measuredLinks().slowest()).isNaN();
+        await().atMost(TIMEOUT).until(() -> late.measuredLinks().uplink() > 0);
+        assertThat(first.measuredLinks().slowest()).isPositive();
+        assertThat(first.measuredLinks().roundTrip()).isStrictlyBetween(0.0, 1.0);
+    }
+
+    @Test
+    void aLinkWithinOneComputerIsNotMeasuredButOneThroughATunnelIs() throws Exception {
+        WorkerStation local = join(invitation.token("127.0.0.1:" + first.port()), null);
+        WorkerStation tunnelled = join();
+
+        first.measureLinks().join();
+
+        await().atMost(TIMEOUT).until(() -> local.measuredLinks().uplink() > 0);
+        await().atMost(TIMEOUT).until(() -> tunnelled.measuredLinks().uplink() > 0);
+        assertThat(local.measuredLinks().uplink()).isEqualTo(Filler.LOCAL_RATE);
+        assertThat(tunnelled.measuredLinks().uplink()).isNotEqualTo(Filler.LOCAL_RATE);
+    }
+
+    @Test
+    void framesToAStationThatListensTakeNoDetour() throws Exception {
+        WorkerStation home = join();
+        WorkerStation cloud = join(token(), 0);
+        await().atMost(TIMEOUT).until(() -> home.links().containsKey(cloud.name()));
+        Inbox atHome = inboxOf(home);
+        Inbox inCloud = inboxOf(cloud);
+
+        send(home, cloud, random(2_000_000));
+        assertThat(inCloud.next().bytes).hasSize(2_000_000);
+        send(cloud, home, random(2_000_000));
+        assertThat(atHome.next().from).isEqualTo(cloud.name());
+
+        assertThat(relay.seen().length).isLessThan(1_000_000);
+    }
+
+    @Test
+    void aCaptureShowsNeitherTheTokenNorTheContent() throws Exception {
+        WorkerStation station = join();
+        Inbox inbox = inboxOf(first);
+        for (int count : new int[] {1, 10_000}) {
+            send(station, first, "encoder.weight".repeat(count).getBytes(ISO_8859_1));
+            assertThat(inbox.next()).isNotNull();
+        }
+
+        assertThat(new String(relay.seen(), ISO_8859_1))
+                .hasSizeGreaterThan(140_000)
+                .doesNotContain(
+                        "encoder.weight",
+                        "the terms",
+                        station.name(),
+                        token().text(),
+                        new String(token().secret(), ISO_8859_1));
+    }
+
+    @Test
+    void aBusyReceiverBoundsWhatWaitsAndStillGetsSmallFrames() throws Exception {
+        WorkerStation station = join(invitation.token("127.0.0.1:" + first.port()), null);
+        await().atMost(TIMEOUT).until(() -> station.isConnected(station.server()));
+        Inbox inbox = inboxOf(first);
+        byte[] large = new byte[WaitingFrames.BYTES_MAX / 2];
+        for (int k = 0; k < 3; k++) {
+            send(station, first, large.clone()); // One array would be sent once.
+        }
+        Arrived oldest = inbox.next();
+        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+
+        send(station, first, new byte[5]);
+        assertThat(inbox.next().bytes).hasSize(5);
+        assertThat(inbox.arrived).isEmpty();
+
+        oldest.taken.run();
+        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+    }
+
+    @Test
+    void silentAndGarbledConnectionsKeepNoWorkerOut() throws Exception {
+        for (int k = 0; k < 2 * Listener.UNVERIFIED_MAX + 100; k++) {
+            Socket socket = opened(new Socket(InetAddress.getLoopbackAddress(), first.port()));
+            if (k % 2 == 1) {
+                socket.getOutputStream().write(random(k));
+            }
+        }
+
+        assertThat(join().terms()).isEqualTo("the terms");
+    }
+
+    @Test
+    void onlyTheFirstStationAnnouncesExperiments() throws Exception {
+        WorkerStation one = join();
+        WorkerStation other = join(token(), 0);
+        await().atMost(TIMEOUT).until(() -> one.links().containsKey(other.name()));
+        Inbox inbox = inboxOf(other);
+        first.announce("workers = 2");
+        await().atMost(TIMEOUT).until(() -> other.isAnnounced("workers = 2"));
+
+        byte[] own = Station.hash("workers = 3").getBytes(ISO_8859_1);
+        one.route(new Packet(Packet.Kind.DIRECTORY, first.name(), other.name(), own), sent -> {});
+        send(one, other, new byte[1]);
+
+        assertThat(inbox.next()).isNotNull();
+        assertThat(other.isAnnounced("workers = 3")).isFalse();
+    }
+
+    @Test
+    void aMachineThatDoesNotAnswerIsNamed() throws IOException {
+        relay.close();
+
+        assertThatThrownBy(() -> WorkerStation.open(token(), null, Duration.ofMillis(300), notices::add))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(3))
+                .hasMessageStartingWith("no run has answered at " + relay.address());
+    }
+
+    @Test
+    void theFirstStationSaysWhyAnotherIsRefused() throws Exception {
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        ((Logger) Station.LOG).addAppender(log);
+        opened(() -> ((Logger) Station.LOG).detachAppender(log));
+
+        join(token(), null).reportRefusal("the script\ndiffers");
+
+        assertThat(List.copyOf(log.list))
+                .map(ILoggingEvent::getFormattedMessage)
+                .contains("the machine at 127.0.0.1 is refused, and reads: the script differs");
+    }
+}
