@@ -40,7 +40,7 @@ class ArchitectureTest {
     private static final String[] ACTORS = {"cluster", "actor"};
 
     /** Where a result is a function of the inputs alone, bit-equal on every JDK and in every run. */
-    private static final String[] DETERMINISTIC = packages(with(CORE, "sim", "check"));
+    private static final String[] DETERMINISTIC = packages(with(CORE, "sim", "check", "cluster.election"));
 
     /** Functions of {@link Math} whose last bits may differ between JDKs and processors; use {@link StrictMath}. */
     private static final Set<String> INEXACT_MATH = Set.of(
@@ -186,6 +186,7 @@ class ArchitectureTest {
         List<String> parts = List.of(
                 "cluster.protocol",
                 "cluster.rules",
+                "cluster.election",
                 "cluster.tls",
                 "cluster.link",
                 "cluster.wire",

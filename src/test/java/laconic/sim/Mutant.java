@@ -349,6 +349,21 @@ enum Mutant {
             "cluster/rules/Hosting.java",
             "            effects.released(deployment, process);\n            return false;",
             "            return false;"),
+    VOTE_NOT_STORED(
+            "cluster/election/Voter.java",
+            "store(new Promise(term, promise.entry()));",
+            "promise = new Promise(term, promise.entry());"),
+    ENTRY_NOT_STORED(
+            "cluster/election/Voter.java",
+            "store(new Promise(beat.term(), beat.entry()));",
+            "promise = new Promise(beat.term(), beat.entry());"),
+    TWO_VOTES_IN_A_TERM("cluster/election/Voter.java", "term <= promise.term()", "term < promise.term()"),
+    OLD_LEADER_OBEYED("cluster/election/Voter.java", "beat.term() < promise.term() || ", ""),
+    OLDEST_ENTRY_ADOPTED("cluster/election/Support.java", ".max(Entry.OLDEST_FIRST)", ".min(Entry.OLDEST_FIRST)"),
+    COMMIT_WITHOUT_MAJORITY("cluster/election/Leadership.java", "&& entry.voters().isMajority(holders)", ""),
+    FORMER_VOTERS_NOT_ASKED(
+            "cluster/election/Voters.java", "(former.isEmpty() || isMajorityOf(former, machines))", "true"),
+    DEAF_LEADER_STAYS("cluster/election/Election.java", " || own.hasLostMajority(now)", ""),
     RECALL_NOT_CROSS_CHECKED(
             "node/gossip/PeerRecovery.java", "held && edge.recalled().digest() != best.digest()", "false") {
         @Override
@@ -405,6 +420,9 @@ enum Mutant {
         if (file.startsWith("node/slice/")) {
             return Target.SLICES;
         }
+        if (file.startsWith("cluster/election/")) {
+            return Target.ELECTION;
+        }
         if (file.startsWith("loop/")) {
             return file.startsWith("loop/deal/") ? Target.DEALER : Target.MAIN_JOB;
         }
@@ -437,6 +455,8 @@ enum Mutant {
         /** Training loops and their hub. */
         MAIN_JOB,
         /** The placement of slots on members. */
-        PLACEMENT
+        PLACEMENT,
+        /** The election of a leader. */
+        ELECTION
     }
 }

@@ -34,6 +34,7 @@ final class ViolationSearch implements LongFunction<String> {
             case SLICES -> sliced(seed);
             case DEALER -> new DealSimulation(seed).violation();
             case MAIN_JOB -> new MainJob(seed).violation();
+            case ELECTION -> new ElectionWorld(seed).violation();
             case PLACEMENT -> PlacementSwarm.violation(seed);
             case ASYNCHRONOUS -> simulated(WITHOUT_BARRIER[(int) (seed % WITHOUT_BARRIER.length)], 3 * seed);
         };
