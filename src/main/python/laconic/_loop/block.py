@@ -57,6 +57,11 @@ class Block:
         return 0
 
     @property
+    def writes_files(self) -> bool:
+        """True in the one process that should write the run's files: rank 0, or with an invitation the leader's."""
+        return True
+
+    @property
     def workers(self) -> int:
         """How many workers the run has. With several processes for each worker, how many processes."""
         return 1

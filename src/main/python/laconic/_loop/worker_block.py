@@ -14,7 +14,7 @@ from torch.optim import Optimizer
 from torch.utils.data import DataLoader
 
 from laconic import _device
-from laconic._channel import group
+from laconic._channel import duty, group
 from laconic._checks import own_counts
 from laconic._checks.step_check import REMEDY
 from laconic._checks.unseen_steps import UnseenSteps
@@ -60,7 +60,16 @@ class WorkerBlock(Block):
 
     @property
     def rank(self) -> int:
-        return max(0, self._loop.sharing.rank)
+        sharing = self._loop.sharing
+        # Scripts save under `if run.rank == 0`. A site keeps its rank, by which it may choose its rows.
+        if self._loop.ended and not self._loop.sites and duty.current().stand_in == sharing.worker > 0:
+            return sharing.process
+        return max(0, sharing.rank)
+
+    @property
+    def writes_files(self) -> bool:
+        sharing = self._loop.sharing
+        return duty.current().writer == max(0, sharing.worker) and not sharing.process
 
     @property
     def workers(self) -> int:

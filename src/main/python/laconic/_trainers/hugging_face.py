@@ -57,13 +57,15 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "_load_best_model", self._load_best_model)
         wrap(trainer, "log", self._log)
         wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self._counted_workers)
-        if not self.writes_files:
-            override(trainer.args, should_save=False, should_log=False)
-            trainer.is_world_process_zero = lambda: False
+        if not self.always_writes_files:
+            silent = {} if self.writes_files else {"should_log": False}
+            override(trainer.args, should_save=self.true_if_writing(trainer.args, "should_save"), **silent)
+            for name in "is_world_process_zero", "_save", "_save_checkpoint":
+                wrap(trainer, name, self.if_writing)
+        if not self.writes_files:  # Loggers and progress bars cannot begin in the middle of a run.
             trainer.state.is_world_process_zero = False
             # TRL logs there in the accelerator's main process, which each worker needs for vLLM.
             trainer.args.report_to = []
-            trainer._save = trainer._save_checkpoint = lambda *_, **__: None
         wrap(trainer, "_save_checkpoint", self._save_checkpoint)
 
     @property

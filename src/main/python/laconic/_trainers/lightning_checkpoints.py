@@ -46,7 +46,7 @@ class LightningCheckpoints:
             if not self._owner.writes_files:
                 callback.best_model_path = copy.path
             elif (
-                kept != copy.step
+                (kept != copy.step or not on_disk)
                 and "://" not in path
                 and not (on_disk and torch.load(path, "cpu", weights_only=False).get("global_step") == copy.step)
             ):

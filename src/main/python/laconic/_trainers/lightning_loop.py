@@ -56,8 +56,8 @@ class LightningLoop(TrainerLoop):
         wrap(trainer.fit_loop, "on_run_end", self._on_run_end)
         wrap(epoch_loop, "on_run_start", self._begin_epoch)
         wrap(epoch_loop.val_loop, "run", self._validate)
-        if not self.writes_files:
-            override(trainer.strategy, is_global_zero=False)
+        if not self.always_writes_files:
+            override(trainer.strategy, is_global_zero=self.true_if_writing(trainer.strategy, "is_global_zero"))
             self._mute()
 
     def _mute(self) -> None:

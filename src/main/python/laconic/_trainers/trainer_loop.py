@@ -17,7 +17,7 @@ import torch
 from torch.nn import Parameter
 
 from laconic import _device
-from laconic._channel import group
+from laconic._channel import duty, group
 from laconic._data.deal import END
 from laconic._data.site_options import SiteOptions
 from laconic._data.sized_iterable import SizedIterable
@@ -33,6 +33,10 @@ from laconic.errors import UsageError
 INTERFACE = "laconic.prepare"
 
 Method = Callable[..., Any]
+
+
+def _has_duty() -> bool:
+    return duty.current().writer == int(os.environ["LACONIC_RANK"])
 
 
 class TrainerLoop:
@@ -51,7 +55,7 @@ class TrainerLoop:
             raise UsageError(f"{INTERFACE} has had this trainer already")
         trainer._laconic = self
         self.trainer = trainer
-        self.writes_files = os.environ["LACONIC_RANK"] == "0"
+        self.writes_files = _has_duty()
         self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
         self.training = self.was_restarted = False
         self.has_run_dry = False  # whether an empty pass has ended this worker's training
@@ -224,7 +228,24 @@ class TrainerLoop:
             self._averaged_at = self.place
             self._report_early_stop()
             self.take_common_model()
+            self._follow_duty()
             self.after_average()
+
+    @property
+    def always_writes_files(self) -> bool:
+        return self.writes_files and not duty.may_move()
+
+    def _follow_duty(self) -> None:
+        """All processes of a worker must agree, because they save together."""
+        if duty.may_move():
+            self.writes_files = group.current.from_leader(_has_duty)
+
+    def if_writing(self, method: Method, *arguments: Any, **named: Any) -> Any:
+        return self.writes_files and method(*arguments, **named)
+
+    def true_if_writing(self, owner: Any, name: str) -> property:
+        """For `override`: a property of the library, but false while another worker writes the files."""
+        return property(functools.partial(self.if_writing, getattr(type(owner), name).fget))
 
     def after_average(self) -> None:
         """The workers have just met."""
@@ -303,6 +324,7 @@ class TrainerLoop:
             self.training = False
             self.loop.report_position()
             self.loop.leave(self._early_end())
+            self._follow_duty()
 
     def _early_end(self) -> str:
         step, steps = self.loop.position.step, self.loop.status.steps
@@ -321,7 +343,7 @@ def wrap(owner: Any, name: str, around: Method) -> None:
 
 
 def override(owner: Any, **values: Any) -> None:
-    """Gives properties of one object fixed values. A pickle of the object has its original class."""
+    """Replaces properties of one object. A pickle of the object has its original class."""
     kind: Any = type(owner)
     values["__reduce_ex__"] = lambda self, _: (object.__new__, (kind,), *kind.__reduce_ex__(self, 2)[2:])
     owner.__class__ = type(kind.__name__, (kind,), values)
