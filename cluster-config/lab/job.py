@@ -50,6 +50,7 @@ class Step(NamedTuple):
     number: int  # of earlier steps
     epoch: int
     rows: list[int]
+    process: int = 0
 
 
 class Machine:
@@ -57,7 +58,7 @@ class Machine:
 
     def __init__(self, number: int, folder: Path) -> None:
         self.number, self.folder = number, folder
-        self.is_connected = True
+        self.is_connected = self.trains = True
         self.commands: list[subprocess.Popen[bytes]] = []
         self._log = folder.with_suffix(".log")
         self._printed_before = self._steps_read = 0  # in bytes
@@ -295,7 +296,8 @@ def steps(count: int) -> Fault:
     """No fault: waits until each machine that runs and is connected has taken this many further steps."""
 
     def wait(job: Job) -> None:
-        goals = {each: len(each.steps()) + count for each in job.machines if each.is_running and each.is_connected}
+        training = [each for each in job.machines if each.trains and each.is_running and each.is_connected]
+        goals = {each: len(each.steps()) + count for each in training}
         job.wait(
             f"{count} further steps", lambda: goals and all(len(each.steps()) >= goal for each, goal in goals.items())
         )

@@ -42,6 +42,23 @@ def plug(rank: int, connected: bool) -> None:
     _call(f"ip -n {SWITCH} link set port-{rank} {'master bridge' if connected else 'nomaster'}")
 
 
+def send_signal(rank: int, number: int) -> None:
+    for pid in processes(namespace(rank)):
+        with contextlib.suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+def deafen(rank: int, is_deaf: bool) -> None:
+    """Drops all packets to a host, while its own still arrive."""
+    _call(f"tc -n {SWITCH} qdisc replace dev port-{rank} root pfifo limit {0 if is_deaf else 1000}")
+
+
+def put_behind_router(rank: int) -> None:
+    """The host can open connections, but nobody can open one to it."""
+    rules = "table ip router { chain in { type filter hook input priority 0; iif eth0 tcp flags == syn drop; }; }"
+    _call(f"ip netns exec {namespace(rank)} nft {rules}")
+
+
 def reset(rank: int) -> None:
     """Breaks all connections of a host."""
     _call(f"ip netns exec {namespace(rank)} ss -K -t state established")

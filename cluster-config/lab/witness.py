@@ -35,7 +35,8 @@ def step(number: int, epoch: int = 0, rows: Iterable[int] = ()) -> None:
         pass
     _last = time.monotonic()
     with open(STEPS, "a") as steps:
-        print(json.dumps({"time": _last, "number": number, "epoch": epoch, "rows": list(rows)}), file=steps)
+        line = {"time": _last, "number": number, "epoch": epoch, "rows": list(rows), "process": os.getpid()}
+        print(json.dumps(line), file=steps)
 
 
 def digest(arrays: Mapping[str, Any]) -> str:

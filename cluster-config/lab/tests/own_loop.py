@@ -25,3 +25,5 @@ with laconic.sync(model, optimizer, **pace) as run:
             optimizer.step()
             schedule.step()
 witness.final(model, model.test_loss())
+if run.rank == 0:
+    torch.save(model.state_dict(), "saved.pt")

@@ -8,6 +8,7 @@
 /\/(race|letters|worth|flower|gossip)\.sh /d # They take from ten minutes to hours.
 /\/(busy|lossy|speeds)\.py/d          # They take minutes, and a machine to themselves.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
+/^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
 /^laconic kept --remove /d            # Its run is only an example. RunChoiceTest runs it.
 / # zsh$/d                            # It is for another shell.
 /^HTTPS_PROXY=/d                      # Its proxy is only an example.

@@ -4,8 +4,10 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import laconic.app.join.InviteCommand;
 import laconic.app.join.JoinCommand;
 import laconic.app.join.KeptCommand;
+import laconic.app.join.StopCommand;
 import laconic.app.terminal.TerminalLog;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.ExperimentOptions;
@@ -36,6 +38,8 @@ public final class Main {
             ResumeCommand.class,
             SimulateCommand.class,
             JoinCommand.class,
+            InviteCommand.class,
+            StopCommand.class,
             KeptCommand.class,
             NodeCommand.class,
             SubmitCommand.class,

@@ -24,6 +24,10 @@ import java.util.stream.Collectors;
 public enum Metric {
     // Of every member of the cluster.
     BUILD("build.info", "", "Version of the program; always 1", "version", "java", "role"),
+    LEADER("leader", "", "With an invitation: 1 on the machine that leads, and 0 on the others"),
+    LEADER_TERM(
+            "leader.term", "", "With an invitation: the newest term that this machine knows; each election raises it"),
+    STANDBYS("standbys", "", "On the leader: the machines that could take over if it were lost now"),
     MEMBERS("members", "", "Members of the cluster, as seen by this one", "state = reachable, unreachable"),
     NODES_HOSTED("nodes.hosted", "", "Workers or peers in this process"),
     MAILBOX_DEPTH("mailbox.depth", "", "Unprocessed messages in the fullest mailbox of this process"),

@@ -210,6 +210,10 @@ public final class NodeMetrics implements AutoCloseable {
 
     /** All meters in Prometheus' text format. A gauge without a value has no sample: NaN would spoil each sum and mean of a query. */
     public String scrape() {
+        return scrape(registry);
+    }
+
+    static String scrape(PrometheusMeterRegistry registry) {
         return registry.scrape().replaceAll("(?m)^[^#\\n]* NaN\\n", "");
     }
 

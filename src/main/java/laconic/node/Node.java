@@ -46,6 +46,9 @@ public interface Node {
     /** For a hub without a model: the workers or peers have had a checkpoint, so the run must never return to its start. */
     default void expectCheckpoint() {}
 
+    /** For a resumed hub without a model: its host has waited for absent nodes, so the run goes on from the newest model of the others. */
+    default void giveUpAbsent() {}
+
     /** For a hub that runs: a worker or peer has written a checkpoint of this round. It implies {@link #expectCheckpoint}. */
     default void onCheckpoint(long round, Outbox out) {}
 

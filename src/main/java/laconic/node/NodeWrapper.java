@@ -53,6 +53,11 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     }
 
     @Override
+    public void giveUpAbsent() {
+        node.giveUpAbsent();
+    }
+
+    @Override
     public void expectCheckpoint() {
         node.expectCheckpoint();
     }

@@ -150,7 +150,8 @@ public record Script(
         variables.putIfAbsent("OMP_WAIT_POLICY", "passive");
         // Otherwise the order of a set of strings, and so a numbering of classes, differs between the processes.
         variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
-        variables.remove("LACONIC_TOKEN"); // Libraries such as experiment trackers record a script's environment.
+        // Libraries such as experiment trackers record a script's environment.
+        variables.keySet().removeAll(List.of("LACONIC_TOKEN", "LACONIC_SECRET"));
         Path models = this.output == null ? Path.of("site-models") : this.output.resolveSibling("site-models");
         variables.putIfAbsent("LACONIC_SITE_MODELS", models.toAbsolutePath().toString());
         variables.putAll(environment);

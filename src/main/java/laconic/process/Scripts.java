@@ -39,7 +39,12 @@ public record Scripts(
 
     /** A copy whose training loops outlive SIGTERM for a while, as {@link TrainingLoop#depart} needs it. */
     public Scripts departing() {
-        return replacing(named -> replacement.apply(named).with(Map.of("LACONIC_DEPARTS", "1")));
+        return with(Map.of("LACONIC_DEPARTS", "1"));
+    }
+
+    /** A copy whose scripts get these environment variables. */
+    public Scripts with(Map<String, String> variables) {
+        return replacing(named -> replacement.apply(named).with(variables));
     }
 
     /** Allows only scripts in this directory. For names that come from other machines. */

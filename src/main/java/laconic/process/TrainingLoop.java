@@ -81,6 +81,7 @@ public final class TrainingLoop implements Loop {
     private volatile boolean leaving;
     private volatile boolean hasDeparted;
     private volatile boolean hasLastState;
+    private volatile boolean isEnding;
     private volatile LoopSettings settings;
     private volatile Node node;
 
@@ -235,6 +236,11 @@ public final class TrainingLoop implements Loop {
     /** Why the script cannot take part in a run that has begun without this machine; null if it can. */
     public String refusalOfReturn() {
         return isReturning() ? script.errors.refusal() : null;
+    }
+
+    /** Whether a hub has told the script to end. Another hub can get nothing from it. */
+    public boolean isEnding() {
+        return isEnding;
     }
 
     private boolean isReturning() {
@@ -421,6 +427,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
+        isEnding = true;
         return machine.start(worker).thenCompose(started -> models.takeFinal(replica));
     }
 
@@ -436,6 +443,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<ScriptExit> abort(String error) {
+        isEnding = true;
         return stop.close().thenRunAsync(process::close, LoopProcesses.THREADS).thenApply(closed -> {
             output.forward(true);
             ScriptExit exit = script.errors.toExit();

@@ -175,6 +175,15 @@ public final class Recorder implements Consumer<Report> {
         return recorder;
     }
 
+    /** Gives a run that is about to continue a warning, which stays through all later interruptions. */
+    public static void addWarning(Path directory, String text) throws IOException {
+        Files.writeString(
+                directory.resolve(ScriptRecord.WARNINGS),
+                text + "\n",
+                StandardOpenOption.CREATE,
+                StandardOpenOption.APPEND);
+    }
+
     /** The rows of an interrupted run, without a line that was cut short. */
     private static List<Row> rows(Path file) throws IOException {
         return RoundsCsv.lastRound(file) < 0 ? List.of() : RoundsCsv.read(file);

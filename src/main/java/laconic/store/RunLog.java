@@ -191,6 +191,29 @@ public final class RunLog implements Closeable {
         compact();
     }
 
+    /**
+     * Makes a run's directory go on from the state of another machine's server. Reports that are in the directory stay, except for an end.
+     *
+     * @param term at least that of every earlier server
+     */
+    public static void takeOver(Path states, RunHead head, int term, Recovered state) throws IOException {
+        new RunLogs(states).prepare();
+        try (OwnedDirectory directory = OwnedDirectory.open(states.resolve(RunLogs.name(head.session())))) {
+            RunLog log = new RunLog(directory, head, term);
+            try {
+                log.logged.putAll(RunRecords.of(directory, RunRecords.LOG).logged);
+            } catch (CheckpointException | DecodeException e) {
+                log.logged.clear(); // The training needs only the state, and the run directory has the history, too.
+            }
+            log.logged.values().removeIf(each -> each.done == END);
+            log.recovered = state;
+            log.compact();
+            log.settle();
+            RunHead.writeTerm(directory, term);
+            head.write(directory);
+        }
+    }
+
     public StoredModels models() {
         return new StoredModels(directory.path());
     }

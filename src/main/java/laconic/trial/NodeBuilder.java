@@ -198,8 +198,7 @@ final class NodeBuilder {
     }
 
     SliceSetup sliceSetup() {
-        boolean held = experiment.participation().fraction() == 1
-                && !slices.methods().get(0).modelStreams().isEmpty();
+
         return new SliceSetup(
                 slices,
                 plan(),
@@ -208,7 +207,7 @@ final class NodeBuilder {
                 experiment.evaluateEvery(),
                 experiment.stop().rounds(),
                 experiment.durability(Durable.Mode.RELAXED).every(),
-                experiment.sendsModel() || !held,
+                !trial.workersHoldSlices(),
                 experiment.fragments() != 0,
                 experiment.workersMin());
     }

@@ -349,6 +349,18 @@ public record Trial(
         return experiment.keep();
     }
 
+    /** Whether the hub's state is small, and the workers outlive that hub with the model. */
+    public boolean hasHubWithoutModel() {
+        return experiment.hasLoop() && (slices != null ? workersHoldSlices() : experiment.gossipsInFragments());
+    }
+
+    /** Whether every worker has a replica of every slice, so that the slices send no model to their hub. */
+    boolean workersHoldSlices() {
+        return !experiment.sendsModel()
+                && experiment.participation().fraction() == 1
+                && !slices.methods().get(0).modelStreams().isEmpty();
+    }
+
     @Override
     public boolean hasLoopCheckpoints() {
         return experiment.hasLoop() && (slices != null || experiment.gossips());

@@ -232,6 +232,8 @@ class PrometheusTest {
             }
         }
         expressions.values().removeIf(it -> NUMBERLESS.matcher(it).find());
+        // A permanent cluster has no election. The lab's test_takeover.py reads these meters.
+        expressions.values().removeIf(it -> it.contains("laconic_leader") || it.contains("laconic_standbys"));
         return expressions;
     }
 

@@ -395,6 +395,18 @@ final class Dashboards {
                         "{{instance}} {{state}}",
                         "max by (instance, state) (laconic_members)")
                 .series(
+                        "Leader",
+                        "With an invitation: the term, on the machine that leads.",
+                        "short",
+                        "{{instance}}",
+                        "max by (instance) (laconic_leader_term and laconic_leader == 1)")
+                .series(
+                        "Standbys",
+                        "With an invitation: at 0, the run would wait for a lost leader.",
+                        "short",
+                        "standbys",
+                        "max(laconic_standbys)")
+                .series(
                         "Incidents",
                         "What the protocol handled, in 5 minutes.",
                         "short",

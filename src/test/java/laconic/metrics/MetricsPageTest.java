@@ -50,7 +50,7 @@ class MetricsPageTest {
 
     private static String scrapeOfMember() {
         try (NodeMetrics metrics = new NodeMetrics("worker", "1", NodeMetrics.Limits.DEFAULT)) {
-            return metrics.scrape();
+            return metrics.scrape() + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape();
         }
     }
 

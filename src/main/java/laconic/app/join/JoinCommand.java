@@ -2,11 +2,13 @@ package laconic.app.join;
 
 import java.net.BindException;
 import java.net.DatagramSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
+import java.security.Security;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.app.terminal.ProgressLine;
@@ -18,25 +20,27 @@ import laconic.app.training.ParticipationOption;
 import laconic.app.training.RunFolder;
 import laconic.app.training.ShowOptions;
 import laconic.app.training.Subcommand;
+import laconic.app.training.Training;
 import laconic.cluster.link.HostPort;
 import laconic.cluster.link.Invitation;
 import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.SharedInvitation;
 import laconic.cluster.link.Token;
 import laconic.cluster.link.WorkerStation;
-import laconic.cluster.member.MemberConfig;
+import laconic.cluster.member.FormerMembers;
 import laconic.cluster.rules.Roster;
 import laconic.experiment.BadInputException;
-import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
-import laconic.process.Scripts;
+import laconic.store.RunRecord;
+import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * {@code laconic join}: forms a cluster for one run when the same command is started on each machine. Each process hosts workers. The
- * process that binds the server's address is the {@link FirstMachine}, and each other one a {@link JoinedMachine}.
+ * {@code laconic join}: forms a cluster for one run when the same command is started on each machine. Each process hosts workers. A
+ * process is the {@link Leader} or a {@link Worker} for good, unless an invitation makes it a {@link Machine} that may be both.
  */
 @Command(
         name = "join",
@@ -63,7 +67,7 @@ public final class JoinCommand extends Subcommand {
     private MetricsOption metrics;
 
     @Mixin
-    private JoinPlace place;
+    JoinPlace place;
 
     @Option(
             names = "--members",
@@ -78,7 +82,7 @@ public final class JoinCommand extends Subcommand {
             paramLabel = "DIR",
             description =
                     "On the first machine: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
-    private Path out;
+    Path out;
 
     @Option(names = "--strict", description = ShowOptions.STRICT)
     boolean strict;
@@ -108,22 +112,36 @@ public final class JoinCommand extends Subcommand {
                     "This machine runs its own script and arguments, even if the first machine has others. The run warns of the difference.")
     private boolean allowDifferent;
 
-    /** The range of members. A machine with a token has null until the first machine has told it the range. */
-    private MemberRange members;
+    /** Null without {@code --metrics}. */
+    HostPort metricsAddress;
 
     private Consumer<String> notices;
-    /** Null without {@code --metrics}. */
-    private HostPort metricsAddress;
-
-    private TrainingCheck check;
-    private JoinMembers settings;
-    private ClusterProgram workers;
 
     @Override
     public Integer call() throws Exception {
         place.check();
         experiment = participation.applyTo(gossip.applyTo(experiment));
         Token token = place.token();
+        checkOptions(token != null);
+        // Java would remember a name for 30 s, and a replaced pod has a new address.
+        Security.setProperty("networkaddress.cache.ttl", "2");
+        Security.setProperty("networkaddress.cache.negative.ttl", "2");
+        MemberRange members = typedMembers();
+        notices = ProgressLine.notices(false, err());
+        metricsAddress = metrics.freeAddress();
+        if (metricsAddress != null) {
+            notices.accept(MetricsOption.sentence(metricsAddress));
+        }
+        if (token != null) {
+            return joinWith(token, asked(members == null ? new MemberRange(2, 2) : members));
+        }
+        if (place.invitation.isGiven()) {
+            return joinWith(place.invitation.read(), JoinSetup.of(withFaults(members), false, notices));
+        }
+        return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
+    }
+
+    private void checkOptions(boolean hasToken) {
         if (takesOver && (place.invite == null || anew)) {
             throw new BadInputException(
                     anew
@@ -134,32 +152,48 @@ public final class JoinCommand extends Subcommand {
             throw new BadInputException(
                     "--continue contradicts --no-training: only a machine that trains has a checkpoint");
         }
+        if (anew && place.invitation.isGiven()) {
+            throw new BadInputException("--new is not for an invitation, because each restart would begin anew; "
+                    + InvitationOptions.ANOTHER_RUN);
+        }
         if (from != null && !takesOver) {
             throw new BadInputException("--from " + from + " needs --continue");
         }
-        if (typedMembers == null && token == null && !takesOver) {
+        if (typedMembers == null && !hasToken && !takesOver) {
             throw new BadInputException("--members N is missing: the number of machines that the run waits for");
         }
-        members = typedMembers == null ? null : MemberRange.parse(typedMembers);
-        notices = ProgressLine.notices(false, err());
-        metricsAddress = metrics.freeAddress();
-        if (metricsAddress != null) {
-            notices.accept(MetricsOption.sentence(metricsAddress));
-        }
-        return token != null ? joinWith(token) : place.invite != null ? invite() : joinByAddress();
     }
 
     boolean trains() {
         return !place.trainsNothing;
     }
 
-    JoinTraining asked() {
+    /** Null without the option. */
+    MemberRange typedMembers() {
+        return typedMembers == null ? null : MemberRange.parse(typedMembers);
+    }
+
+    private JoinTraining asked(MemberRange members) {
         return new JoinTraining(experiment, arguments, allowDifferent, members);
     }
 
+    /** The faults' file is read for a number of workers, which a machine with a token learns late. */
+    JoinTraining withFaults(MemberRange members) {
+        return asked(members).with(faults.addTo(experiment, () -> {
+            if (takesOver) {
+                throw new BadInputException(
+                        "--faults is not allowed with --continue, because a run keeps its faults; name the run with --from");
+            }
+            return asked(members).read().workers();
+        }));
+    }
+
+    private static WorkerFolders state() {
+        return JoinMembers.ofEnvironment().recovery().workers();
+    }
+
     private RunChoice choice() {
-        return new RunChoice(
-                JoinMembers.ofEnvironment().recovery().workers(), RunFolder.RUNS, out, anew, takesOver, from);
+        return new RunChoice(state(), RunFolder.RUNS, out, anew, takesOver, from);
     }
 
     private JoinState open(RunChoice.Meant meant) throws Exception {
@@ -168,146 +202,118 @@ public final class JoinCommand extends Subcommand {
         return state;
     }
 
-    private int joinByAddress() throws Exception {
-        takeFaults();
-        // Each machine validates its own input.
-        Experiment checked = ExperimentOptions.refusingCrashes(asked().read());
-        settings = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
-        prepareWorkers(checked, settings.worker());
+    private int joinByAddress(JoinTraining asked) throws Exception {
+        ExperimentOptions.refusingCrashes(asked.read()); // Each machine validates its own input.
+        JoinMembers members = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
+        JoinSetup setup = JoinSetup.of(asked, false, notices);
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
-                elected.bind(settings.address());
+                elected.bind(members.address());
             } catch (BindException e) {
-                return joinedMachine(checked, place.server).run(place.server, new CompletableFuture<>());
+                return work(
+                        new Worker(setup, members, JoinWorkers.Setting.APART, place.server), new CompletableFuture<>());
             }
-            try (JoinState state = open(choice().decide(asked()))) {
-                return new FirstMachine(this, settings, workers, null)
-                        .serve(checked, members.grows() && JoinTraining.leavesSharesOpen(checked), state);
+            try (JoinState state = open(choice().decide(asked))) {
+                notices.accept("this machine runs a server at " + members.seed() + ", and looks for its cluster");
+                return lead(setup, members, new ServerNetwork.Open(setup), state);
             }
         }
     }
 
-    private int invite() throws Exception {
-        takeFaults();
-        RunChoice.Meant meant = choice().decide(asked());
-        members = meant.asked().members();
+    private int invite(JoinTraining typed) throws Exception {
+        RunChoice.Meant meant = choice().decide(typed);
         if (meant.resumed() != null && meant.resumed().record().firstTrains() != trains()) {
             throw new BadInputException(
                     "the run in " + meant.resumed().path() + " has begun " + (trains() ? "with" : "without")
                             + " --no-training; continue it in the same way, or begin another with --new");
         }
-        Experiment given = asked().read();
-        refuseOwnCrash(given);
-        prepareWorkers(given, JoinMembers.ofEnvironment()); // Bad input is refused before the port opens.
+        JoinSetup setup = JoinSetup.of(meant.asked(), takesOver, notices);
+        refuseOwnCrash(setup);
+        setup.check().onToken();
         try (JoinState state = open(meant)) {
             if (!trains()) {
                 state.folder().record().markNoTraining();
             }
             Invitation invitation = state.invitation();
-            HostPort invited = HostPort.parse(place.invite);
-            int port = place.listen != null ? place.listen : invited.port();
-            try (ServerStation first = new ServerStation(invitation, port, check.terms(experiment.overrides()))) {
-                settings = new JoinMembers(first, metricsAddress);
-                workers.in(first);
-                check.onToken();
-                if (members.max() > 1 || !trains()) {
-                    asked().options(List.of()).changeOfChoice().ifPresent(notices);
-                    out().println("On each other machine, run:");
-                    out().println("  " + asked().commandOfOthers(invitation.token(place.invite)));
-                    out().flush();
+            int port = place.listen != null
+                    ? place.listen
+                    : HostPort.parse(place.invite).port();
+            try (ServerStation station = new ServerStation(invitation, port, setup.terms())) {
+                ServerNetwork network = new ServerNetwork.Linked(setup, station, trains());
+                printCommandOfOthers(setup.asked(), invitation.token(place.invite));
+                if (setup.asked().members().grows() && state.folder().record().state() == RunRecord.State.BEGUN) {
+                    new FormerMembers(state.server()).awaitAt(station, notices);
                 }
-                FirstMachine machine = new FirstMachine(this, settings, workers, first);
-                // The automatic settings would give a slice to every worker, also behind a router.
-                return JoinTraining.leavesSharesOpen(given)
-                        ? machine.serve(asked().sharing(SliceShares.ofFirst(given.workers()), true), true, state)
-                        : machine.serve(given, false, state);
+                return lead(setup, new JoinMembers(station, metricsAddress), network, state);
             }
         }
     }
 
-    private int joinWith(Token token) throws Exception {
-        MemberRange typed = members;
-        members = typed == null ? new MemberRange(2, 2) : typed;
-        asked().read(); // Bad input is refused before any wait. The number of members may still change it.
-        WorkerStation joined = WorkerStation.open(
-                token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices);
-        try {
-            TrainingDescription first = TrainingDescription.parse(joined.terms());
-            members = first.members();
-            if (typed != null && !typed.equals(members)) {
-                throw new BadInputException(
-                        "--members " + typed + " differs from the first machine's " + members + "; leave it out");
-            }
-            takeFaults();
-            takeSettings(first);
-            settings = new JoinMembers(joined, metricsAddress);
-            Experiment checked = asked().read();
-            prepareWorkers(checked, settings.worker());
-            check.require(first);
-            workers.in(joined);
-            JoinedMachine machine = joinedMachine(checked, token.address());
-            joined.onCrash(machine::crash);
-            return machine.run(token.address(), joined.refusal());
-        } catch (BadInputException e) {
-            joined.reportRefusal(e.getMessage());
-            throw e;
-        } finally {
-            joined.close();
+    private void printCommandOfOthers(JoinTraining asked, Token token) {
+        if (asked.members().max() > 1 || !trains()) {
+            asked.options(List.of()).changeOfChoice().ifPresent(notices);
+            out().println("On each other machine, run:");
+            out().println("  " + asked.commandOfOthers(token));
+            out().flush();
         }
     }
 
-    private void takeFaults() {
-        experiment = faults.addTo(experiment, () -> {
-            if (takesOver) {
-                throw new BadInputException(
-                        "--faults is not allowed with --continue, because a run keeps its faults; name the run with --from");
-            }
-            return asked().read().workers();
-        });
-    }
-
-    private void refuseOwnCrash(Experiment given) {
-        int own = Roster.bounds(given.workers(), members.max())[1];
-        for (FaultsConfig.Crash crash : given.faults().crashes()) {
+    private void refuseOwnCrash(JoinSetup setup) {
+        int own = Roster.bounds(
+                setup.experiment().workers(), setup.asked().members().max())[1];
+        for (FaultsConfig.Crash crash : setup.experiment().faults().crashes()) {
             if (crash.worker() < own && trains() && !takesOver) {
-                throw new BadInputException("faults.crash names worker-" + crash.worker()
-                        + ", which runs beside the server; only a worker of another machine can crash");
+                throw new BadInputException(
+                        "faults.crash names worker-" + crash.worker()
+                                + ", which runs beside the server; only a worker of another machine can crash, unless laconic invite names standbys");
             }
         }
     }
 
-    /** This machine's own overrides come last, so that the check finds those that contradict the first machine's. */
-    private void takeSettings(TrainingDescription first) {
-        List<String> all = new ArrayList<>(SharedSettings.checked(first.overrides()));
-        all.removeAll(experiment.overrides());
-        if (!all.isEmpty()) {
-            notices.accept("settings from the first machine: " + String.join("; ", all));
-            all.addAll(experiment.overrides());
-            experiment = ExperimentOptions.of(experiment.typed(), all);
+    private int joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
+        setup.asked().options(List.of()).changeOfChoice().ifPresent(notices);
+        return Machine.join(this, setup, invitation.token(), Optional.of(invitation));
+    }
+
+    /** @param guessed the command with any number of members, so that bad input is refused before a wait */
+    private int joinWith(Token token, JoinTraining guessed) throws Exception {
+        if (token.hasElection()) {
+            return Machine.join(this, JoinSetup.of(guessed, false, notices), token, Optional.empty());
+        }
+        guessed.read();
+        try (SingleStart once = new SingleStart(state(), token, place.name(), guessed, notices);
+                WorkerStation station = WorkerStation.open(
+                        token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices)) {
+            JoinSetup setup = JoinSetup.agreed(station, typedMembers(), this::withFaults, notices);
+            var setting = new JoinWorkers.Setting(false, Map.of(), (complete, workers) -> once.admit(complete));
+            Worker worker = new Worker(setup, new JoinMembers(station, metricsAddress), setting, token.address());
+            once.refusal().thenAccept(worker::dismiss);
+            station.onCrash(worker::crash);
+            return work(worker, station.refusal());
         }
     }
 
-    private void prepareWorkers(Experiment checked, MemberConfig config) {
-        check = new TrainingCheck(members, checked, scripts(checked, config), allowDifferent, notices);
-        Scripts allowed = check.scripts();
-        workers = new ClusterProgram(true, false, allowed == null ? null : allowed.departing());
-        workers.asWorkersOfJoin(check, asked().command(takesOver));
-    }
-
-    /** Allows the experiment's folder, or the script's if it lies elsewhere. For a missing script, {@code LACONIC_SCRIPTS} applies. */
-    private static Scripts scripts(Experiment checked, MemberConfig config) {
-        Path script = checked.script();
-        if (script == null || !Files.exists(script) && config.scripts() != null) {
-            return config.scripts();
+    private int lead(JoinSetup setup, JoinMembers members, ServerNetwork network, JoinState state) throws Exception {
+        notices.accept(JoinLog.open(state()));
+        if (setup.asked().members().max() > 1) {
+            notices.accept("the run would wait if this machine were gone; with laconic invite, a standby takes over");
         }
-        Path folder = checked.scripts().directory();
-        return Scripts.only(
-                String.join(" ", checked.scripts().python()), script.startsWith(folder) ? folder : script.getParent());
+        ServerScripts scripts =
+                trains() ? new OwnScripts(setup, members) : new RemoteScripts(Optional.empty(), notices);
+        Leader leader = new Leader(new Leader.Parts(setup, members, network, scripts, Mandate.PERMANENT), this, state);
+        Thread signal = new Thread(leader::stop, "laconic-leave");
+        Runtime.getRuntime().addShutdownHook(signal);
+        try {
+            return leader.serve();
+        } finally {
+            Training.removed(signal);
+        }
     }
 
-    private JoinedMachine joinedMachine(Experiment checked, String server) {
-        MemberConfig config = settings.worker().namingServer(server);
-        return new JoinedMachine(config, workers, checked.name(), asked()::commandOfTakeover, notices);
+    private int work(Worker worker, CompletableFuture<String> refusal) throws Exception {
+        notices.accept(JoinLog.open(state()));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> worker.leave(true), "laconic-leave"));
+        return worker.run(refusal);
     }
 }

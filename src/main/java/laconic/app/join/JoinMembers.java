@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigValueFactory;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import laconic.cluster.client.ClientSystem;
@@ -128,10 +129,13 @@ final class JoinMembers {
     }
 
     private MemberConfig read(String role, String seed, String more) {
-        String metrics = metricsAddress == null
-                ? ""
-                : "metrics { enabled = on, host = " + ConfigUtil.quoteString(metricsAddress.host()) + ", port = "
-                        + metricsAddress.port() + " }\n";
+        boolean hasMachinePages = station != null && station.hasElection();
+        String metrics = hasMachinePages
+                ? "metrics.enabled = off\n"
+                : metricsAddress == null
+                        ? ""
+                        : "metrics { enabled = on, host = " + ConfigUtil.quoteString(metricsAddress.host())
+                                + ", port = " + metricsAddress.port() + " }\n";
         String text = "role = " + role + ", seeds = [" + ConfigUtil.quoteString(seed) + "]\n" + VARIABLES + options
                 + metrics + more;
         try {
@@ -165,6 +169,15 @@ final class JoinMembers {
             address = ClientSystem.contact("--server", server);
         }
         return address;
+    }
+
+    Optional<Station> station() {
+        return Optional.ofNullable(station);
+    }
+
+    /** The first machine, as a run's record names it. */
+    String first() {
+        return station == null ? "--server" : station.server();
     }
 
     InetSocketAddress address() {

@@ -5,6 +5,7 @@ import laconic.cluster.link.HostPort;
 import laconic.cluster.link.Token;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of {@code laconic join} that say how the machines find and trust each other. An absent one is null. */
@@ -12,7 +13,19 @@ final class JoinPlace {
 
     static final String TOKEN_VARIABLE = "LACONIC_TOKEN";
 
+    static final int NAME_MAX = 100;
+
     private static final int PORT_MAX = 65_535;
+
+    @Mixin
+    InvitationOptions invitation;
+
+    @Option(
+            names = "--name",
+            paramLabel = "NAME",
+            description =
+                    "This machine's identity, if several members on one computer share LACONIC_STATE; by default the host's name.")
+    private String name;
 
     @Option(
             names = "--invite",
@@ -33,14 +46,14 @@ final class JoinPlace {
             names = "--listen",
             paramLabel = "PORT",
             description =
-                    "With --invite: this machine's port, if a router maps PORT to another. With a token: opens a port, so that this"
+                    "With --invite or an invitation: this machine's port, if a router maps PORT to another. With a token: opens a port, so that this"
                             + " machine serves a part of the model, or gossips directly.")
     Integer listen;
 
     @Option(
             names = "--no-training",
             description =
-                    "With --invite: this machine only leads the run and relays. It needs the script's files, but no data and no Python."
+                    "With --invite or an invitation: this machine only leads, relays or votes. It needs the script's files, but no data and no Python."
                             + " --members counts the other machines.")
     boolean trainsNothing;
 
@@ -66,14 +79,23 @@ final class JoinPlace {
 
     /** Refuses options that contradict each other. {@code LACONIC_TOKEN} counts only if no option names a way. */
     void check() {
-        int ways = (invite == null ? 0 : 1) + (token == null ? 0 : 1) + (server == null ? 0 : 1);
+        int ways = (invite == null ? 0 : 1)
+                + (token == null ? 0 : 1)
+                + (server == null ? 0 : 1)
+                + (invitation.isGiven() ? 1 : 0);
         if (ways > 1
                 || ways == 0 && System.getenv().getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
             throw new BadInputException(
-                    "join needs exactly one of --invite HOST:PORT (the first machine), --token TOKEN (the others) and --server HOST:PORT");
+                    "join needs exactly one of --invite HOST:PORT (the first machine), --token TOKEN (the others) and --server HOST:PORT"
+                            + "; or on all machines --invitation FILE or --leaders HOST:PORT,...");
         }
-        if (trainsNothing && invite == null) {
-            throw new BadInputException("--no-training is for the first machine, and needs --invite HOST:PORT");
+        if (name != null && !name.matches("\\w[\\w.-]{0," + (NAME_MAX - 1) + "}")) {
+            throw new BadInputException("--name " + name + " is not allowed; it takes up to " + NAME_MAX
+                    + " letters, digits, dots and hyphens");
+        }
+        if (trainsNothing && invite == null && !invitation.isGiven()) {
+            throw new BadInputException(
+                    "--no-training is for the first machine, and needs --invite HOST:PORT, or an invitation");
         }
         if (server == null && (tls != null || plaintext)) {
             throw new BadInputException((plaintext ? "--plaintext" : "--tls")
@@ -93,9 +115,13 @@ final class JoinPlace {
         }
     }
 
+    String name() {
+        return name == null ? MachineIdentity.defaultName() : name;
+    }
+
     /** Null unless this machine joins with a token. */
     Token token() throws ClusterException {
-        return invite != null || server != null
+        return invite != null || server != null || invitation.isGiven()
                 ? null
                 : Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
     }

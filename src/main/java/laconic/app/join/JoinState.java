@@ -25,7 +25,7 @@ record JoinState(RunFolder folder, boolean isResumed, FileChannel lock) implemen
 
     private static final String INVITATION = "invitation";
 
-    private static JoinState locked(RunFolder folder, boolean isResumed) throws IOException {
+    static JoinState locked(RunFolder folder, boolean isResumed) throws IOException {
         FileChannel lock = FileChannel.open(
                 folder.checkpoint().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         if (lock.tryLock() == null) {

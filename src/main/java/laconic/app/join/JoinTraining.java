@@ -26,6 +26,10 @@ record JoinTraining(ExperimentOptions experiment, List<String> arguments, boolea
         return new JoinTraining(experiment, arguments, allowDifferent, others);
     }
 
+    JoinTraining with(ExperimentOptions other) {
+        return new JoinTraining(other, arguments, allowDifferent, members);
+    }
+
     RunRecord.Command command(boolean continues) {
         return new RunRecord.Command(members.toString(), continues, training(), project());
     }

@@ -9,14 +9,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import laconic.cluster.member.ClusterMember;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Hocon;
 import laconic.loop.hub.LoopHub;
+import laconic.node.Node;
+import laconic.node.NodeWrapper;
 import laconic.node.Report;
+import laconic.store.RunLogs;
 
-/** What a first machine with {@code --no-training} takes from the other machines' scripts, in place of its own. */
-final class RemoteScripts {
+/** The scripts that a leader reaches only through its hub: it trains nothing, or its own workers may outlive its term. */
+final class RemoteScripts implements ServerScripts {
     private static final long CHECKPOINT_SECONDS = 300;
     private static final long MODEL_SECONDS = 60;
     /** The keys that say what the machines start and read. */
@@ -29,12 +33,15 @@ final class RemoteScripts {
             "topology.edges");
 
     private final Consumer<String> notices;
+    /** Empty if this machine trains nothing. */
+    private final Optional<JoinWorkers> own;
     /** Null until the server has made the run, and without a training loop. */
     private volatile LoopHub hub;
     /** Null until it is requested. */
     private Optional<Report.ModelFile> model;
 
-    RemoteScripts(Consumer<String> notices) {
+    RemoteScripts(Optional<JoinWorkers> own, Consumer<String> notices) {
+        this.own = own;
         this.notices = notices;
     }
 
@@ -56,18 +63,31 @@ final class RemoteScripts {
         return answered;
     }
 
-    void reachThrough(LoopHub ofRun) {
-        hub = ofRun;
+    @Override
+    public void start(ClusterMember server, JoinServer program) {
+        if (own.isEmpty()) {
+            notices.accept("this machine trains nothing, and relays between the others" + server.pageRemark());
+        }
     }
 
-    /** As {@link LoopHub#checkpointAll}. */
-    Optional<String> checkpoint() {
+    @Override
+    public void onHub(Node ofRun) {
+        hub = NodeWrapper.find(ofRun, LoopHub.class);
+    }
+
+    @Override
+    public void onFinished(RunLogs logs) {
+        own.ifPresent(workers -> workers.keepServer(logs));
+    }
+
+    @Override
+    public Optional<String> checkpointAll() {
         return ask(LoopHub::checkpointAll, CHECKPOINT_SECONDS, "the workers' checkpoint")
                 .filter(said -> !said.isEmpty());
     }
 
-    /** As {@link LoopHub#newestModel}, requested only once. */
-    synchronized Report.ModelFile newestModel() {
+    @Override
+    public synchronized Report.ModelFile newestModel() {
         if (model == null) {
             model = ask(LoopHub::newestModel, MODEL_SECONDS, "the newest model");
         }

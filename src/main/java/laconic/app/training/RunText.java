@@ -83,10 +83,10 @@ final class RunText {
     }
 
     /** Prints a script's output, but not to standard output under {@code --json}. */
-    void show(Report.Script script) {
+    void show(Report.Script script, int shownWorker) {
         PrintWriter lines = options.json() ? err : out;
         RunEvent event = script.event();
-        if (event instanceof RunEvent.Output && script.worker() == 0) {
+        if (event instanceof RunEvent.Output && script.worker() == shownWorker) {
             lines.print(event.text());
         } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
             lines.println("  " + event.text());

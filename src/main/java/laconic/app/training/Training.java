@@ -12,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
@@ -54,10 +55,13 @@ public final class Training {
     private final PrintWriter err;
     private final RunText text;
     private boolean isContinued;
+    private boolean isOfMember;
+    private IntSupplier shownWorker = () -> 0;
     private volatile Recorder recorder;
     private volatile ProgressLine progress;
     private volatile Checkpoint activeCheckpoint;
     private volatile boolean interrupted;
+    private volatile boolean isAbandoned;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
     private Supplier<List<String>> warnings = List::of;
     private Function<Trial, Consumer<Report>> watcher = trial -> report -> {};
@@ -87,7 +91,10 @@ public final class Training {
 
     /** On a signal, leaves a readable run directory or none, and prints how to resume. */
     private int interruptible(Callable<Integer> training) throws Exception {
-        Thread interruption = new Thread(this::interrupted, "laconic-interruption");
+        if (isOfMember) {
+            return training.call();
+        }
+        Thread interruption = new Thread(this::interrupt, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
         try {
             return training.call();
@@ -97,17 +104,23 @@ public final class Training {
     }
 
     /**
-     * For a command that is also a member.
+     * For a command that is also a member. That command handles signals, and calls {@link #interrupt}.
      *
      * @param newest gives the newest model after an interruption, or null
      * @param file the script on this machine; null for none
      * @param further gives further warnings for the summary when the run ends
      */
     public Training asMember(Supplier<Report.ModelFile> newest, Path file, Supplier<List<String>> further) {
+        isOfMember = true;
         newestModel = newest;
         script = file;
         warnings = further;
         return this;
+    }
+
+    /** The terminal shows this worker's output in place of worker 0's. */
+    public void showOutputOf(IntSupplier worker) {
+        shownWorker = worker;
     }
 
     /** Adds a consumer of the run's reports. */
@@ -248,6 +261,14 @@ public final class Training {
         return recorder.refusal() != null;
     }
 
+    /** After the run: whether it has trained to its end. */
+    public boolean hasResult() {
+        return recorder != null
+                && recorder.finished() != null
+                && recorder.finished().outcome() == Report.Outcome.STOPPED
+                && !ClusterRun.isIn(folder);
+    }
+
     /** After the run: why it has failed or diverged; else empty. */
     public String failure() {
         Report.Finished end = recorder.finished();
@@ -378,6 +399,9 @@ public final class Training {
                     folder.path() + ": " + (reason.getMessage() == null ? reason : reason.getMessage()) + resumeHint(),
                     e);
         }
+        if (isAbandoned) {
+            return ExitCodes.UNFINISHED;
+        }
         if (wasRefused()) {
             version.restore();
             err.println("laconic: " + recorder.refusal());
@@ -392,7 +416,7 @@ public final class Training {
     /** Prints rank 0's output and Laconic's messages about the scripts. */
     private void show(Report report) {
         if (report instanceof Report.Script script) {
-            progress.interrupt(() -> text.show(script));
+            progress.interrupt(() -> text.show(script, shownWorker.getAsInt()));
         }
     }
 
@@ -422,14 +446,34 @@ public final class Training {
                 : ", with participation.quorum = " + participation.quorum();
     }
 
-    private void interrupted() {
+    /** From now on a lost server is no news. */
+    public void expectInterruption() {
         interrupted = true;
+        if (progress != null) {
+            progress.close();
+        }
+    }
+
+    /** Leaves a readable run directory that says why it has no result, and prints nothing more. */
+    public void abandon(String why) {
+        isAbandoned = true;
+        newestModel = () -> null;
+        expectInterruption();
+        try {
+            if (recorder != null) {
+                recorder.close(why);
+            }
+        } catch (IOException e) {
+            System.err.println("laconic: what was recorded could not be completed: " + e);
+        }
+    }
+
+    /** Completes the run directory with the newest model. Any thread may call this. */
+    public void interrupt() {
+        expectInterruption();
         if (recorder == null) {
             folder.abandon();
             return;
-        }
-        if (progress != null) {
-            progress.close();
         }
         if (activeCheckpoint != null && recorder.finished() == null) {
             activeCheckpoint.awaitNext(Timeouts.current().openRound().toSeconds());

@@ -104,6 +104,14 @@ final class FaultInjector {
                 .toList();
     }
 
+    /** The faults that an earlier leader has begun, and whose end this node reports. */
+    List<Fault> inherited(long now) {
+        boolean hasElection = injected.station() != null && injected.station().hasElection();
+        return timed(0).stream()
+                .filter(each -> hasElection && each.atNanos() < now && each.heals() && each.backNanos() > now)
+                .toList();
+    }
+
     /**
      * Begins a fault, and returns it with the workers that it has hit. Of a partition's two sides, the one without the hub is cut off.
      *

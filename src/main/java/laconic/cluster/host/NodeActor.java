@@ -208,6 +208,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             injector.pauses().forEach(pause -> tellAfter(pause.atNanos() - nanos(), new Resume(pause.backNanos())));
             injector.timed(hosting.keeper().nanos())
                     .forEach(fault -> tellAfter(fault.atNanos() - nanos(), new Inject(fault)));
+            injector.inherited(hosting.keeper().nanos()).forEach(this::reportHealing);
         }
         node.onStart(this);
         early.forEach(this::receive);
@@ -219,11 +220,15 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
         if (!fault.workers().isEmpty()) {
             report(new Report.Script(hosting.hub(), 0, fault));
             if (fault.heals()) {
-                tellAfter(
-                        fault.backNanos() - nanos(),
-                        new Reported(new Report.Script(hosting.hub(), 0, new Fault.Healed(fault))));
+                reportHealing(fault);
             }
         }
+    }
+
+    private void reportHealing(Fault fault) {
+        tellAfter(
+                fault.backNanos() - nanos(),
+                new Reported(new Report.Script(hosting.hub(), 0, new Fault.Healed(fault))));
     }
 
     /** Pauses the node until the given time, and then handles the events that have arrived meanwhile. */

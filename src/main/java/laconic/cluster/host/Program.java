@@ -1,9 +1,11 @@
 package laconic.cluster.host;
 
 import java.nio.file.Path;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -13,6 +15,8 @@ import laconic.node.Durable;
 import laconic.node.Node;
 import laconic.node.NodeFactory;
 import laconic.node.Report;
+import laconic.store.RunHead;
+import laconic.store.RunLog;
 
 /**
  * An experiment assembled for execution on one machine: the factory of its nodes, and the facts that a cluster needs to deploy them.
@@ -54,6 +58,26 @@ public record Program(
 
         /** For a server: its run has this hub, which is not started yet. */
         default void onHub(Node hub) {}
+
+        /**
+         * For a server: its hub has stored a state, and acts on it when this returns.
+         *
+         * @throws java.io.UncheckedIOException if the hub must not act
+         */
+        default void onStored(RunHead head, RunLog.Recovered state) {}
+
+        /** For a server: only these slots have a member now. */
+        default void onReachable(BitSet slots) {}
+
+        /** For a member with workers: whether a server was lost while it ended their scripts. They must then start from their last checkpoint. */
+        default boolean hasEndedScripts() {
+            return false;
+        }
+
+        /** For a server that continues a run: the number of members that it waits for, if it has given up all others. */
+        default OptionalInt remainingMembers() {
+            return OptionalInt.empty();
+        }
 
         /** For a server: which slots suit which members. */
         default Seating seating() {

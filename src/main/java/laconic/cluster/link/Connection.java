@@ -27,6 +27,9 @@ final class Connection implements AutoCloseable {
     /** The last byte is the version. */
     private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
 
+    /** This version has a {@link Route}. Other runs keep the first one, which earlier releases speak. */
+    private static final int ROUTED_GREETING = GREETING + 1;
+
     private static final int TEXT_MAX = 4 << 20;
 
     /** What a connection is for. */
@@ -36,15 +39,30 @@ final class Connection implements AutoCloseable {
         /** A further connection of a link. */
         BULK,
         /** Checks that the other station can be dialled, and closes. */
-        PROBE
+        PROBE,
+        /** Carries an election's messages. See {@link ElectionLinks}. */
+        ELECTION,
+        /** A standby copies the leader's run directory. */
+        MIRROR,
+        /** {@code laconic stop}. */
+        STOP
     }
+
+    /**
+     * In a run with an election, one port serves two stations and the election.
+     *
+     * @param peer the station that is meant; for the election, the address that was dialled
+     * @param place of the dialling machine
+     */
+    record Route(String peer, int place) {}
 
     /**
      * @param name of the dialling station; empty until the server station has named it
      * @param link a random number, equal in all connections of a link
      * @param port on which the dialling station listens; 0 for none
+     * @param route null without an election
      */
-    record Hello(byte[] secret, String name, Purpose purpose, long link, int port) {}
+    record Hello(byte[] secret, String name, Purpose purpose, long link, int port, Route route) {}
 
     /**
      * @param name of the dialling station
@@ -112,12 +130,16 @@ final class Connection implements AutoCloseable {
     /** Closes the connection unless the other end welcomes it. */
     Welcome greet(Hello hello) throws IOException {
         try {
-            out.writeInt(GREETING);
+            out.writeInt(hello.route == null ? GREETING : ROUTED_GREETING);
             out.write(hello.secret);
             out.writeUTF(hello.name);
             out.write(hello.purpose.ordinal());
             out.writeLong(hello.link);
             out.writeShort(hello.port);
+            if (hello.route != null) {
+                out.writeUTF(hello.route.peer);
+                out.writeByte(hello.route.place);
+            }
             out.flush();
             int verdict = in.readUnsignedByte();
             if (verdict != Verdict.WELCOME.ordinal()) {
@@ -135,12 +157,19 @@ final class Connection implements AutoCloseable {
 
     /** Reads the dialling end's greeting. If that end is of another release, tells it so and returns null. */
     Hello readHello() throws IOException {
-        if (in.readInt() != GREETING) {
+        int greeting = in.readInt();
+        if (greeting != GREETING && greeting != ROUTED_GREETING) {
             answer(Verdict.OTHER_RELEASE);
             return null;
         }
         byte[] secret = in.readNBytes(Token.SECRET_BYTES);
-        return new Hello(secret, in.readUTF(), readKind(in, Purpose.values()), in.readLong(), in.readUnsignedShort());
+        return new Hello(
+                secret,
+                in.readUTF(),
+                readKind(in, Purpose.values()),
+                in.readLong(),
+                in.readUnsignedShort(),
+                greeting == GREETING ? null : new Route(in.readUTF(), in.readByte()));
     }
 
     void refuseSecret() throws IOException {
@@ -182,7 +211,7 @@ final class Connection implements AutoCloseable {
         return bytes;
     }
 
-    private void writeBytes(byte[] bytes) throws IOException {
+    void writeBytes(byte[] bytes) throws IOException {
         out.writeInt(bytes.length);
         out.write(bytes);
     }

@@ -3,13 +3,18 @@ package laconic.cluster.link;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import javax.net.ssl.SSLContext;
 import laconic.cluster.link.Connection.Hello;
 import laconic.cluster.link.Connection.Purpose;
 import laconic.cluster.link.Connection.Welcome;
 
-/** Opens links to one other station. */
-record Dialer(String peer, SSLContext context, Token token, ProxySettings proxies) {
+/**
+ * Opens links to one other station.
+ *
+ * @param place of this machine in a {@link SharedInvitation}
+ */
+record Dialer(String peer, SSLContext context, Token token, ProxySettings proxies, IntSupplier place) {
 
     /** A link has one bulk connection for each 3 ms of its round trip: TCP's rate under loss falls as the round trip grows. */
     private static final long NANOS_PER_CONNECTION = 3_000_000;
@@ -36,7 +41,7 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
         Connection control = Connection.dial(given, proxy, context);
         // Of a name's addresses, the bulk connections take the one that has answered.
         HostPort at = proxy == null ? new HostPort(control.host(), given.port()) : given;
-        Welcome welcome = control.greet(new Hello(token.secret(), name, Purpose.CONTROL, number, port));
+        Welcome welcome = control.greet(hello(name, Purpose.CONTROL, number, port));
         welcomed.accept(welcome);
         Link link = new Link(peer, number, control, receiver);
         link.threads().start(() -> addBulks(link, at, proxy, welcome.name()));
@@ -65,7 +70,7 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
     private long addBulk(Link link, HostPort at, Proxy proxy, String name) throws IOException {
         Connection connection = Connection.dial(at, proxy, context);
         long began = System.nanoTime();
-        connection.greet(new Hello(token.secret(), name, Purpose.BULK, link.number(), 0));
+        connection.greet(hello(name, Purpose.BULK, link.number(), 0));
         long nanos = System.nanoTime() - began;
         link.addBulk(connection);
         return nanos;
@@ -73,10 +78,20 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
 
     /** Returns if the station answers at this address. */
     void probe(String address, String name) throws IOException {
-        HostPort at = parse(address);
-        try (Connection connection = Connection.dial(at, proxies.proxyFor(at), context)) {
-            connection.greet(new Hello(token.secret(), name, Purpose.PROBE, 0, 0));
+        try (Connection connection = dial(address)) {
+            connection.greet(hello(name, Purpose.PROBE, 0, 0));
         }
+    }
+
+    /** Opens a single connection, which must then be greeted. */
+    Connection dial(String address) throws IOException {
+        HostPort at = parse(address);
+        return Connection.dial(at, proxies.proxyFor(at), context);
+    }
+
+    Hello hello(String name, Purpose purpose, long link, int port) {
+        Connection.Route route = token.hasElection() ? new Connection.Route(peer, place.getAsInt()) : null;
+        return new Hello(token.secret(), name, purpose, link, port, route);
     }
 
     private static HostPort parse(String address) throws IOException {

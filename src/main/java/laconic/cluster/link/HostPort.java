@@ -3,6 +3,7 @@ package laconic.cluster.link;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.UnknownHostException;
 import java.util.Objects;
@@ -46,6 +47,20 @@ public record HostPort(String host, int port) {
     public boolean isWildcard() {
         InetAddress address = literal(host);
         return address != null && address.isAnyLocalAddress();
+    }
+
+    /** Whether a network interface here has one of the host's addresses. */
+    boolean isOfThisMachine() {
+        try {
+            for (InetAddress each : addresses()) {
+                if (each.isLoopbackAddress() || NetworkInterface.getByInetAddress(each) != null) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (IOException e) {
+            return false;
+        }
     }
 
     /** Tries each address of the host: Java lists those of IPv4 first, also on a machine that has only IPv6. */

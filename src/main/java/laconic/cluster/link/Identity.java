@@ -16,10 +16,13 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.EdECPrivateKeySpec;
+import java.security.spec.NamedParameterSpec;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Instant;
 import java.util.Date;
 import java.util.HexFormat;
+import java.util.Locale;
 import java.util.function.Predicate;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
@@ -27,7 +30,10 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import laconic.coding.Sha256;
 import org.bouncycastle.asn1.x500.X500Name;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
+import org.bouncycastle.cert.X509v3CertificateBuilder;
+import org.bouncycastle.crypto.params.Ed25519PrivateKeyParameters;
+import org.bouncycastle.crypto.util.SubjectPublicKeyInfoFactory;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
@@ -47,9 +53,10 @@ final class Identity {
     private final Certificate certificate;
 
     private Identity(byte[] key, byte[] certificate) throws GeneralSecurityException {
-        this.key = KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(key));
         this.certificate =
                 CertificateFactory.getInstance("X.509").generateCertificate(new ByteArrayInputStream(certificate));
+        this.key = KeyFactory.getInstance(this.certificate.getPublicKey().getAlgorithm())
+                .generatePrivate(new PKCS8EncodedKeySpec(key));
     }
 
     static Identity create() {
@@ -57,20 +64,41 @@ final class Identity {
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair pair = generator.generateKeyPair();
-            X500Name subject = new X500Name("CN=laconic");
-            byte[] certificate = new JcaX509v3CertificateBuilder(
-                            subject,
-                            BigInteger.ONE,
-                            Date.from(Instant.EPOCH),
-                            Date.from(NEVER),
-                            subject,
-                            pair.getPublic())
-                    .build(new JcaContentSignerBuilder("SHA256withECDSA").build(pair.getPrivate()))
-                    .getEncoded();
-            return new Identity(pair.getPrivate().getEncoded(), certificate);
+            return selfSigned(
+                    pair.getPrivate(),
+                    SubjectPublicKeyInfo.getInstance(pair.getPublic().getEncoded()),
+                    "SHA256withECDSA");
         } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
             throw new IllegalStateException("this Java cannot make an ECDSA certificate", e);
         }
+    }
+
+    /** The same 32 bytes give the same certificate on every machine, because Ed25519 signs without random numbers. */
+    static Identity derived(byte[] seed) {
+        try {
+            PrivateKey key = KeyFactory.getInstance("Ed25519")
+                    .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, seed));
+            var shown = new Ed25519PrivateKeyParameters(seed).generatePublicKey();
+            return selfSigned(key, SubjectPublicKeyInfoFactory.createSubjectPublicKeyInfo(shown), "Ed25519");
+        } catch (GeneralSecurityException | OperatorCreationException | IOException e) {
+            throw new IllegalStateException("this Java cannot make an Ed25519 certificate", e);
+        }
+    }
+
+    private static Identity selfSigned(PrivateKey key, SubjectPublicKeyInfo shown, String signature)
+            throws GeneralSecurityException, OperatorCreationException, IOException {
+        X500Name subject = new X500Name("CN=laconic");
+        byte[] certificate = new X509v3CertificateBuilder(
+                        subject,
+                        BigInteger.ONE,
+                        Date.from(Instant.EPOCH),
+                        Date.from(NEVER),
+                        Locale.ROOT,
+                        subject,
+                        shown)
+                .build(new JcaContentSignerBuilder(signature).build(key))
+                .getEncoded();
+        return new Identity(key.getEncoded(), certificate);
     }
 
     static Identity read(DataInputStream in) throws IOException, GeneralSecurityException {

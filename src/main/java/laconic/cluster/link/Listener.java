@@ -25,7 +25,7 @@ final class Listener {
     /** Takes over a connection that has shown the secret. An exception closes the connection. */
     @FunctionalInterface
     interface Admitted {
-        void accept(Connection connection, Connection.Hello hello) throws IOException;
+        void accept(Connection connection, Connection.Hello hello) throws IOException, InterruptedException;
     }
 
     static final int UNVERIFIED_MAX = 256;
@@ -106,7 +106,7 @@ final class Listener {
         try {
             Connection connection = new Connection(socket, context, false);
             Connection.Hello hello = connection.readHello();
-            if (hello != null && !token.hasSecret(hello.secret())) {
+            if (hello != null && !(token.hasSecret(hello.secret()) && token.hasElection() == (hello.route() != null))) {
                 Thread.sleep(REFUSAL_MILLIS);
                 connection.refuseSecret();
                 trust(socket);

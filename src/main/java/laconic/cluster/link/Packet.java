@@ -29,7 +29,9 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         /** To the server station: a report of {@link Filler}. From the server station: what {@link LinkRates} knows. */
         RATE,
         /** From the server station: a {@link laconic.node.Fault} that hits the receiver now. */
-        FAULT
+        FAULT,
+        /** From a new leader's server station: the machines that its directory lacks are lost. */
+        TAKEOVER
     }
 
     Packet(Kind kind, String from, String to, byte[] bytes) {

@@ -6,12 +6,15 @@ import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.cluster.link.Connection.Hello;
 import laconic.cluster.link.Connection.Welcome;
@@ -21,7 +24,7 @@ import laconic.coding.Records;
 import laconic.node.Fault;
 import laconic.node.MeasuredLinks;
 
-/** The station of {@code laconic join --invite}. It has the server, admits the other stations, and relays between them. */
+/** The station of {@code laconic join --invite}, or of an elected leader. It has the server, admits the other stations, and relays between them. */
 public final class ServerStation extends Station {
 
     /** How long the reports on links between other stations may take. While a station has no rate, the wait goes on to the second limit. */
@@ -33,11 +36,14 @@ public final class ServerStation extends Station {
     /** How long the other stations get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
 
-    /** The content of a {@code MEASURE} packet that does not mean all links. */
-    private static final byte[] ONLY_TO_FIRST = {1};
+    /** The content of a {@code MEASURE} packet that means one link. Any other content names a station to leave out. */
+    static final byte[] ONLY_TO_FIRST = {1};
 
     private final String terms;
     private final int port;
+    /** Tells an elected leader's own worker station by its name. Its links are this station's, so they are not measured twice. */
+    private final Predicate<String> isBeside;
+
     private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
     /** For each station, its host:port, or empty if it cannot be dialled. Completes when the probe has ended. */
     private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
@@ -60,11 +66,46 @@ public final class ServerStation extends Station {
      * @param terms what every station learns of the run when it connects
      */
     public ServerStation(Invitation invitation, int port, String terms) throws ClusterException {
-        super(invitation.identity(), invitation.token(""), new ProxySettings(System.getenv()));
+        super(new Access(invitation.identity(), invitation.token(""), new ProxySettings(System.getenv())));
+        isBeside = station -> false;
         this.terms = terms;
         Listener listener = listener(port);
         this.port = listener.port();
         listener.start(threads());
+    }
+
+    /** For an elected leader, whose machine has the port. */
+    ServerStation(Access access, int port, String terms, Predicate<String> isBeside) {
+        super(access);
+        this.terms = terms;
+        this.port = port;
+        this.isBeside = isBeside;
+    }
+
+    /** The stations that are connected. */
+    public Set<String> stations() {
+        return Set.copyOf(links().keySet());
+    }
+
+    /** The station of this machine's workers, if that is connected. */
+    public Optional<String> ofOwnWorkers() {
+        return hasElection() ? stations().stream().filter(isBeside).findFirst() : Optional.of(name());
+    }
+
+    /** Has the connected stations give up all others, without waiting for missing heartbeats. */
+    public synchronized void announceTakeover() {
+        publish();
+        sendAll(Packet.Kind.TAKEOVER, new byte[0]);
+    }
+
+    private List<Link> linksToOthers() {
+        return links().values().stream()
+                .filter(link -> !isBeside.test(link.peer()))
+                .toList();
+    }
+
+    private String measuredAs(String station) {
+        return isBeside.test(station) ? name() : station;
     }
 
     /** This station will serve no slice. So the others do, also without an open port. Call it before the links are measured. */
@@ -134,7 +175,10 @@ public final class ServerStation extends Station {
     synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
         CompletableFuture<String> address = new CompletableFuture<>();
         addresses.put(link.peer(), address);
-        if (hello.port() != 0) {
+        listedAddress(hello).ifPresent(address::complete);
+        if (address.isDone()) {
+            ports.put(link.peer(), address.join());
+        } else if (hello.port() != 0) {
             ports.put(link.peer(), new HostPort(control.host(), hello.port()).toString());
         }
         publish();
@@ -146,7 +190,9 @@ public final class ServerStation extends Station {
         });
         threads().start(() -> {
             address.complete(
-                    hello.port() == 0 ? "" : probed(link, new HostPort(control.host(), hello.port()).toString()));
+                    hello.port() == 0 || address.isDone()
+                            ? ""
+                            : probed(link, new HostPort(control.host(), hello.port()).toString()));
             publish();
         });
         return new Welcome(link.peer(), terms);
@@ -187,7 +233,8 @@ public final class ServerStation extends Station {
     }
 
     private void publishRates() {
-        links().values().forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(link.peer()))));
+        links().values()
+                .forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(measuredAs(link.peer())))));
     }
 
     /**
@@ -196,10 +243,12 @@ public final class ServerStation extends Station {
      */
     public synchronized CompletableFuture<Void> measureLinks() {
         if (measurement == null) {
-            sendAll(Packet.Kind.MEASURE, new byte[0]);
-            measurement = links().isEmpty()
+            byte[] leftOut =
+                    stations().stream().filter(isBeside).findFirst().orElse("").getBytes(StandardCharsets.UTF_8);
+            linksToOthers().forEach(link -> send(link, Packet.Kind.MEASURE, leftOut));
+            measurement = linksToOthers().isEmpty()
                     ? CompletableFuture.completedFuture(null)
-                    : measure(links().values().stream(), report -> onReport(name(), report))
+                    : measure(linksToOthers().stream(), report -> onReport(name(), report))
                             .thenCompose(measured -> awaitReports(0));
         }
         return measurement;
@@ -220,7 +269,7 @@ public final class ServerStation extends Station {
 
     /** Measures only the station's link to this station, because the other stations do not take part. */
     private synchronized void measureNewcomer(Link link) {
-        if (measurement != null) {
+        if (measurement != null && !isBeside.test(link.peer())) {
             send(link, Packet.Kind.MEASURE, ONLY_TO_FIRST);
             measure(Stream.of(link), report -> onReport(name(), report));
         }
@@ -232,11 +281,11 @@ public final class ServerStation extends Station {
     }
 
     private MeasuredLinks measuredLinks(String station) {
-        double roundTrip = links().values().stream()
+        double roundTrip = linksToOthers().stream()
                 .mapToDouble(link -> link.filler().roundTrip())
                 .max()
                 .orElse(Double.POSITIVE_INFINITY);
-        Set<String> joined = Set.copyOf(links().keySet());
+        Set<String> joined = linksToOthers().stream().map(Link::peer).collect(Collectors.toSet());
         return onlyRelays ? rates.relayed(station, joined, roundTrip) : rates.of(station, name(), joined, roundTrip);
     }
 
@@ -256,7 +305,7 @@ public final class ServerStation extends Station {
             measureLinks().join();
         }
         return members.stream()
-                .map(member -> member.substring(0, member.lastIndexOf(':')))
+                .map(member -> measuredAs(member.substring(0, member.lastIndexOf(':'))))
                 .map(station -> onlyRelays
                                 || station.equals(name())
                                 || known.containsKey(station)
@@ -266,9 +315,14 @@ public final class ServerStation extends Station {
                 .toList();
     }
 
+    /** Ends all links at once, because another machine leads. */
+    public void cutOff() {
+        super.close();
+    }
+
     @Override
     public void close() {
-        CompletableFuture.allOf(links().values().stream()
+        CompletableFuture.allOf(linksToOthers().stream()
                         .map(link -> link.threads().ended())
                         .toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, LINGER_SECONDS, TimeUnit.SECONDS)

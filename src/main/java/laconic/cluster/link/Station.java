@@ -2,12 +2,12 @@ package laconic.cluster.link;
 
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
-import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,19 +50,15 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
     private static final int PORTS_FROM = 1000;
     private static final int PORTS = 60_000;
 
-    private final Identity identity;
-    private final Token token;
-    private final ProxySettings proxies;
+    private final Access access;
     private final Threads threads = new Threads("station");
-    private final Outage outage = new Outage();
+
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final Map<String, Endpoint> endpoints = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
 
-    Station(Identity identity, Token token, ProxySettings proxies) {
-        this.identity = identity;
-        this.token = token;
-        this.proxies = proxies;
+    Station(Access access) {
+        this.access = access;
     }
 
     /** The station's name, which is the host name of this process's members. */
@@ -80,11 +76,11 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
     abstract Welcome onLinkAccepted(Link link, Connection control, Hello hello);
 
     final Token token() {
-        return token;
+        return access.token();
     }
 
     final Outage outage() {
-        return outage;
+        return access.outage();
     }
 
     final Threads threads() {
@@ -96,7 +92,12 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
     }
 
     public final String serverName() {
-        return Identity.name("server", token.fingerprint());
+        return token().serverName();
+    }
+
+    /** Whether the server may move to another machine. */
+    public final boolean hasElection() {
+        return token().hasElection();
     }
 
     /** The server, as host:port. */
@@ -201,30 +202,43 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
     }
 
     final Dialer dialer(String peer) {
-        boolean isFirst = peer.equals(serverName());
-        return new Dialer(
-                peer,
-                identity.context(
-                        shown -> isFirst ? Arrays.equals(shown, token.fingerprint()) : Identity.proves(shown, peer)),
-                token,
-                proxies);
+        return access.dialer(peer);
     }
 
     /** Binds a port on all of this machine's addresses; 0 for any. */
     final Listener listener(int port) throws ClusterException {
-        InetAddress host = Boolean.getBoolean(LOOPBACK_ONLY) ? InetAddress.getLoopbackAddress() : null;
+        return access.listener(port, this::accept);
+    }
+
+    /** The dialling machine's address in the invitation, if it has one. */
+    final Optional<String> listedAddress(Hello hello) {
+        return Optional.ofNullable(hello.route())
+                .map(Connection.Route::place)
+                .filter(place -> place >= 0 && place < token().addresses().size())
+                .map(token().addresses()::get);
+    }
+
+    /** A leader's own worker comes over the loopback, by which nobody would know it. */
+    private String hostOf(Connection connection, Hello hello) {
+        Optional<String> listed = listedAddress(hello)
+                .filter(address -> connection.loopbackPorts().isPresent());
         try {
-            return new Listener(new InetSocketAddress(host, port), identity, token, this::accept);
-        } catch (IOException e) {
-            throw ClusterException.badInput("cannot listen on port " + port + ": " + e.getMessage(), e);
+            return listed.isEmpty()
+                    ? connection.host()
+                    : InetAddress.getByName(HostPort.parse(listed.get()).host()).getHostAddress();
+        } catch (UnknownHostException e) {
+            return connection.host();
         }
     }
 
-    private void accept(Connection connection, Hello hello) throws IOException {
+    final void accept(Connection connection, Hello hello) throws IOException {
+        if (hello.route() != null && !hello.route().peer().equals(name())
+                || threads.ended().isDone()) {
+            throw new IOException("the station that is meant has ended");
+        }
         byte[] fingerprint = connection.peerFingerprint();
-        // Members take their workers in the order of their names. With the address in front, that order survives a
-        // restart.
-        String label = "at-" + connection.host().replaceAll("%.*", "").replaceAll("[.:]", "-");
+        // Members take their workers in the order of their names. The address in front keeps that order in a restart.
+        String label = "at-" + hostOf(connection, hello).replaceAll("%.*", "").replaceAll("[.:]", "-");
         String peer = hello.name().isEmpty() ? Identity.name(label, fingerprint) : hello.name();
         if (!Identity.proves(fingerprint, peer) || peer.equals(name())) {
             throw new IOException("the certificate is not that of " + peer);
@@ -235,7 +249,7 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
             try {
                 connection.welcome(onLinkAccepted(link, connection, hello));
             } finally {
-                link.start(outage); // The link ends at once if the connection has failed.
+                link.start(outage()); // The link ends at once if the connection has failed.
             }
             return;
         }

@@ -3,13 +3,17 @@ package laconic.cluster.link;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import laconic.cluster.link.Connection.Hello;
 import laconic.cluster.link.Connection.Welcome;
 import laconic.cluster.protocol.ClusterException;
@@ -43,14 +47,24 @@ public final class WorkerStation extends Station {
     /** Why the last attempt to reach the server station has failed; null if none has. */
     private volatile IOException obstacle;
 
-    private WorkerStation(Token token, ProxySettings proxies, Consumer<String> notices) throws ClusterException {
-        super(Identity.create(), token, proxies);
+    /** The threads that dial the present server. */
+    private Threads dialling = new Threads("dial");
+
+    private final AtomicReference<Set<String>> survivors = new AtomicReference<>();
+    private volatile Runnable beforeFault = () -> {};
+
+    WorkerStation(Access access, Consumer<String> notices) throws ClusterException {
+        super(access);
         try {
-            proxy = proxies.proxyFor(HostPort.parse(token.address()));
+            proxy = access.proxies().proxyFor(HostPort.parse(token().addresses().get(0)));
         } catch (Proxy.Denied e) {
             throw ClusterException.badInput(e.getMessage(), e);
         }
         this.notices = notices;
+        if (proxy != null) {
+            notices.accept("this machine connects through " + proxy);
+        }
+        threads().onEnd(this::leaveServer);
     }
 
     /**
@@ -67,12 +81,9 @@ public final class WorkerStation extends Station {
     static WorkerStation open(
             Token token, Integer port, Duration timeout, ProxySettings proxies, Consumer<String> notices)
             throws ClusterException, InterruptedException {
-        WorkerStation station = new WorkerStation(token, proxies, notices);
-        if (station.proxy != null) {
-            notices.accept("this machine connects through " + station.proxy);
-        }
+        WorkerStation station = new WorkerStation(new Access(Identity.create(), token, proxies), notices);
         Listener listener = port == null ? null : station.listener(port);
-        station.threads().start(() -> station.stayConnected(listener == null ? 0 : listener.port()));
+        station.follow(token.address(), listener == null ? 0 : listener.port());
         if (listener != null) {
             listener.start(station.threads());
         }
@@ -109,19 +120,50 @@ public final class WorkerStation extends Station {
                 + ", or the port is mapped to another and the first machine lacks --listen";
     }
 
-    private void stayConnected(int port) throws InterruptedException {
+    /**
+     * From now on the server is at this address.
+     *
+     * @param port on which this station listens; 0 for none
+     */
+    synchronized void follow(String address, int port) {
+        leaveServer();
+        if (!threads().ended().isDone()) {
+            Threads own = new Threads("dial");
+            dialling = own;
+            own.start(() -> stayConnected(address, port, own));
+        }
+    }
+
+    /** Hears nothing more of the present server. */
+    synchronized void leaveServer() {
+        dialling.end("the lead has moved");
+        Optional.ofNullable(links().get(serverName()))
+                .ifPresent(link -> link.threads().end("the lead has moved"));
+    }
+
+    /** A dial may succeed after its server was left. */
+    private synchronized Link admitted(Link link, Threads dialler) {
+        if (dialler.ended().isDone()) {
+            link.threads().end("the lead has moved");
+            return link;
+        }
+        return started(link);
+    }
+
+    private void stayConnected(String address, int port, Threads own) throws InterruptedException {
         Dialer dialer = dialer(serverName());
-        while (true) {
+        while (!own.ended().isDone()) {
             if (!outage().endsWithin(RETRY_MILLIS)) {
                 continue;
             }
             try {
-                String reason = use(dialer.open(
-                        token().address(), welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete));
+                Link link =
+                        dialer.open(address, welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete);
+                String reason = admitted(link, own).threads().ended().join();
                 obstacle = null;
                 LOG.debug("the link to the first machine has ended: {}", reason);
             } catch (Connection.Refused e) {
-                refusal.complete("the machine at " + token().address() + " " + e.getMessage());
+                refusal.complete("the machine at " + address + " " + e.getMessage());
                 return;
             } catch (Proxy.Denied e) {
                 if (!welcome.isDone()) {
@@ -136,7 +178,7 @@ public final class WorkerStation extends Station {
                         ? !(obstacle instanceof Proxy.Unusable)
                         : !welcome.isDone() && (obstacle == null || obstacle instanceof Proxy.Unusable);
                 obstacle = e;
-                if (isNews) {
+                if (isNews && !hasElection()) { // An elected leader opens its station a moment later.
                     notices.accept(silence() + " yet" + causes() + "; retrying");
                 }
             }
@@ -144,13 +186,12 @@ public final class WorkerStation extends Station {
         }
     }
 
-    /** Uses a link until it ends, and returns the reason why it ended. */
-    private String use(Link link) {
+    private Link started(Link link) {
         add(link);
         link.filler().assume(measured.uplink());
         link.start(outage());
         firstLink.complete(link);
-        return link.threads().ended().join();
+        return link;
     }
 
     private void stayConnected(String peer) throws InterruptedException {
@@ -166,7 +207,8 @@ public final class WorkerStation extends Station {
             }
             try {
                 if (now.listens(peer) && !outage().isOn()) {
-                    use(dialer.open(now.stations().get(peer), name(), 0, this::onPacket, answer -> {}));
+                    Link link = dialer.open(now.stations().get(peer), name(), 0, this::onPacket, answer -> {});
+                    started(link).threads().ended().join();
                 }
             } catch (IOException e) {
                 LOG.debug("frames to {} pass the first machine", peer, e);
@@ -224,13 +266,8 @@ public final class WorkerStation extends Station {
         switch (packet.kind()) {
             case DIRECTORY -> onDirectory(Directory.of(packet.content().toBytes()));
             case NOTICE -> notices.accept(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
-            case MEASURE -> {
-                boolean all = packet.content().length() == 0;
-                measure(
-                        links().values().stream()
-                                .filter(link -> all || link.peer().equals(serverName())),
-                        report -> route(new Packet(Packet.Kind.RATE, name(), serverName(), report), sent -> {}));
-            }
+            case MEASURE -> onMeasure(packet.content().toBytes());
+            case TAKEOVER -> survivors.set(directory.stations().keySet());
             case RATE -> {
                 measured = LinkRates.read(packet.content().toBytes());
                 links().values().forEach(link -> link.filler().assume(measured.uplink()));
@@ -238,6 +275,26 @@ public final class WorkerStation extends Station {
             case FAULT -> onFault(packet.content().toBytes());
             default -> {}
         }
+    }
+
+    private void onMeasure(byte[] request) {
+        String leftOut = new String(request, StandardCharsets.UTF_8);
+        Predicate<String> isMeant = Arrays.equals(request, ServerStation.ONLY_TO_FIRST)
+                ? serverName()::equals
+                : peer -> !peer.equals(leftOut);
+        measure(
+                links().values().stream().filter(link -> isMeant.test(link.peer())),
+                report -> route(new Packet(Packet.Kind.RATE, name(), serverName(), report), sent -> {}));
+    }
+
+    /** Once after each takeover: the stations that have reached the new leader. */
+    public Optional<Set<String>> takeSurvivors() {
+        return Optional.ofNullable(survivors.getAndSet(null));
+    }
+
+    /** Sets what happens before an injected fault cuts the network. */
+    public void beforeFault(Runnable action) {
+        beforeFault = action;
     }
 
     /** Sets what an injected crash does besides cutting the network. */
@@ -254,6 +311,7 @@ public final class WorkerStation extends Station {
             return;
         }
         if (fault.kind() != Fault.Kind.PAUSE) { // A node pauses itself.
+            beforeFault.run();
             outage().begin(fault.backNanos() - fault.atNanos());
         }
         notices.accept("an injected fault hits this machine: " + fault.description());

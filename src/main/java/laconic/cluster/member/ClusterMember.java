@@ -57,6 +57,7 @@ public final class ClusterMember {
     private final NodeMetrics metrics;
     private final LivePage page;
     private final CompletableFuture<Control.Dismiss> dismissal = new CompletableFuture<>();
+    private final CompletableFuture<Void> runsStopped = new CompletableFuture<>();
     private WebServer server;
     private WebServer runs;
     /** Null before the first attempt to join. */
@@ -122,14 +123,15 @@ public final class ClusterMember {
             return;
         }
         try {
-            server = new WebServer(
-                    new InetSocketAddress(at.host(), at.port()),
-                    null,
-                    new MemberPages(
-                            metrics::scrape, () -> membership != null && membership.isReady(), page.contents()));
+            server = new WebServer(new InetSocketAddress(at.host(), at.port()), null, pages());
         } catch (IOException e) {
             throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);
         }
+    }
+
+    /** This member's metrics, health and live page. */
+    public MemberPages pages() {
+        return new MemberPages(metrics::scrape, () -> membership != null && membership.isReady(), page.contents());
     }
 
     private Instant certificateExpiry() {
@@ -232,9 +234,26 @@ public final class ClusterMember {
         }
     }
 
+    /** Ends without a word to the others, as a server must whose successor leads. */
+    public synchronized void abandon() {
+        leaving = true;
+        membership.down();
+        membership.leave();
+    }
+
     /** Drops this member's nodes, and joins again, as after a removal. */
     public void restart() {
         membership.down();
+    }
+
+    /** For a server: stops its runs, whose stored states remain. Later calls do nothing. */
+    public synchronized void stopRuns() {
+        if (!runsStopped.isDone()) {
+            membership.runner().tell(new ServerActor.Stop(runsStopped));
+            runsStopped
+                    .completeOnTimeout(null, Membership.END_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
     }
 
     /** For a server: stops its runs, then makes all members leave the cluster, including this one. Later calls do nothing. */
@@ -242,11 +261,7 @@ public final class ClusterMember {
         if (leaving) {
             return;
         }
-        // Stop the runs first, or they would continue without the members that leave early.
-        CompletableFuture<Void> stopped = new CompletableFuture<>();
-        membership.runner().tell(new ServerActor.Stop(stopped));
-        stopped.completeOnTimeout(null, Membership.END_SECONDS, TimeUnit.SECONDS)
-                .join();
+        stopRuns(); // Else they would continue without the members that leave early.
         membership.dismissOthers(why);
         leave();
     }

@@ -21,6 +21,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -125,14 +126,15 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         hub = context.spawn(plan.hub(), "hub", AkkaSettings.HUB_DISPATCHER);
         // By now the file may lack the first machine's member: the old one is removed, and the new one has not joined.
         int known = givesUp ? server.formerHosts() : KnownMembers.hosts(server.states(), program.peerToPeer());
+        OptionalInt remaining = server.assembler().remainingMembers();
         Placement.Terms terms = new Placement.Terms(
                 program.n(),
                 program.peerToPeer(),
                 program.survives(),
-                run.head.membersMin(),
+                Math.min(run.head.membersMin(), remaining.orElse(Integer.MAX_VALUE)),
                 run.term(),
                 run.resumes(),
-                known == 0 && givesUp ? run.head.membersMin() : known,
+                remaining.orElse(known == 0 && givesUp ? run.head.membersMin() : known),
                 run.hub().lost(),
                 server.wires(),
                 server.membersTimeout(),
@@ -376,6 +378,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     public void reachable(BitSet slots) {
         hub.tell(new NodeActor.Reachable(slots));
         plan.live().reachable(slots);
+        server.assembler().onReachable(slots);
         int present = slots.get(0, program.n()).cardinality();
         boolean grows = server.assembler().membersMax() > run.head.membersMin();
         expected = grows ? Math.max(expected, present) : program.n();

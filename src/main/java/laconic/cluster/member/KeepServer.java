@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import laconic.cluster.link.Station;
+import laconic.cluster.link.WorkerStation;
 import laconic.cluster.protocol.Addresses;
 import laconic.cluster.wire.StationTransport;
 import org.slf4j.Logger;
@@ -128,12 +129,32 @@ public class KeepServer extends DowningProvider {
                         } else if (station != null && !station.isConnected(station.server())) {
                             relayMissedAt = System.nanoTime();
                         }
+                        if (station instanceof WorkerStation worker) {
+                            worker.takeSurvivors().ifPresent(this::removeAllBut);
+                        }
                         downOverdue(station);
                     })
                     .build();
         }
 
+        /** A new leader's server can join only when the lost members are removed. Its joining removes the former server. */
+        private void removeAllBut(Set<String> stations) {
+            for (Member member : cluster.state().getMembers()) {
+                if (!isServer(member)
+                        && !stations.contains(member.address().host().get())) {
+                    LOG.info("{} has not reached the new leader and is removed", Addresses.hostPort(member.address()));
+                    removeNow(member.uniqueAddress());
+                }
+            }
+        }
+
         /** Akka removes a member that is down only once its heartbeats are overdue, but a quarantined one at once. */
+        private void removeNow(UniqueAddress member) {
+            system.getEventStream()
+                    .publish(new QuarantinedEvent(new akka.remote.UniqueAddress(member.address(), member.longUid())));
+            cluster.down(member.address());
+        }
+
         private void removeDisconnected(Station station) {
             List<UniqueAddress> up = StreamSupport.stream(
                             cluster.state().getMembers().spliterator(), false)
@@ -151,9 +172,7 @@ public class KeepServer extends DowningProvider {
             for (UniqueAddress member : disconnection.overdue(System.nanoTime(), gone, Set.of(), true)) {
                 LOG.info("{} has closed its connection and is removed", Addresses.hostPort(member.address()));
                 everConnected.remove(member);
-                var remote = new akka.remote.UniqueAddress(member.address(), member.longUid());
-                system.getEventStream().publish(new QuarantinedEvent(remote));
-                cluster.down(member.address());
+                removeNow(member);
             }
         }
 

@@ -194,7 +194,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
                         .count();
     }
 
-    private static List<String> read(Path states) {
+    static List<String> read(Path states) {
         Path file = states.resolve(FILE);
         try {
             return Files.exists(file) ? Files.readAllLines(file) : List.of();

@@ -218,6 +218,9 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     }
 
     private void recall(Control.Recall recall) {
+        if (assembler.hasEndedScripts() && hosting.nodes().containsKey(recall.session())) {
+            hosting.end(recall.session());
+        }
         Hosted held = hosting.recall(recall.session(), recall.stage());
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));

@@ -57,6 +57,7 @@ final class PersistentRun implements NodeActor.StateStore {
     private final List<Report> reports = new ArrayList<>();
     private final FrameCodec codec;
     private RunLog.Recovered recovered;
+    private Program.Assembler owner;
     private Program program;
     private Node hub;
     /** Null until {@link #make}, and for a run that is not stored. */
@@ -158,6 +159,7 @@ final class PersistentRun implements NodeActor.StateStore {
      * @throws Exception if this machine cannot run the experiment; the message is one sentence
      */
     void make(Program.Assembler assembler) throws Exception {
+        owner = assembler;
         program = assembler.assemble(head.experiment());
         if (program.n() > FrameCodec.NODES_MAX) {
             throw new IOException(program.n() + " nodes; a cluster runs at most " + FrameCodec.NODES_MAX);
@@ -376,6 +378,10 @@ final class PersistentRun implements NodeActor.StateStore {
     public void persist(Durable part, long nanos, long wireBytes) {
         if (holdsNodes()) {
             log.persist(part, nanos, wireBytes);
+            if (part.isCheckpoint()) {
+                owner.onStored(
+                        log.head(), new RunLog.Recovered(part.saved(), List.of(), part.round(), nanos, wireBytes));
+            }
             models.persisted();
         }
     }

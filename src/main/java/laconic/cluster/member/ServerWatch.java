@@ -155,11 +155,13 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
                 .map(Addresses::hostPort)
                 .toList();
         servers.addAll(up);
-        if (up.isEmpty() && !alone) {
+        StationTransport transport = StationTransport.of(getContext().getSystem());
+        boolean isNews = transport == null || !transport.station().hasElection(); // Else the election says who leads.
+        if (up.isEmpty() && !alone && isNews) {
             LOG.warn(
                     "no server answers: this member retries at {}. Its workers wait; they restart if the run goes on without them",
                     firstMachine == null ? String.join(", ", servers) : firstMachine + ", the first machine");
-        } else if (!up.isEmpty() && alone) {
+        } else if (!up.isEmpty() && alone && isNews) {
             NOTICES.info("the server {} is there", firstMachine == null ? up.get(0) : firstMachine);
         }
         alone = up.isEmpty();
@@ -168,7 +170,6 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         } else {
             List<String> addresses = List.copyOf(servers);
             List<String> members = present.stream().map(Addresses::hostPort).toList();
-            StationTransport transport = StationTransport.of(getContext().getSystem());
             getContext()
                     .pipeToSelf(
                             CompletableFuture.supplyAsync(

@@ -268,6 +268,9 @@ public final class Placement<M, N> {
         } else {
             if (terms.grows() && answered && roster.reachableMembers().size() >= terms.least()) {
                 deadline = Math.min(deadline, now + RECALL_GRACE_NANOS);
+            } else if (terms.most > 0 && terms.survives && answered && 2 * slots > terms.n) {
+                deadline =
+                        Math.min(deadline, now + 2 * RECALL_GRACE_NANOS); // A member may die while its server changes.
             }
             reportWaiting("looking for workers that are still running: " + slots + " of " + terms.n + " are found");
         }

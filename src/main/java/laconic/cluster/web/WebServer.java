@@ -25,14 +25,14 @@ import laconic.coding.Chunks;
 public final class WebServer implements AutoCloseable {
 
     /** A request handler. */
-    interface Pages {
+    public interface Pages {
 
         /** @throws Exception whose one-sentence message becomes the error response */
         Answer answer(HttpExchange request) throws Exception;
     }
 
     /** An HTTP response. */
-    record Answer(int status, String type, Chunks body) {
+    public record Answer(int status, String type, Chunks body) {
 
         Answer(int status, String type, byte[] body) {
             this(status, type, Chunks.of(List.of(body)));

@@ -55,6 +55,8 @@ public final class LoopCoordinatorNode extends Coordinator {
     private Spread spread = Spread.NONE;
     private long granted;
     private boolean isRestored;
+    /** Holds until the peers go on. */
+    private boolean areAbsentGivenUp;
 
     /** The tick of the newest checkpoint that a peer has reported; 0 for none. */
     private long checkpointTick;
@@ -89,6 +91,11 @@ public final class LoopCoordinatorNode extends Coordinator {
         epoch.save(out);
         save(out);
         return out.count(checkpointTick).saved();
+    }
+
+    @Override
+    public void giveUpAbsent() {
+        areAbsentGivenUp = true;
     }
 
     @Override
@@ -234,7 +241,8 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** Whether an unreachable peer has trained beyond a tick. */
     private boolean mayGetNewerModel(long tick) {
-        return IntStream.range(0, plan.n()).anyMatch(peer -> !hosted.get(peer) && lastTickOf(peer) > tick);
+        return (tick == 0 || !areAbsentGivenUp)
+                && IntStream.range(0, plan.n()).anyMatch(peer -> !hosted.get(peer) && lastTickOf(peer) > tick);
     }
 
     private long lastTickOf(int peer) {
@@ -249,6 +257,7 @@ public final class LoopCoordinatorNode extends Coordinator {
                     + ". The run goes on from that model.";
             out.report(new Report.Script(plan.hub(), tick, new RunEvent.Warning(text)));
         }
+        areAbsentGivenUp = false;
         granted = tick;
         checkpointTick = Math.min(checkpointTick, tick);
         hub.abandon();

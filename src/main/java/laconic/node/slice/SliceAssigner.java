@@ -72,6 +72,9 @@ final class SliceAssigner {
     private boolean balancing;
 
     private boolean hasHadCheckpoint;
+    /** Holds until every slice has a server. */
+    private boolean areAbsentGivenUp;
+
     private IntPredicate mayServe = worker -> true;
 
     SliceAssigner(SliceSetup setup, Listener listener) {
@@ -100,6 +103,10 @@ final class SliceAssigner {
 
     void limitServers(IntPredicate to) {
         mayServe = to;
+    }
+
+    void giveUpAbsent() {
+        areAbsentGivenUp = true;
     }
 
     void onCheckpoint() {
@@ -300,7 +307,9 @@ final class SliceAssigner {
             return;
         }
         awaitsNewerModel = startsOver
-                || answers.size() < setup.workersMin() && !Arrays.stream(lost).allMatch(this::canContinue);
+                || !areAbsentGivenUp
+                        && answers.size() < setup.workersMin()
+                        && !Arrays.stream(lost).allMatch(this::canContinue);
         if (awaitsNewerModel) {
             return; // An unreachable worker may have a newer model.
         }
@@ -318,6 +327,7 @@ final class SliceAssigner {
         }
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
+            areAbsentGivenUp = false;
             listener.onSettled(out);
         } else {
             announce(round, hosts, new BitSet(), out);

@@ -127,6 +127,11 @@ public final class SlicedHubNode implements Node {
     }
 
     @Override
+    public void giveUpAbsent() {
+        assigner.giveUpAbsent();
+    }
+
+    @Override
     public void expectCheckpoint() {
         assigner.onCheckpoint();
     }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.LocalClient;
 import laconic.cluster.link.Invitation;
@@ -29,9 +30,9 @@ class TokenHolderTest {
                         invitation.token("127.0.0.1:" + first.port()), null, Duration.ofMinutes(1), text -> {})) {
             JoinMembers settings = new JoinMembers(first, null);
             ClusterMember server = ClusterMember.start(
-                    settings.server(states), "test", new ClusterProgram(false, false, null).in(first));
+                    settings.server(states), "test", new ClusterProgram(false, false, null, Optional.of(first)));
             ClusterMember worker = ClusterMember.start(
-                    settings.workerBesideServer(), "test", new ClusterProgram(true, false, null).in(first));
+                    settings.workerBesideServer(), "test", new ClusterProgram(true, false, null, Optional.of(first)));
             try {
                 ClusterSubmission.Client client = new JoinMembers(holder, null).client(new LocalClient());
 

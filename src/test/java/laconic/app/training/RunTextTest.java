@@ -18,7 +18,7 @@ class RunTextTest {
         RunText text = new RunText(null, null, ShowOptions.of(false), lines, lines);
         int before = 0;
         for (int count : counts) {
-            text.show(new Report.Script(1, 0, new RunEvent.Batches(areMissed, count - before, count)));
+            text.show(new Report.Script(1, 0, new RunEvent.Batches(areMissed, count - before, count)), 0);
             before = count;
         }
         return printed.toString()

@@ -214,7 +214,7 @@ class StationTest {
     void aStationCannotTakeAnotherStationsName() throws Exception {
         String name = join().name();
         Dialer dialer = new Dialer(
-                first.name(), Identity.create().context(shown -> true), token(), new ProxySettings(Map.of()));
+                first.name(), Identity.create().context(shown -> true), token(), new ProxySettings(Map.of()), () -> 0);
 
         dialer.probe(relay.address(), "");
         assertThatThrownBy(() -> dialer.probe(relay.address(), name)).isInstanceOf(IOException.class);

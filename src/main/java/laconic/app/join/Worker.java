@@ -5,10 +5,10 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.RunFolder;
 import laconic.cluster.member.ClusterMember;
@@ -24,8 +24,8 @@ import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
 import laconic.timing.Timeouts;
 
-/** Runs {@code laconic join} on a machine without the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
-final class JoinedMachine {
+/** The role of a machine that trains apart from the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
+final class Worker {
 
     /** The member keeps its scripts this much longer than it waits for the server, so that they can still write their model. */
     private static final Duration RESCUE = Duration.ofMinutes(30);
@@ -35,10 +35,13 @@ final class JoinedMachine {
 
     private static final long POLL_MILLIS = 200;
 
+    static final String LEFT = "this machine is leaving, and may be switched off";
+
     private final MemberConfig config;
-    private final ClusterProgram workers;
-    private final String name;
-    private final UnaryOperator<String> takeover;
+    private final JoinWorkers workers;
+    private final JoinSetup setup;
+    private final String server;
+    private final CompletableFuture<Control.Dismiss> dismissal = new CompletableFuture<>();
     private final Consumer<String> notices;
     private final CompletableFuture<ClusterMember> started = new CompletableFuture<>();
     private boolean isRescued;
@@ -46,40 +49,51 @@ final class JoinedMachine {
     private boolean isStopRecorded;
     private volatile Long crashedNanos;
 
-    /** Whether this machine's part has ended without a signal. */
+    /** Whether this machine's part has ended, or is ending. */
     private volatile boolean hasEnded;
 
-    /**
-     * @param name the experiment's
-     * @param takeover the command that makes this machine the first of a named run
-     */
-    JoinedMachine(
-            MemberConfig config,
-            ClusterProgram workers,
-            String name,
-            UnaryOperator<String> takeover,
-            Consumer<String> notices) {
-        this.config = config;
-        this.workers = workers;
-        this.name = name;
-        this.takeover = takeover;
-        this.notices = notices;
+    /** @param server as the user knows it */
+    Worker(JoinSetup setup, JoinMembers members, JoinWorkers.Setting setting, String server) {
+        this.setup = setup;
+        this.server = server;
+        config = members.worker().namingServer(server);
+        workers = new JoinWorkers(setup, members, setting);
+        notices = setup.notices();
+    }
+
+    JoinWorkers program() {
+        return workers;
+    }
+
+    /** Empty until this machine has joined. */
+    Optional<ClusterMember> member() {
+        return Optional.ofNullable(started.getNow(null));
+    }
+
+    /** Ends this machine's part, as the server's dismissal does. */
+    void dismiss(Control.Dismiss why) {
+        dismissal.complete(why);
+    }
+
+    private boolean hasElection() {
+        return config.station() != null && config.station().hasElection();
     }
 
     /** Hosts workers until the server dismisses this member or is unreachable for too long, or until {@code refusal} gives a sentence. */
-    int run(String server, CompletableFuture<String> refusal) throws Exception {
-        notices.accept(JoinLog.open(config.recovery().workers()));
-        notices.accept("this machine looks for its cluster at " + server);
+    int run(CompletableFuture<String> refusal) throws ClusterException, InterruptedException {
+        if (!hasElection()) {
+            notices.accept("this machine looks for its cluster at " + server);
+        }
         ClusterMember member = ClusterMember.start(config.holdingLonger(RESCUE), Version.text(), workers);
         started.complete(member);
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(member), "laconic-leave"));
-        notices.accept("this machine has joined; the first machine shows the progress");
-        workers.reportFetches(notices);
-        CompletableFuture<Control.Dismiss> dismissal = member.dismissal();
+        notices.accept("this machine has joined; " + (hasElection() ? "the leader" : "the first machine")
+                + " shows the progress");
+        workers.reportFetches();
+        member.dismissal().thenAccept(this::dismiss);
         dismissal.thenRun(workers::checkpoint); // At once, because a dismissed member soon ends its scripts.
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());
-        String serverGone = watch(member, dismissal, end, refusal);
+        String serverGone = watch(member, end, refusal);
         if (serverGone != null) {
             dismissal.complete(new Control.Dismiss(ExitCodes.UNFINISHED, serverGone));
             rescue();
@@ -90,13 +104,15 @@ final class JoinedMachine {
         int code = end.join();
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
             String reason = dismissal.join().reason();
-            if (recordIfStopped(reason)) {
+            if (recordIfStopped(reason) && !hasElection()) {
                 advise("if the first machine will not come back");
             }
             throw new ClusterException(dismissal.join().exitCode(), reason);
         }
         if (dismissal.isDone()) {
             workers.markEnded().ifPresent(notices);
+        }
+        if (dismissal.isDone() && !hasElection()) {
             notices.accept("the run has ended; the first machine has the result");
         }
         return code;
@@ -122,11 +138,7 @@ final class JoinedMachine {
     }
 
     /** Waits for the end of this machine's part. Returns why it gives up on the server; null for another end. */
-    private String watch(
-            ClusterMember member,
-            CompletableFuture<Control.Dismiss> dismissal,
-            CompletableFuture<?> end,
-            CompletableFuture<String> refusal)
+    private String watch(ClusterMember member, CompletableFuture<?> end, CompletableFuture<String> refusal)
             throws InterruptedException {
         Duration timeout = config.recovery().serverTimeout();
         long served = System.nanoTime();
@@ -141,7 +153,7 @@ final class JoinedMachine {
                 return "there has been no server for " + timeout.toSeconds() + " s";
             }
             boolean isInjected = crashedNanos != null && served - crashedNanos < ADVICE_AFTER.toNanos();
-            if (!advised && !isInjected && silence.compareTo(ADVICE_AFTER) > 0) {
+            if (!advised && !isInjected && !hasElection() && silence.compareTo(ADVICE_AFTER) > 0) {
                 notices.accept("the first machine does not answer; this one waits " + timeout.toSeconds()
                         + " s in all (LACONIC_SERVER_TIMEOUT)."
                         + " If the first machine is gone for good, Ctrl-C ends the wait");
@@ -176,7 +188,8 @@ final class JoinedMachine {
         Report.ModelFile model = workers.newestModel();
         if (model != null) {
             try {
-                Path file = RunFolder.named(name, Clock.systemUTC()).file("model.safetensors");
+                Path file = RunFolder.named(setup.experiment().name(), Clock.systemUTC())
+                        .file("model.safetensors");
                 AtomicFile.write(file, out -> {
                     for (byte[] chunk : model.content().arrays()) {
                         out.write(chunk);
@@ -191,34 +204,43 @@ final class JoinedMachine {
     }
 
     private void advise(String when) {
-        if (workers.hasCheckpoint()) {
-            notices.accept(when + ", type this on one of the other machines, with its host and port for ADDRESS:\n  "
-                    + takeover.apply(workers.kept().name()));
-        }
+        workers.continuable()
+                .ifPresent(run -> notices.accept(
+                        when + ", type this on one of the other machines, with its host and port for ADDRESS:\n  "
+                                + setup.asked().commandOfTakeover(run.name())));
     }
 
-    /** Handles a signal. Leaving in order lets the other members continue at once. */
-    private void leave(ClusterMember member) {
-        boolean takesPart = !hasEnded && !member.dismissal().isDone();
+    /**
+     * Handles a signal. Leaving in order lets the other members continue at once.
+     *
+     * @param isLast whether the machine has nothing else to hand over
+     */
+    void leave(boolean isLast) {
+        member().ifPresent(member -> leave(member, isLast));
+    }
+
+    private void leave(ClusterMember member, boolean isLast) {
+        boolean takesPart = !hasEnded && !dismissal.isDone();
+        hasEnded = true;
         if (takesPart && member.isReady()) {
             notices.accept("told to leave: sending the last steps, and handing over this machine's part of the server");
             try {
                 CompletableFuture<Void> handover = CompletableFuture.allOf(
                         workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new));
                 // A scheduler signals all machines at once. The run then stops, and nobody takes a handover.
-                if (CompletableFuture.anyOf(handover, member.dismissal()).join() instanceof Control.Dismiss end) {
+                if (CompletableFuture.anyOf(handover, dismissal).join() instanceof Control.Dismiss end) {
                     recordIfStopped(end.reason());
                     notices.accept("nothing is handed over: " + end.reason());
                 } else {
                     checkpoint(); // The last worker has nobody to hand over to.
-                    notices.accept("this machine is leaving, and may be switched off");
+                    notices.accept(isLast ? LEFT : "this machine has handed over its steps");
                 }
             } catch (CompletionException e) {
                 notices.accept(
                         "leaving, although the handover is not complete: the model may lack this machine's last steps");
             }
         }
-        if (takesPart && !member.isReady() && !member.dismissal().isDone()) {
+        if (takesPart && !member.isReady() && !dismissal.isDone()) {
             rescue();
         }
         checkpoint();

@@ -1,0 +1,360 @@
+package laconic.app.join;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import laconic.app.training.ExitCodes;
+import laconic.app.training.Training;
+import laconic.cluster.election.Role;
+import laconic.cluster.election.Rules;
+import laconic.cluster.election.Standing;
+import laconic.cluster.link.ElectionHost;
+import laconic.cluster.link.ElectionNetwork;
+import laconic.cluster.link.SharedInvitation;
+import laconic.cluster.link.Threads;
+import laconic.cluster.link.Token;
+import laconic.cluster.link.WorkerStation;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
+import laconic.cluster.web.WebServer;
+import laconic.experiment.BadInputException;
+import laconic.store.RunRecord;
+import laconic.store.WorkerFolders;
+import laconic.timing.Timeouts;
+
+/**
+ * A machine in a run with an election. Its {@link Worker} lasts as long as the command. It has a {@link Term} while the election gives it
+ * the {@link Role} of the leader.
+ */
+final class Machine {
+
+    private static final long POLL_MILLIS = 50;
+
+    /** A scheduler signals all machines at once. A leader waits so long to learn whether its standbys are leaving, too. */
+    private static final Duration SIGNALS_APART = Duration.ofMillis(700);
+
+    private final JoinCommand command;
+    private final Token token;
+    private final ElectionNetwork network;
+    private final ElectionHost election;
+    /** Empty on a machine with only the token. */
+    private final Optional<Term.Seat> seat;
+
+    private final FileDuty duty;
+    private final ElectionNews news;
+    private final Consumer<String> notices;
+    private final MemberConfig environment = JoinMembers.ofEnvironment();
+    /** Completes when a leader has admitted this machine; empty if it trains nothing. */
+    private final CompletableFuture<Optional<Worker>> worker = new CompletableFuture<>();
+
+    private final CompletableFuture<Integer> workerEnd = new CompletableFuture<>();
+    private final CompletableFuture<Void> departure = new CompletableFuture<>();
+    private volatile JoinSetup setup;
+    private volatile Optional<Term> term = Optional.empty();
+    private volatile boolean isSignalled;
+    private long joinedTerm;
+
+    private Machine(
+            JoinCommand command,
+            JoinSetup setup,
+            Token token,
+            Optional<SharedInvitation> invitation,
+            MachineIdentity identity)
+            throws IOException, ClusterException {
+        this.command = command;
+        this.setup = setup;
+        this.token = token;
+        notices = setup.notices();
+        MemberRange members = setup.asked().members();
+        Timeouts timeouts = Timeouts.current();
+        Rules rules = new Rules(
+                token.addresses().size(),
+                members.min(),
+                members.max(),
+                timeouts.leader().toNanos(),
+                timeouts.formerMembers().toNanos());
+        var own = new ElectionHost.Machine(
+                identity.stored().id(),
+                command.trains(),
+                rules,
+                identity.stored().promise(),
+                identity::store);
+        duty = new FileDuty(identity.file("duty"), notices);
+        news = new ElectionNews(token.addresses(), members.min(), notices);
+        network = new ElectionNetwork(token, invitation, command.place.listen, own, notices);
+        election = network.election();
+        seat = invitation.map(each ->
+                new Term.Seat(command, each, network, identity, new History(identity.file("history"), each), duty));
+    }
+
+    /** Takes part until the run ends. Returns the exit code. */
+    static int join(JoinCommand command, JoinSetup setup, Token token, Optional<SharedInvitation> invitation)
+            throws Exception {
+        WorkerFolders state = JoinMembers.ofEnvironment().recovery().workers();
+        try (MachineIdentity identity = new MachineIdentity(state, token, command.place.name(), setup.notices())) {
+            RunCopy stored = RunCopy.of(identity.stored().promise().entry());
+            if (stored.state().isOver()) {
+                invitation.ifPresent(each -> requireSameCommand(stored, each, setup));
+                setup.notices()
+                        .accept("nothing is trained: this invitation's run has finished, with its result in "
+                                + stored.where() + "; " + InvitationOptions.ANOTHER_RUN);
+                return stored.exitCode();
+            }
+            setup.notices().accept(JoinLog.open(state));
+            setup.notices()
+                    .accept("this machine is " + identity.stored().id() + ", and looks for a leader at "
+                            + token.address());
+            return new Machine(command, setup, token, invitation, identity).run();
+        }
+    }
+
+    private static void requireSameCommand(RunCopy copy, SharedInvitation invitation, JoinSetup setup) {
+        RunCopy.Server server = copy.hasBegun() ? copy.unsealed(invitation) : null;
+        if (server != null && !RunChoice.isOf(server.members(), server.command(), false, setup.asked())) {
+            throw new BadInputException(
+                    "this invitation's run has begun with other options or arguments; repeat those, or "
+                            + InvitationOptions.ANOTHER_RUN);
+        }
+    }
+
+    private int run() throws Exception {
+        Thread signal = new Thread(this::onSignal, "laconic-leave");
+        Runtime.getRuntime().addShutdownHook(signal);
+        Optional<WebServer> pages =
+                MachinePages.serve(command.metricsAddress, election, () -> term.flatMap(Term::server)
+                        .or(() -> ownWorker().flatMap(Worker::member)));
+        try (network) {
+            Threads.daemon("laconic-worker", this::work);
+            try {
+                return conclude(followElection());
+            } finally {
+                if (isSignalled) {
+                    departure.join();
+                }
+            }
+        } finally {
+            pages.ifPresent(WebServer::close);
+            Training.removed(signal);
+        }
+    }
+
+    private Optional<Worker> ownWorker() {
+        return worker.isCompletedExceptionally() ? Optional.empty() : worker.getNow(Optional.empty());
+    }
+
+    private void work() {
+        WorkerStation station = network.workers();
+        try {
+            setup = JoinSetup.agreed(station, command.typedMembers(), command::withFaults, notices);
+            if (!command.trains()) {
+                station.close();
+                worker.complete(Optional.empty());
+                return;
+            }
+            var setting = new JoinWorkers.Setting(
+                    false, duty.variables(), (experiment, workers) -> duty.onWorker(workers.get(0)));
+            Worker own = new Worker(setup, new JoinMembers(station, null), setting, token.address());
+            station.beforeFault(() -> term.ifPresent(each -> History.awaitPass()));
+            station.onCrash(fault -> {
+                election.crash();
+                own.crash(fault);
+            });
+            worker.complete(Optional.of(own));
+            workerEnd.complete(own.run(new CompletableFuture<>()));
+        } catch (Exception e) {
+            worker.completeExceptionally(e);
+            workerEnd.completeExceptionally(e);
+        }
+    }
+
+    /** Returns when this machine's part is over: with the exit code, if it has led until then. */
+    private OptionalInt followElection() throws InterruptedException {
+        long led = System.nanoTime();
+        while (true) {
+            Standing standing = election.standing();
+            RunCopy copy = RunCopy.of(standing.entry());
+            term.filter(each -> !standing.leadsIn(each.number())).ifPresent(this::endTerm);
+            Optional<Term> running = term.filter(each -> !each.isYielded());
+            if (running.isPresent() && running.get().end().isDone()) {
+                return OptionalInt.of(running.get().end().join());
+            }
+            led = standing.hearsLeader() ? System.nanoTime() : led;
+            whyToEnd(standing, copy, Duration.ofNanos(System.nanoTime() - led))
+                    .ifPresent(election.dismissal()::complete);
+            if (running.isEmpty() && (election.dismissal().isDone() || workerEnd.isDone())) {
+                return OptionalInt.empty();
+            }
+            if (standing.role() == Role.LEADER && term.isEmpty() && !isSignalled) {
+                beginTerm(standing, copy);
+            }
+            follow(standing, copy);
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private Optional<Control.Dismiss> whyToEnd(Standing standing, RunCopy copy, Duration withoutLeader) {
+        if (copy.state().isOver()) {
+            return Optional.of(
+                    new Control.Dismiss(copy.exitCode(), "the run has ended with exit code " + copy.exitCode()));
+        }
+        if (standing.isForeign()) {
+            return Optional.of(
+                    new Control.Dismiss(
+                            ExitCodes.BAD_INPUT,
+                            "the other machines have begun this invitation's run anew; this machine keeps the earlier run, which laconic kept lists"));
+        }
+        Duration timeout = worker.isDone() ? environment.recovery().serverTimeout() : environment.joinTimeout();
+        boolean givesUp = withoutLeader.compareTo(timeout) > 0
+                && ownWorker().flatMap(Worker::member).isEmpty(); // Else the worker does.
+        return givesUp
+                ? Optional.of(new Control.Dismiss(
+                        ExitCodes.UNFINISHED,
+                        "there has been no leader for " + timeout.toSeconds() + " s; " + news.awaited(standing)))
+                : Optional.empty();
+    }
+
+    private void beginTerm(Standing standing, RunCopy copy) {
+        if (!worker.isDone()) { // Else an earlier leader has compared the commands.
+            try {
+                requireSameCommand(copy, seat.orElseThrow().invitation(), setup);
+            } catch (BadInputException e) {
+                Control.Dismiss refusal = new Control.Dismiss(ExitCodes.BAD_INPUT, e.getMessage());
+                if (!standing.survivesLeader() || copy.state() != RunRecord.State.BEGUN) {
+                    election.dismissAll(standing.term(), refusal);
+                }
+                election.dismissal().complete(refusal);
+                return;
+            }
+        }
+        term = Optional.of(new Term(seat.orElseThrow(), standing, setup, worker));
+    }
+
+    private void endTerm(Term ended) {
+        ended.yieldLead();
+        if (ended.isYielded() && ended.end().isDone()) {
+            term = Optional.empty();
+            if (!isSignalled) {
+                notices.accept(
+                        "this machine has lost the lead of term " + ended.number() + ", and goes on as a standby");
+            }
+        }
+    }
+
+    private void follow(Standing standing, RunCopy copy) {
+        duty.follow(copy.writer(), standing.self().id());
+        network.follow(standing);
+        if (!isSignalled) {
+            news.update(standing, copy, System.nanoTime());
+        }
+        if (standing.role() == Role.STANDBY
+                && standing.hearsLeader()
+                && copy.hasBegun()
+                && standing.entry().isMovable()) {
+            seat.orElseThrow()
+                    .history()
+                    .follow(standing.term(), token.addresses().get(standing.leaderPlace()));
+        }
+        if (standing.hearsLeader()
+                && standing.entry().version().term() == standing.term()
+                && standing.term() != joinedTerm) {
+            joinedTerm = standing.term();
+            if (!copy
+                    .hasBegun()) { // The last leader was lost before the run's start, so this one begins a new cluster.
+                ownWorker().flatMap(Worker::member).ifPresent(ClusterMember::restart);
+            }
+        }
+    }
+
+    private int conclude(OptionalInt asLeader) throws Exception {
+        election.leave();
+        Control.Dismiss why = election.dismissal()
+                .getNow(new Control.Dismiss(asLeader.orElse(ExitCodes.UNFINISHED), "this machine cannot lead"));
+        ownWorker().ifPresent(own -> own.dismiss(why));
+        boolean hasWorked =
+                workerEnd.isDone() || ownWorker().flatMap(Worker::member).isPresent();
+        Throwable failure = hasWorked ? workerEnd.handle((code, e) -> e).join() : null;
+        Thread.sleep(POLL_MILLIS); // The last messages leave.
+        RunCopy copy = RunCopy.of(election.standing().entry());
+        if (copy.state().isOver() && asLeader.isEmpty()) {
+            notices.accept("the run has ended; its result is in " + copy.where());
+        }
+        if (copy.state().isOver() && seat.isPresent()) {
+            seat.get().history().discard();
+        }
+        if (asLeader.isPresent() || isSignalled) {
+            return asLeader.orElse(ExitCodes.UNFINISHED);
+        }
+        if (failure instanceof Exception e) {
+            throw e;
+        }
+        if (!hasWorked && why.exitCode() != ExitCodes.DONE) {
+            throw new ClusterException(why.exitCode(), why.reason());
+        }
+        return workerEnd.getNow(ExitCodes.DONE);
+    }
+
+    /** A leader hands over if a standby stays, and else stops the run. */
+    private void onSignal() {
+        isSignalled = true;
+        try {
+            Optional<Term> running = term.filter(each -> !each.isYielded());
+            if (running.isEmpty()) {
+                election.leave();
+            } else if (!handOver(running.get())) {
+                running.get().stop();
+            }
+            ownWorker().ifPresent(own -> own.leave(true));
+            awaitUntil(
+                    now -> !now.hearsLeader()
+                            || !now.isNeeded()
+                            || election.dismissal().isDone(),
+                    Timeouts.current().handover());
+            if (running.filter(Term::isYielded).isPresent()) {
+                notices.accept(Worker.LEFT);
+            }
+        } finally {
+            departure.complete(null);
+        }
+    }
+
+    /** The workers go first, because their departure needs the hub. */
+    private boolean handOver(Term running) {
+        if (awaitUntil(now -> now.standbys().isEmpty(), SIGNALS_APART)) {
+            return false;
+        }
+        notices.accept("a standby takes over, and the run goes on; laconic stop would stop the whole run");
+        ownWorker().ifPresent(own -> own.leave(false));
+        History.awaitPass();
+        if (election.standing().standbys().isEmpty()) {
+            return false;
+        }
+        election.leave();
+        running.yieldLead();
+        if (awaitUntil(
+                now -> RunCopy.of(now.entry()).term() > running.number(),
+                Timeouts.current().handover())) {
+            notices.accept("the run's results are now in "
+                    + RunCopy.of(election.standing().entry()).where());
+        }
+        return running.isYielded();
+    }
+
+    private boolean awaitUntil(Predicate<Standing> hasCome, Duration timeout) {
+        long began = System.nanoTime();
+        while (!hasCome.test(election.standing())) {
+            if (System.nanoTime() - began > timeout.toNanos()) {
+                return false;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
+        }
+        return true;
+    }
+}

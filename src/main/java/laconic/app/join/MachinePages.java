@@ -1,0 +1,56 @@
+package laconic.app.join;
+
+import com.sun.net.httpserver.HttpExchange;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import laconic.cluster.election.Role;
+import laconic.cluster.election.Standing;
+import laconic.cluster.link.ElectionHost;
+import laconic.cluster.link.HostPort;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.MemberConfig;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.web.MemberPages;
+import laconic.cluster.web.WebServer;
+import laconic.cluster.wire.ActorSystems;
+import laconic.metrics.LeadMetrics;
+
+/** Serves the metrics and health of a machine in a run with an election. They are its server's while it leads, and else its workers'. */
+record MachinePages(ElectionHost election, LeadMetrics lead, Supplier<Optional<ClusterMember>> member)
+        implements WebServer.Pages {
+
+    /** @param typed as {@code --metrics} gives it; null if the environment decides */
+    static Optional<WebServer> serve(HostPort typed, ElectionHost election, Supplier<Optional<ClusterMember>> member)
+            throws ClusterException {
+        MemberConfig.Metrics configured = JoinMembers.ofEnvironment().metrics();
+        HostPort at = typed != null ? typed : new HostPort(configured.host(), configured.port());
+        if (at.port() <= 0) {
+            return Optional.empty();
+        }
+        LeadMetrics lead = new LeadMetrics(
+                () -> election.standing().role() == Role.LEADER,
+                () -> election.standing().term(),
+                () -> election.standing().survivesLeader()
+                        ? election.standing().standbys().size()
+                        : 0);
+        try {
+            return Optional.of(new WebServer(
+                    new InetSocketAddress(at.host(), at.port()), null, new MachinePages(election, lead, member)));
+        } catch (IOException e) {
+            throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);
+        }
+    }
+
+    @Override
+    public WebServer.Answer answer(HttpExchange request) {
+        Standing standing = election.standing();
+        MemberPages own = member.get()
+                .map(ClusterMember::pages)
+                .orElseGet(() ->
+                        new MemberPages(() -> "", () -> !standing.self().trains() && standing.hearsLeader(), Map.of()));
+        return new MemberPages(() -> own.metrics().get() + lead.scrape(), own.ready(), own.contents()).answer(request);
+    }
+}

@@ -1,0 +1,123 @@
+package laconic.app.join;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.zip.DeflaterOutputStream;
+import java.util.zip.InflaterInputStream;
+import laconic.cluster.election.Entry;
+import laconic.cluster.link.SharedInvitation;
+import laconic.coding.DecodeException;
+import laconic.coding.Records;
+import laconic.coding.SavedState;
+import laconic.experiment.BadInputException;
+import laconic.store.RunHead;
+import laconic.store.RunLog;
+import laconic.store.RunRecord;
+
+/**
+ * The content of an election's entry: what the next leader needs, and what every machine tells its user. The components are a stored format.
+ *
+ * @param exitCode of a finished run
+ * @param term of the leader that has the run directory
+ * @param writer the machine whose trainer writes its files; empty for that of worker 0
+ * @param server a sealed {@link Server}; empty until the hub has stored a state
+ */
+public record RunCopy(
+        RunRecord.State state,
+        int exitCode,
+        long term,
+        String address,
+        String directory,
+        String writer,
+        byte[] server) {
+
+    static final RunCopy NONE = new RunCopy(RunRecord.State.BEGUN, 0, 0, "", "", "", new byte[0]);
+
+    /**
+     * @param members as {@code --members} gives them
+     * @param command the experiment as the command gives it
+     * @param former as {@link laconic.cluster.member.FormerMembers#read}
+     */
+    public record Server(String members, String command, List<String> former, Head head, Hub hub) {
+
+        byte[] sealed(SharedInvitation invitation) throws IOException {
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            try (DeflaterOutputStream out = new DeflaterOutputStream(bytes)) {
+                out.write(Records.encode(Server.class, this));
+            }
+            return invitation.seal(bytes.toByteArray());
+        }
+    }
+
+    /** As {@link RunHead}. */
+    public record Head(long session, byte[] secret, String experiment, int membersMin, Map<String, String> contract) {
+
+        static Head of(RunHead head) {
+            return new Head(head.session(), head.secret(), head.experiment(), head.membersMin(), head.contract());
+        }
+
+        RunHead stored() {
+            return new RunHead(session, secret, experiment, membersMin, new TreeMap<>(contract));
+        }
+    }
+
+    /**
+     * As {@link RunLog.Recovered}.
+     *
+     * @param state empty if it has the model, and so stays on its leader's disk
+     * @param epochMillis when the run's clock showed {@code nanos}
+     */
+    public record Hub(byte[] state, int format, long round, long nanos, long epochMillis, long wireBytes) {
+
+        /** @param hasRunOn whether workers have been alive ever since, so that the run's clock has not stood still */
+        RunLog.Recovered recovered(boolean hasRunOn) {
+            long since =
+                    hasRunOn ? TimeUnit.MILLISECONDS.toNanos(Math.max(0, System.currentTimeMillis() - epochMillis)) : 0;
+            return new RunLog.Recovered(
+                    new SavedState(List.of(state), format), List.of(), round, nanos + since, wireBytes);
+        }
+    }
+
+    static RunCopy of(Entry entry) {
+        try {
+            return entry.content().length == 0 ? NONE : Records.decode(RunCopy.class, entry.content());
+        } catch (DecodeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static BadInputException unreadable(Exception cause) {
+        return new BadInputException(
+                "the machines' copy of the run cannot be read; install the same release on all machines", cause);
+    }
+
+    byte[] bytes() {
+        return Records.encode(RunCopy.class, this);
+    }
+
+    boolean hasBegun() {
+        return server.length > 0;
+    }
+
+    Server unsealed(SharedInvitation invitation) {
+        try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(invitation.unseal(server)))) {
+            return Records.decode(Server.class, in.readAllBytes());
+        } catch (IOException | DecodeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    RunCopy with(RunRecord.State next, int code, byte[] sealed) {
+        return new RunCopy(next, code, term, address, directory, writer, sealed);
+    }
+
+    String where() {
+        return directory + " on the machine at " + address;
+    }
+}

@@ -1,0 +1,99 @@
+package laconic.app.join;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.Optional;
+import laconic.app.training.ClusterRun;
+import laconic.app.training.RunFolder;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.member.FormerMembers;
+import laconic.experiment.BadInputException;
+import laconic.report.Recorder;
+import laconic.report.directory.AtomicFile;
+import laconic.report.directory.RoundsCsv;
+import laconic.store.RunLog;
+import laconic.store.RunLogs;
+
+/**
+ * Gives an elected leader its run directory. For a run that has begun, it fills the directory as if the last leader had crashed on this
+ * machine. The server then continues as after any restart.
+ *
+ * @param pointer the file with the path of this machine's directory for the run
+ * @param out as {@code --out} gives it; null for none
+ */
+record Succession(JoinSetup setup, Path pointer, Path out, long term, String address) {
+
+    /** A machine keeps its directory through its terms. */
+    JoinState open(Optional<RunCopy.Server> server) throws IOException {
+        RunFolder own = Files.exists(pointer) ? RunFolder.existing(Path.of(Files.readString(pointer))) : null;
+        boolean isOfRun = own != null
+                && server.isPresent()
+                && ClusterRun.isIn(own)
+                && ClusterRun.of(own).session() == server.get().head().session();
+        if (!isOfRun && server.isPresent() && server.get().hub().state().length == 0) {
+            throw new BadInputException("the run's model was only in its leader's run directory, which is gone; "
+                    + InvitationOptions.ANOTHER_RUN);
+        }
+        RunFolder folder = isOfRun ? own : create();
+        RunFolder.makePrivate(folder.checkpoint());
+        JoinState state = JoinState.locked(folder, server.isPresent());
+        AtomicFile.write(pointer, folder.path().toAbsolutePath().toString());
+        folder.record().describe(setup.command(), RunChoice.portable(setup.experiment()));
+        return state;
+    }
+
+    /** On a shared disk, {@code --out} is an earlier leader's. That leader may be only frozen, and write there again. */
+    private RunFolder create() {
+        if (out == null) {
+            return RunFolder.named(setup.experiment().name(), Clock.systemUTC());
+        }
+        String[] files = out.toFile().list();
+        boolean isTaken = term > 1 && files != null && files.length > 0;
+        return RunFolder.at(isTaken ? out.resolveSibling(out.getFileName() + "-term-" + term) : out);
+    }
+
+    /** Returns whether a member of the last leader's cluster is alive. */
+    boolean fill(JoinState state, RunCopy before, RunCopy.Server server, History history, ServerStation station)
+            throws IOException, InterruptedException {
+        RunFolder folder = state.folder();
+        boolean wasHere = JoinState.hasBegun(folder)
+                && folder.path().toAbsolutePath().toString().equals(before.directory());
+        boolean hasHistory = history.moveTo(folder.path()) || wasHere;
+        folder.record().enter(before.state());
+        new RunLogs(state.server()).prepare();
+        FormerMembers former = new FormerMembers(state.server());
+        boolean hasState = server.hub().state().length > 0;
+        if (hasState) {
+            former.write(server.former());
+        }
+        former.awaitAt(station, setup.notices());
+        boolean hasSurvivors = former.retainAt(station);
+        if (hasState) {
+            RunLog.takeOver(
+                    state.server(),
+                    server.head().stored(),
+                    Math.toIntExact(term),
+                    server.hub().recovered(hasSurvivors));
+        }
+        if (!Files.exists(folder.file("rounds.csv"))) {
+            Files.writeString(folder.file("experiment.conf"), server.head().experiment());
+            RoundsCsv.create(folder.file("rounds.csv")).close();
+        }
+        new ClusterRun(server.head().session(), "laconic join").writeTo(folder);
+        if (!before.address().equals(address)) {
+            Recorder.addWarning(
+                    folder.path(),
+                    "In term " + term + " the lead moved from the machine at " + before.address() + " to that at "
+                            + address + ".");
+        }
+        if (!hasHistory) {
+            Recorder.addWarning(
+                    folder.path(),
+                    "This directory lacks rows and warnings from before term " + term + ". They were in "
+                            + before.where() + ".");
+        }
+        return hasSurvivors;
+    }
+}

@@ -1,0 +1,275 @@
+package laconic.app.join;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import laconic.app.training.ExitCodes;
+import laconic.cluster.election.Standing;
+import laconic.cluster.link.ElectionHost;
+import laconic.cluster.link.ElectionNetwork;
+import laconic.cluster.link.OwnerCall;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.link.SharedInvitation;
+import laconic.cluster.member.ClusterMember;
+import laconic.cluster.member.FormerMembers;
+import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.protocol.Control;
+import laconic.experiment.Experiment;
+import laconic.store.RunHead;
+import laconic.store.RunLog;
+import laconic.store.RunRecord;
+import laconic.timing.Timeouts;
+import laconic.trial.Trial;
+
+/** One term of an elected {@link Leader}, on a thread of its own. It commits the hub's states, and answers standbys and {@code laconic stop}. */
+final class Term implements Mandate {
+
+    /** What outlasts a machine's terms. */
+    record Seat(
+            JoinCommand command,
+            SharedInvitation invitation,
+            ElectionNetwork network,
+            MachineIdentity identity,
+            History history,
+            FileDuty duty) {}
+
+    private static final long POLL_MILLIS = 20;
+
+    private final Seat seat;
+    private final long number;
+    private final ElectionHost election;
+    private final JoinSetup setup;
+    private final ServerStation station;
+    private final Thread thread;
+    private final CompletableFuture<JoinState> state = new CompletableFuture<>();
+    private final CompletableFuture<Leader> leader = new CompletableFuture<>();
+    private final CompletableFuture<Integer> end = new CompletableFuture<>();
+    private final AtomicBoolean isYielded = new AtomicBoolean();
+    private volatile CompletableFuture<Void> stopAnswered = CompletableFuture.completedFuture(null);
+    private volatile OptionalInt remainingMembers = OptionalInt.empty();
+    private RunCopy copy;
+    private boolean isMovable;
+
+    /** @param own completes with this machine's workers, when its station is admitted */
+    Term(Seat seat, Standing elected, JoinSetup setup, CompletableFuture<Optional<Worker>> own) {
+        this.seat = seat;
+        this.setup = setup;
+        number = elected.term();
+        election = seat.network.election();
+        copy = RunCopy.of(elected.entry());
+        isMovable = elected.entry().isMovable();
+        station = seat.network.openServer(seat.invitation, setup.terms(), this::answer);
+        thread = new Thread(() -> run(own), "laconic-leader");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    long number() {
+        return number;
+    }
+
+    /** Completes with the exit code when the server has stopped. It means nothing if the lead was yielded. */
+    CompletableFuture<Integer> end() {
+        return end;
+    }
+
+    boolean isYielded() {
+        return isYielded.get();
+    }
+
+    Optional<ClusterMember> server() {
+        return Optional.ofNullable(leader.getNow(null))
+                .filter(each -> !isYielded())
+                .flatMap(Leader::server);
+    }
+
+    private void run(CompletableFuture<Optional<Worker>> own) {
+        int code = ExitCodes.UNFINISHED;
+        try (station) {
+            code = lead(own.get().map(Worker::program));
+        } catch (Exception e) {
+            if (!isYielded()) {
+                code = ExitCodes.failed(e, seat.command.err());
+            }
+            if (code == ExitCodes.BAD_INPUT && !copy.hasBegun()) { // Else a standby takes over.
+                election.dismissAll(
+                        number, new Control.Dismiss(code, "the leader cannot begin the run: " + e.getMessage()));
+            }
+        } finally {
+            stopAnswered.join();
+            end.complete(code);
+        }
+    }
+
+    private int lead(Optional<JoinWorkers> workers) throws IOException, ClusterException, InterruptedException {
+        RunCopy before = copy;
+        Optional<RunCopy.Server> server =
+                Optional.of(before).filter(RunCopy::hasBegun).map(each -> each.unsealed(seat.invitation));
+        Succession succession =
+                new Succession(setup, seat.identity.file("directory"), seat.command.out, number, address());
+        try (JoinState opened = succession.open(server)) {
+            awaitStations();
+            if (server.isPresent()) {
+                boolean hasSurvivors = succession.fill(opened, before, server.get(), seat.history, station);
+                station.announceTakeover();
+                remainingMembers = remainingMembers(hasSurvivors, opened.experiment());
+            }
+            announce(opened.folder().path());
+            state.complete(opened);
+            Leader.Parts parts = new Leader.Parts(
+                    setup,
+                    new JoinMembers(station, null),
+                    new ServerNetwork.Linked(setup, station, workers.isPresent()),
+                    new RemoteScripts(workers, setup.notices()),
+                    this);
+            leader.complete(new Leader(parts, seat.command, opened));
+            return isYielded() ? ExitCodes.UNFINISHED : leader.join().serve();
+        }
+    }
+
+    private void awaitStations() throws InterruptedException {
+        long until = System.nanoTime() + Timeouts.current().handshake().toNanos();
+        while (!seat.network.haveAllReached(station) && System.nanoTime() - until < 0) {
+            Thread.sleep(POLL_MILLIS);
+        }
+    }
+
+    private String address() {
+        return seat.invitation
+                .token()
+                .addresses()
+                .get(election.standing().self().place());
+    }
+
+    /** After a restart of all machines a majority goes on, unless each has its own data. */
+    private OptionalInt remainingMembers(boolean hasSurvivors, Experiment experiment) {
+        int here = seat.network.trainingMachines();
+        if (hasSurvivors) {
+            return OptionalInt.of(here);
+        }
+        return experiment.hasOwnData()
+                ? OptionalInt.empty()
+                : OptionalInt.of(Math.max(here, setup.asked().members().min() / 2 + 1));
+    }
+
+    @Override
+    public OptionalInt remainingMembers() {
+        return remainingMembers;
+    }
+
+    @Override
+    public int shownWorker() {
+        return seat.duty.firstRank();
+    }
+
+    private synchronized void announce(Path directory) {
+        String writer = FileDuty.writer(election.standing(), copy.writer());
+        commit(new RunCopy(
+                copy.state(), 0, number, address(), directory.toAbsolutePath().toString(), writer, copy.server()));
+    }
+
+    private synchronized void commit(RunCopy next) {
+        try {
+            election.commit(number, next.bytes(), isMovable);
+            copy = next;
+        } catch (ElectionHost.LeadLost e) {
+            yieldLead();
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Only a hub without the model has a state that is small enough to go to all machines. */
+    @Override
+    public synchronized void onTrial(Trial trial) {
+        isMovable = trial.hasHubWithoutModel();
+    }
+
+    @Override
+    public synchronized void commit(RunHead head, RunLog.Recovered stored) {
+        if (!isMovable && copy.hasBegun() && copy.state() == RunRecord.State.BEGUN) {
+            return;
+        }
+        byte[] bytes = isMovable ? stored.state().chunks().toBytes() : new byte[0];
+        RunCopy.Server server = new RunCopy.Server(
+                setup.asked().members().toString(),
+                RunChoice.portable(setup.experiment()),
+                new FormerMembers(state.join().server()).read(),
+                RunCopy.Head.of(head),
+                new RunCopy.Hub(
+                        bytes,
+                        stored.state().format(),
+                        stored.round(),
+                        stored.nanos(),
+                        System.currentTimeMillis(),
+                        stored.wireBytes()));
+        try {
+            commit(copy.with(RunRecord.State.BEGUN, 0, server.sealed(seat.invitation)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @Override
+    public synchronized void confirm() {
+        commit(copy);
+    }
+
+    @Override
+    public void onReachable(BitSet slots) {
+        seat.duty.standInForFirstRank(!slots.get(0) && !isYielded());
+    }
+
+    @Override
+    public synchronized void onEnd(RunRecord.State next, boolean isKept, Control.Dismiss why) {
+        try {
+            commit(copy.with(next, why.exitCode(), isKept ? copy.server() : new byte[0]));
+        } catch (UncheckedIOException e) {
+            setup.notices().accept("warning: too few machines are left to store how the run has ended");
+        }
+        election.dismissAll(number, why);
+    }
+
+    private void answer(OwnerCall call, DataOutputStream out) throws IOException, InterruptedException {
+        if (!leader.isDone()) {
+            throw new IOException("the leader is not ready");
+        }
+        if (call == OwnerCall.MIRROR) {
+            History.serve(state.join().folder().path(), out, () -> !isYielded() && !end.isDone());
+            return;
+        }
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        stopAnswered = answered;
+        try {
+            setup.notices().accept("laconic stop ends the run");
+            out.writeUTF(leader.join().stop());
+            out.flush();
+        } finally {
+            answered.complete(null);
+            thread.interrupt(); // It may still wait for members.
+        }
+    }
+
+    /** As {@link Leader#stop}. */
+    void stop() {
+        Optional.ofNullable(leader.getNow(null)).ifPresent(Leader::stop);
+    }
+
+    /** Ends the server without ending the run, unless the run is ending anyway. */
+    void yieldLead() {
+        if (!election.standing().leadsIn(number)) {
+            station.cutOff();
+        }
+        if ((!leader.isDone() || leader.join().yieldLead()) && isYielded.compareAndSet(false, true)) {
+            station.cutOff();
+            leader.thenAccept(Leader::yieldLead);
+            seat.duty.standInForFirstRank(false);
+            thread.interrupt();
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package laconic.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Tests that a copy follows its folder, and that an append costs only its own bytes. */
+class FolderMirrorTest {
+
+    @TempDir
+    private Path folder;
+
+    @TempDir
+    private Path copy;
+
+    private static byte[] pass(FolderMirror mirror) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        mirror.sendPass(new DataOutputStream(bytes));
+        return bytes.toByteArray();
+    }
+
+    private void apply(byte[] pass) throws IOException {
+        new FolderMirror.Pass(new DataInputStream(new ByteArrayInputStream(pass)), copy).apply();
+    }
+
+    @Test
+    void theCopyFollowsAppendsReplacementsAndCuts() throws IOException {
+        Path rows = Files.createDirectory(folder.resolve("inner")).resolve("rows");
+        Files.writeString(rows, "row\n".repeat(5000));
+        Files.writeString(folder.resolve("model"), "large");
+        FolderMirror mirror = new FolderMirror(folder, name -> !name.equals("model"));
+        apply(pass(mirror));
+
+        Files.writeString(rows, "last\n", StandardOpenOption.APPEND);
+        byte[] appended = pass(mirror);
+        apply(appended);
+        assertThat(appended).hasSizeLessThan(50);
+        assertThat(copy.resolve("inner/rows")).hasSameBinaryContentAs(rows);
+
+        for (String next : List.of("other\n".repeat(5000), "cut")) {
+            Files.writeString(rows, next);
+            apply(pass(mirror));
+            assertThat(copy.resolve("inner/rows")).hasContent(next);
+        }
+        assertThat(copy.resolve("model")).doesNotExist();
+    }
+
+    @Test
+    void halfAPassChangesNothing() throws IOException {
+        Files.writeString(folder.resolve("rows"), "row");
+        byte[] pass = pass(new FolderMirror(folder, name -> true));
+
+        assertThatThrownBy(() -> apply(Arrays.copyOf(pass, pass.length - 1))).isInstanceOf(IOException.class);
+        assertThat(copy).isEmptyDirectory();
+    }
+}
