@@ -69,8 +69,8 @@ def test_five_machines_lose_two_leaders_and_the_first_returns_as_a_worker(tmp_pa
     with loop(tmp_path, 5) as job:
         result = job.run([steps(25), lose_leader, steps(25), lose_leader, steps(25), heal(0), again(0), steps(15)])
 
-    assert_one_good_model(result, [0, KILLED, 0, 0, 0])
-    assert [scripts(each) for each in job.machines[2:]] == [1, 1, 1]
+    assert_one_good_model(result, [0, KILLED, 0, 0, 0] if job.first.number == 2 else [0, 0, KILLED, 0, 0])
+    assert [scripts(each) for each in job.machines] == [2, 1, 1, 1, 1]
     assert "this machine leads" not in job.machines[0].printed()
 
 
@@ -91,7 +91,7 @@ def test_a_trainers_files_move_with_the_lead(tmp_path):
     assert_one_good_model(result, [KILLED, 0, 0])
     assert [scripts(each) for each in job.machines] == [1, 1, 1]
     for file in "final/model.safetensors", "out/checkpoint-2400/trainer_state.json":
-        assert [(each.folder / file).exists() for each in job.machines] == [False, True, False]
+        assert [each for each in job.machines if (each.folder / file).exists()] == [job.first]
 
 
 @pytest.mark.slow

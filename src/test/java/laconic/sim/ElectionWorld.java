@@ -122,7 +122,7 @@ final class ElectionWorld {
         Host any = hosts.get(random.nextInt(hosts.size()));
         Host host = random.nextBoolean() ? leader().orElse(any) : any;
         long length = random.nextLong(25 * SECOND);
-        switch (random.nextInt(7)) {
+        switch (random.nextInt(8)) {
             case 0 -> host.restartAfter(length);
             case 1 -> host.loseDisk(length);
             case 2 -> host.pausedUntil = now + length;
@@ -130,6 +130,10 @@ final class ElectionWorld {
             case 4 -> cut((from, to) -> random.nextInt(3) == 0, length);
             case 5 ->
                 cut(random.nextBoolean() ? (from, to) -> from == host.number : (from, to) -> to == host.number, length);
+            case 6 -> { // Standbys that cannot hear each other bid for the same term.
+                cut((from, to) -> from < rules.places() && to < rules.places(), 25 * SECOND);
+                host.restartAfter(random.nextLong(4 * SECOND));
+            }
             default -> {
                 int side = random.nextInt(1 << hosts.size());
                 cut((from, to) -> (side >> from & 1) != (side >> to & 1), length);

@@ -36,6 +36,9 @@ public final class Election {
     /** A standby leaves this time to each standby before it. An answer to a poll counts for as long. */
     private static final long TURN_NANOS = 2 * Rules.HEARTBEAT_NANOS;
 
+    /** So standbys that have not heard each other yet seldom split the votes. */
+    private static final long STAGGER_NANOS = POLL_NANOS / 4;
+
     private final String id;
     private final boolean trains;
     private final Rules rules;
@@ -176,7 +179,7 @@ public final class Election {
     /** Without a majority, a machine that is still dialling may have a newer entry. */
     private long waitBeforeBid() {
         long settling = support.isMajority() || support.isComplete() ? 0 : rules.settleNanos();
-        return settling + TURN_NANOS * support.standbysBefore(self());
+        return settling + place * STAGGER_NANOS + TURN_NANOS * support.standbysBefore(self());
     }
 
     private void bid(long now) {

@@ -51,8 +51,8 @@ final class Connection implements AutoCloseable {
     /**
      * In a run with an election, one port serves two stations and the election.
      *
-     * @param peer the station that is meant; for the election, the address that was dialled
-     * @param place of the dialling machine
+     * @param peer the station that is meant; for the election, the invitation's addresses
+     * @param place of the dialling machine; for the election, the one that was dialled
      */
     record Route(String peer, int place) {}
 

@@ -151,9 +151,11 @@ public final class ElectionHost {
             }
         }
 
+        /** An interrupt would close the file, and the callers' threads are interrupted when their connections end. */
         @Override
         public void store(Promise promise) {
-            machine.disk.accept(promise);
+            CompletableFuture.runAsync(() -> machine.disk.accept(promise), task -> Threads.daemon("laconic-vote", task))
+                    .join();
         }
 
         @Override

@@ -116,7 +116,7 @@ final class ElectionLinks {
                         e instanceof Proxy.Denied
                                 ? e.getMessage()
                                 : "the machine at " + address
-                                        + " has another secret, another --run, or another release of Laconic");
+                                        + " has another secret, list of leaders, --run or release of Laconic");
                 pause = REFUSED_RETRY_MILLIS;
             } catch (IOException e) {
                 Station.LOG.debug("{} does not answer: {}", address, e.toString());
@@ -138,7 +138,9 @@ final class ElectionLinks {
     /** The greeting has this process's age in place of a link's number. The welcome has the other's identity, and any refusal. */
     private void use(int place, Dialer dialer) throws IOException {
         try (Connection connection = dialer.dial(addresses().get(place))) {
-            Welcome welcome = connection.greet(dialer.hello(id, Purpose.ELECTION, System.nanoTime() - started, 0));
+            Connection.Route route = new Connection.Route(access.token().address(), place);
+            Welcome welcome = connection.greet(
+                    new Hello(access.token().secret(), id, Purpose.ELECTION, System.nanoTime() - started, 0, route));
             refusing.remove(place);
             if (!welcome.terms().isEmpty()) {
                 receiver.onRefused(welcome.terms());
@@ -161,14 +163,15 @@ final class ElectionLinks {
                 connection.peerFingerprint(),
                 connection.host(),
                 System.nanoTime() - hello.link());
-        int place = addresses().indexOf(hello.route().peer());
-        String refusal = place < 0
-                ? "the machine at " + hello.route().peer() + " has the leaders "
-                        + access.token().address() + "; all machines need the same list"
-                : refusalOfCopy(machine, caller);
-        if (place >= 0) {
-            receiver.onPlace(place);
+        int place = hello.route().place();
+        if (!hello.route().peer().equals(access.token().address())
+                || place < 0
+                || place >= addresses().size()) {
+            connection.refuseSecret();
+            throw new IOException("the caller has other leaders");
         }
+        String refusal = refusalOfCopy(machine, caller);
+        receiver.onPlace(place);
         connection.welcome(new Welcome(id, refusal));
         if (!refusal.isEmpty() || machine.equals(id)) {
             connection.close();
