@@ -131,6 +131,21 @@ def test_a_worker_that_imports_its_library_itself_trains_as_a_fork_does(new_run,
     assert lists(run.model) == lists(finished(text).model)
 
 
+@pytest.mark.parametrize(
+    ("text", "files"),
+    [(HUGGING_FACE, ["checkpoint-12/trainer_state.json", "checkpoint-4/model.safetensors"]), (lightning(), ["*.ckpt"])],
+    ids=["hugging face", "lightning"],
+)
+def test_the_files_move_with_the_duty_and_include_an_earlier_best_one(new_run, text, files):
+    run = new_run(f"import os\nos.environ['LACONIC_DUTY'] = 'duty'\n{dedent(text)}").start().train(3)
+    assert not any((run.folder / "out-1").rglob("*.*"))
+    (run.folder / "duty").write_text("1 0")
+    run.train().finish()
+    assert run.codes == {0: 0, 1: 0}
+    assert all(any((run.folder / "out-1").rglob(each)) for each in files)
+    assert not (run.folder / "out-0/checkpoint-12").exists()
+
+
 def test_only_the_first_worker_saves_and_reports_and_an_old_trl_is_named(finished):
     run = finished("""
         import pickle, types, transformers

@@ -38,7 +38,7 @@ final class FileDuty {
     }
 
     /** A leader that trains takes the duty. Any other leaves it where it is, if that machine is there. */
-    static String writer(Standing leader, String before) {
+    static String writer(Standing leader, String before, boolean lacksFirstWorker) {
         List<String> trainers = leader.present().stream()
                 .filter(Participant::trains)
                 .map(Participant::id)
@@ -46,10 +46,14 @@ final class FileDuty {
         if (leader.self().trains()) {
             return leader.self().id();
         }
-        return before.isEmpty() || trainers.isEmpty() || trainers.contains(before) ? before : trainers.get(0);
+        boolean isThere = before.isEmpty() ? !lacksFirstWorker : trainers.contains(before);
+        return isThere || trainers.isEmpty() ? before : trainers.get(0);
     }
 
     synchronized void follow(String writer, String self) {
+        if (writer.equals(self) && !isHere.orElse(false) && worker > 0) {
+            notices.accept("from now on this machine writes the files of a trainer, and has run.writes_files");
+        }
         isHere = writer.isEmpty() ? Optional.empty() : Optional.of(writer.equals(self));
         write();
     }

@@ -35,7 +35,7 @@ public final class InviteCommand extends Subcommand {
             names = "--token-out",
             paramLabel = "FILE",
             description =
-                    "Also writes a token for LACONIC_TOKEN, with which a machine trains, but can neither lead nor stop the run.")
+                    "Also writes a token for LACONIC_TOKEN, with which a machine trains, but can neither lead nor use laconic stop.")
     private Path tokenOut;
 
     @Override

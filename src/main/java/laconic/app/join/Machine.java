@@ -108,6 +108,7 @@ final class Machine {
                                 + stored.where() + "; " + InvitationOptions.ANOTHER_RUN);
                 return stored.exitCode();
             }
+            invitation.ifPresent(each -> Succession.requireWritable(command.out));
             setup.notices().accept(JoinLog.open(state));
             setup.notices()
                     .accept("this machine is " + identity.stored().id() + ", and looks for a leader at "
@@ -117,8 +118,7 @@ final class Machine {
     }
 
     private static void requireSameCommand(RunCopy copy, SharedInvitation invitation, JoinSetup setup) {
-        RunCopy.Server server = copy.hasBegun() ? copy.unsealed(invitation) : null;
-        if (server != null && !RunChoice.isOf(server.members(), server.command(), false, setup.asked())) {
+        if (copy.hasBegun() && !copy.unsealed(invitation).isOf(setup)) {
             throw new BadInputException(
                     "this invitation's run has begun with other options or arguments; repeat those, or "
                             + InvitationOptions.ANOTHER_RUN);
@@ -152,6 +152,11 @@ final class Machine {
 
     private void work() {
         WorkerStation station = network.workers();
+        station.refusal().thenAccept(why -> {
+            if (!worker.isDone()) {
+                election.dismissal().complete(new Control.Dismiss(ExitCodes.BAD_INPUT, why));
+            }
+        });
         try {
             setup = JoinSetup.agreed(station, command.typedMembers(), command::withFaults, notices);
             if (!command.trains()) {
@@ -227,7 +232,8 @@ final class Machine {
                 requireSameCommand(copy, seat.orElseThrow().invitation(), setup);
             } catch (BadInputException e) {
                 Control.Dismiss refusal = new Control.Dismiss(ExitCodes.BAD_INPUT, e.getMessage());
-                if (!standing.survivesLeader() || copy.state() != RunRecord.State.BEGUN) {
+                if (copy.state() != RunRecord.State.BEGUN) { // Else the others may have live scripts.
+
                     election.dismissAll(standing.term(), refusal);
                 }
                 election.dismissal().complete(refusal);

@@ -113,17 +113,14 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
 
     /** The stored experiment is read again, so that keys which a later release has added make no difference. */
     static boolean isOf(RunRecord directory, JoinTraining asked) {
-        return isOf(directory.command().members(), directory.experiment(), directory.followsScriptText(), asked);
-    }
-
-    static boolean isOf(String members, String experiment, boolean followsScriptText, JoinTraining asked) {
         try {
-            String stored = Experiment.parse(experiment, RunRecord.FILE, Path.of(""), List.of())
+            String stored = Experiment.parse(directory.experiment(), RunRecord.FILE, Path.of(""), List.of())
                     .text();
             // In earlier releases, faults turned the automatic settings off.
-            boolean wasFixed = followsScriptText || !asked.read().faults().none();
+            boolean wasFixed =
+                    directory.followsScriptText() || !asked.read().faults().none();
             Experiment former = wasFixed ? asked.options(List.of()).ifServed() : null;
-            return members.equals(asked.members().toString())
+            return directory.command().members().equals(asked.members().toString())
                     && (stored.equals(portable(asked.read())) || former != null && stored.equals(portable(former)));
         } catch (BadInputException e) {
             return false;

@@ -4,6 +4,7 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -16,6 +17,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.Records;
 import laconic.coding.SavedState;
 import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 import laconic.store.RunRecord;
@@ -45,6 +47,22 @@ public record RunCopy(
      * @param former as {@link laconic.cluster.member.FormerMembers#read}
      */
     public record Server(String members, String command, List<String> former, Head head, Hub hub) {
+
+        /** Whether a machine's command means this run. Machines may differ in their number of processes. */
+        boolean isOf(JoinSetup setup) {
+            return members.equals(setup.asked().members().toString())
+                    && (setup.asked().allowDifferent()
+                            || settings(command).equals(settings(RunChoice.portable(setup.experiment()))));
+        }
+
+        /** The text is read again, so that keys which a later release has added make no difference. */
+        private static Map<String, String> settings(String experiment) {
+            Map<String, String> all = new TreeMap<>(
+                    Experiment.values(Experiment.parse(experiment, "the stored command", Path.of(""), List.of())
+                            .text()));
+            all.remove("problem.processes-per-worker");
+            return all;
+        }
 
         byte[] sealed(SharedInvitation invitation) throws IOException {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();

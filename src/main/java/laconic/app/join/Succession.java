@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Optional;
+import java.util.stream.Stream;
 import laconic.app.training.ClusterRun;
 import laconic.app.training.RunFolder;
 import laconic.cluster.link.ServerStation;
@@ -25,15 +26,29 @@ import laconic.store.RunLogs;
  */
 record Succession(JoinSetup setup, Path pointer, Path out, long term, String address) {
 
-    /** A machine keeps its directory through its terms. */
-    JoinState open(Optional<RunCopy.Server> server) throws IOException {
-        RunFolder own = Files.exists(pointer) ? RunFolder.existing(Path.of(Files.readString(pointer))) : null;
-        boolean isOfRun = own != null
-                && server.isPresent()
+    /** A standby must learn of an unfit folder at its start, and not when the run depends on it. */
+    static void requireWritable(Path out) {
+        Path wanted = (out == null ? RunFolder.RUNS : out).toAbsolutePath();
+        Path existing = Stream.iterate(wanted, Path::getParent)
+                .filter(Files::exists)
+                .findFirst()
+                .orElseThrow();
+        if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+            throw new BadInputException("this machine may have to lead, but cannot write a run directory in " + existing
+                    + "; name a writable one with --out");
+        }
+    }
+
+    /** A machine keeps its directory through its terms. A hub with the model has only one directory. */
+    JoinState open(RunCopy before, Optional<RunCopy.Server> server) throws IOException {
+        boolean hasModel = server.isPresent() && server.get().hub().state().length == 0;
+        String known = hasModel ? before.directory() : Files.exists(pointer) ? Files.readString(pointer) : "";
+        RunFolder own = RunFolder.existing(Path.of(known));
+        boolean isOfRun = server.isPresent()
                 && ClusterRun.isIn(own)
                 && ClusterRun.of(own).session() == server.get().head().session();
-        if (!isOfRun && server.isPresent() && server.get().hub().state().length == 0) {
-            throw new BadInputException("the run's model was only in its leader's run directory, which is gone; "
+        if (!isOfRun && hasModel) {
+            throw new BadInputException("the run's model is only in " + before.where() + ", which this machine lacks; "
                     + InvitationOptions.ANOTHER_RUN);
         }
         RunFolder folder = isOfRun ? own : create();

@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.app.training.ExitCodes;
 import laconic.cluster.election.Standing;
@@ -45,6 +46,7 @@ final class Term implements Mandate {
     private final long number;
     private final ElectionHost election;
     private final JoinSetup setup;
+    private final String command;
     private final ServerStation station;
     private final Thread thread;
     private final CompletableFuture<JoinState> state = new CompletableFuture<>();
@@ -53,6 +55,7 @@ final class Term implements Mandate {
     private final AtomicBoolean isYielded = new AtomicBoolean();
     private volatile CompletableFuture<Void> stopAnswered = CompletableFuture.completedFuture(null);
     private volatile OptionalInt remainingMembers = OptionalInt.empty();
+    private volatile boolean lacksFirstWorker;
     private RunCopy copy;
     private boolean isMovable;
 
@@ -64,7 +67,10 @@ final class Term implements Mandate {
         election = seat.network.election();
         copy = RunCopy.of(elected.entry());
         isMovable = elected.entry().isMovable();
-        station = seat.network.openServer(seat.invitation, setup.terms(), this::answer);
+        // This machine's own command may differ from the run's, as with --allow-different.
+        command = copy.hasBegun() ? copy.unsealed(seat.invitation).command() : RunChoice.portable(setup.experiment());
+        String terms = own.isDone() ? seat.network.workers().terms() : setup.terms();
+        station = seat.network.openServer(seat.invitation, terms, this::answer);
         thread = new Thread(() -> run(own), "laconic-leader");
         thread.setDaemon(true);
         thread.start();
@@ -113,7 +119,7 @@ final class Term implements Mandate {
                 Optional.of(before).filter(RunCopy::hasBegun).map(each -> each.unsealed(seat.invitation));
         Succession succession =
                 new Succession(setup, seat.identity.file("directory"), seat.command.out, number, address());
-        try (JoinState opened = succession.open(server)) {
+        try (JoinState opened = succession.open(before, server)) {
             awaitStations();
             if (server.isPresent()) {
                 boolean hasSurvivors = succession.fill(opened, before, server.get(), seat.history, station);
@@ -168,10 +174,24 @@ final class Term implements Mandate {
         return seat.duty.firstRank();
     }
 
+    /** Tells all machines where the run's files are, and keeps a writer among the machines that are there. */
     private synchronized void announce(Path directory) {
-        String writer = FileDuty.writer(election.standing(), copy.writer());
-        commit(new RunCopy(
-                copy.state(), 0, number, address(), directory.toAbsolutePath().toString(), writer, copy.server()));
+        String writer = FileDuty.writer(election.standing(), copy.writer(), lacksFirstWorker);
+        if (copy.term() != number || !writer.equals(copy.writer())) {
+            commit(new RunCopy(
+                    copy.state(),
+                    copy.exitCode(),
+                    number,
+                    address(),
+                    directory.toAbsolutePath().toString(),
+                    writer,
+                    copy.server()));
+        }
+        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS).execute(() -> {
+            if (!isYielded() && !election.dismissal().isDone()) {
+                CompletableFuture.runAsync(() -> announce(directory));
+            }
+        });
     }
 
     private synchronized void commit(RunCopy next) {
@@ -198,7 +218,7 @@ final class Term implements Mandate {
         byte[] bytes = isMovable ? stored.state().chunks().toBytes() : new byte[0];
         RunCopy.Server server = new RunCopy.Server(
                 setup.asked().members().toString(),
-                RunChoice.portable(setup.experiment()),
+                command,
                 new FormerMembers(state.join().server()).read(),
                 RunCopy.Head.of(head),
                 new RunCopy.Hub(
@@ -222,7 +242,8 @@ final class Term implements Mandate {
 
     @Override
     public void onReachable(BitSet slots) {
-        seat.duty.standInForFirstRank(!slots.get(0) && !isYielded());
+        lacksFirstWorker = !slots.get(0);
+        seat.duty.standInForFirstRank(lacksFirstWorker && !isYielded());
     }
 
     @Override

@@ -31,6 +31,7 @@ final class Leadership {
 
     private final long began;
     private Entry entry;
+    private long written;
     private long committed;
     private long beaten;
 
@@ -66,6 +67,7 @@ final class Leadership {
 
     private void write(Entry next, long now) {
         entry = next;
+        written = now;
         beaten = now;
         effects.broadcast(beat(entry));
     }
@@ -144,7 +146,7 @@ final class Leadership {
     private boolean isStored(long now) {
         Set<String> holders = those(each -> each.stored == entry.version().number());
         // A single voter also waits for the others, because their copies must replace its disk.
-        boolean isAlone = entry.voters().present().size() == 1;
+        boolean isAlone = entry.voters().present().size() == 1 && now - written < rules.silenceNanos();
         return holders.contains(self.id())
                 && entry.voters().isMajority(holders)
                 && (committed > 0 || holders.containsAll(founders))

@@ -155,6 +155,13 @@ public final class ElectionHost {
         @Override
         public void store(Promise promise) {
             CompletableFuture.runAsync(() -> machine.disk.accept(promise), task -> Threads.daemon("laconic-vote", task))
+                    .whenComplete((stored, e) -> {
+                        if (e != null) {
+                            dismissal.complete(new Control.Dismiss(
+                                    ClusterException.NOT_FINISHED,
+                                    "this machine cannot store its votes: " + e.getMessage()));
+                        }
+                    })
                     .join();
         }
 

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -15,6 +14,7 @@ import laconic.cluster.election.ElectionMessage;
 import laconic.cluster.link.Connection.Hello;
 import laconic.cluster.link.Connection.Purpose;
 import laconic.cluster.link.Connection.Welcome;
+import laconic.timing.Timeouts;
 
 /**
  * The connections of an election. Every machine dials every address of the invitation. Requests come from the end that was dialled, which
@@ -58,7 +58,9 @@ final class ElectionLinks {
     private final long started = System.nanoTime();
     private final Map<String, Caller> callers = new ConcurrentHashMap<>();
     private final Map<String, ElectionChannel> dialled = new ConcurrentHashMap<>();
-    private final Set<Integer> refusing = ConcurrentHashMap.newKeySet();
+    /** By place, since when that machine refuses this one. */
+    private final Map<Integer, Long> refusing = new ConcurrentHashMap<>();
+
     private volatile boolean hasMetAnother;
 
     ElectionLinks(Access access, String id, Receiver receiver, Consumer<String> notices) {
@@ -119,16 +121,21 @@ final class ElectionLinks {
                                         + " has another secret, list of leaders, --run or release of Laconic");
                 pause = REFUSED_RETRY_MILLIS;
             } catch (IOException e) {
+                refusing.remove(place);
                 Station.LOG.debug("{} does not answer: {}", address, e.toString());
             }
             Thread.sleep(pause);
         }
     }
 
-    /** One machine with a wrong secret must not end the others. */
+    /** One machine with a wrong secret must not end the others. Nor must an earlier run that is still ending on their ports. */
     private void onRefusal(int place, String sentence) {
-        boolean isNews = refusing.add(place);
-        if (!hasMetAnother && 2 * refusing.size() > addresses().size()) {
+        long now = System.nanoTime();
+        boolean isNews = refusing.putIfAbsent(place, now) == null;
+        long lasting = refusing.values().stream()
+                .filter(since -> now - since >= Timeouts.current().lateMember().toNanos())
+                .count();
+        if (!hasMetAnother && 2 * lasting > addresses().size()) {
             receiver.onRefused(sentence + "; all machines need the same invitation");
         } else if (isNews) {
             notices.accept("warning: " + sentence + "; retrying");

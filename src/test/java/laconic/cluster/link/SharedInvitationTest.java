@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import laconic.cluster.election.Promise;
 import laconic.cluster.election.Rules;
@@ -25,6 +26,8 @@ class SharedInvitationTest {
     private static final String SECRET = "0123456789abcdef".repeat(2);
     private static final List<String> LEADERS = List.of("a.example:2551", "[fd00::2]:2551");
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    private final List<String> notices = new CopyOnWriteArrayList<>();
 
     /** The token's secret is from Python's hmac. Stored runs know the server by its name. */
     @Test
@@ -59,11 +62,10 @@ class SharedInvitationTest {
                 .hasMessageContaining("cannot be dialled");
     }
 
-    private static ElectionNetwork machine(String id, Token token, SharedInvitation invitation)
-            throws ClusterException {
+    private ElectionNetwork machine(String id, Token token, SharedInvitation invitation) throws ClusterException {
         Rules rules = new Rules(1, 2, 2, TIMEOUT.toNanos(), 0);
         var machine = new ElectionHost.Machine(id, true, rules, Promise.NONE, promise -> {});
-        return new ElectionNetwork(token, Optional.ofNullable(invitation), null, machine, notice -> {});
+        return new ElectionNetwork(token, Optional.ofNullable(invitation), null, machine, notices::add);
     }
 
     @Test
@@ -79,8 +81,11 @@ class SharedInvitationTest {
             await().atMost(TIMEOUT).until(() -> leader.election().standing().leadsIn(1));
             leader.openServer(invitation, "", (call, out) -> out.writeUTF("stopped"));
             assertThat(refusalOf("south", token)).startsWith("the machine south is in the run already, at 127.0.0.1");
-            assertThat(refusalOf("east", new SharedInvitation(List.of(address), SECRET + "x", "").token()))
-                    .contains("another secret");
+            try (ElectionNetwork stranger =
+                    machine("east", new SharedInvitation(List.of(address), SECRET + "x", "").token(), null)) {
+                await().atMost(TIMEOUT).until(() -> notices.toString().contains("has another secret"));
+                assertThat(stranger.election().standing().term()).isZero();
+            }
 
             Dialer holder = new Access(Identity.create(), token, new ProxySettings(Map.of())).dialer(address);
             assertThatThrownBy(() -> holder.dial(address).greet(holder.hello("", Connection.Purpose.STOP, 0, 0)))
@@ -95,7 +100,7 @@ class SharedInvitationTest {
         }
     }
 
-    private static String refusalOf(String id, Token token) throws Exception {
+    private String refusalOf(String id, Token token) throws Exception {
         try (ElectionNetwork refused = machine(id, token, null)) {
             return refused.election()
                     .dismissal()

@@ -1,0 +1,33 @@
+package laconic.app.join;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import laconic.cluster.election.Entry;
+import laconic.cluster.election.Participant;
+import laconic.cluster.election.Role;
+import laconic.cluster.election.Standing;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Tests that some machine always writes a trainer's files. */
+class FileDutyTest {
+
+    @ParameterizedTest
+    @CsvSource({
+        "true, south, false, leader",
+        "false, '', false, ''",
+        "false, '', true, north",
+        "false, south, true, south",
+        "false, lost, false, north"
+    })
+    void theDutyIsWithAMachineThatIsThere(
+            boolean leaderTrains, String before, boolean lacksFirstWorker, String writer) {
+        Participant leader = new Participant("leader", 0, leaderTrains, false);
+        List<Participant> present =
+                List.of(leader, new Participant("north", 1, true, false), new Participant("south", 2, true, false));
+        Standing standing = new Standing(leader, Role.LEADER, 1, Entry.BLANK, 0, true, present, 1, false);
+
+        assertThat(FileDuty.writer(standing, before, lacksFirstWorker)).isEqualTo(writer);
+    }
+}
