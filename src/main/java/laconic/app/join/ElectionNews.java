@@ -76,20 +76,25 @@ final class ElectionNews {
     /** What the election lacks, as far as this machine can see. */
     String awaited(Standing standing) {
         if (!standing.self().mayLead()) {
-            return "waiting for a leader at " + String.join(", ", addresses);
+            return "waiting for a leader at " + String.join(", ", addresses)
+                    + "; if a router maps one of these to another port here, name that port with --listen";
         }
         List<String> silent = new ArrayList<>(addresses);
         standing.present().stream()
                 .filter(Participant::mayLead)
                 .forEach(each -> silent.remove(addresses.get(each.place())));
         silent.remove(addresses.get(standing.self().place()));
-        String lacking = silent.isEmpty() ? "" : "; no answer from " + String.join(", ", silent);
+        String lacking = silent.isEmpty() ? "" : "; missing: " + String.join(", ", silent);
         if (standing.entry().isBlank()) {
             long trainers =
                     standing.present().stream().filter(Participant::trains).count();
             return Roster.waiting(membersMin, (int) trainers) + lacking;
         }
         Set<String> voters = standing.entry().voters().present().keySet();
+        if (voters.size() == 1) {
+            return "no other machine can take over, so the run waits until its leader's command is typed again"
+                    + lacking;
+        }
         long here = standing.present().stream()
                 .map(Participant::id)
                 .filter(voters::contains)

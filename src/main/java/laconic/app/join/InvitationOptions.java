@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 final class InvitationOptions {
 
     static final String SECRET_VARIABLE = "LACONIC_SECRET";
-    static final String ANOTHER_RUN = "give all machines a new --run NAME to begin another run";
+    static final String ANOTHER_RUN =
+            "give all machines a new --run NAME to begin another run, and a new --out if they have that option";
 
     @Option(
             names = "--invitation",

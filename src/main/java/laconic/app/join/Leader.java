@@ -195,7 +195,7 @@ final class Leader {
     /**
      * Stops the run with a checkpoint, from any thread. A script writes the newest model to the run directory before it is ended.
      *
-     * @return what the other machines are told
+     * @return a sentence for the user who has asked
      */
     String stop() {
         if (!phase.compareAndSet(Phase.SERVING, Phase.STOPPED)) {
@@ -215,7 +215,11 @@ final class Leader {
             server().ifPresent(hub -> hub.dismissAll(why));
             server().ifPresent(ClusterMember::await);
             recorded.join();
-            return why.reason();
+            return "the run is stopped"
+                    + (record.state() == RunRecord.State.STOPPED
+                            ? ", and its checkpoint is written; "
+                            : " without a new checkpoint; ")
+                    + RunFolder.JOIN_HINT;
         } finally {
             stopped.complete(null);
         }

@@ -257,7 +257,7 @@ final class Machine {
     private void follow(Standing standing, RunCopy copy) {
         duty.follow(copy.writer(), standing.self().id());
         network.follow(standing);
-        if (!isSignalled) {
+        if (!isSignalled && !election.dismissal().isDone()) {
             news.update(standing, copy, System.nanoTime());
         }
         if (standing.role() == Role.STANDBY

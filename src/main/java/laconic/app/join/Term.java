@@ -124,6 +124,9 @@ final class Term implements Mandate {
             if (server.isPresent()) {
                 boolean hasSurvivors = succession.fill(opened, before, server.get(), seat.history, station);
                 station.announceTakeover();
+                if (hasSurvivors) {
+                    station.measureOnlyNewcomers();
+                }
                 remainingMembers = remainingMembers(hasSurvivors, opened.experiment());
             }
             announce(opened.folder().path());

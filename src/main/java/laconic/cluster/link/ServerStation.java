@@ -98,6 +98,11 @@ public final class ServerStation extends Station {
         sendAll(Packet.Kind.TAKEOVER, new byte[0]);
     }
 
+    /** The connected stations keep the rates of an earlier server. A measurement beside their rounds would be wrong, and would delay those. */
+    public synchronized void measureOnlyNewcomers() {
+        measurement = CompletableFuture.completedFuture(null);
+    }
+
     private List<Link> linksToOthers() {
         return links().values().stream()
                 .filter(link -> !isBeside.test(link.peer()))
@@ -232,8 +237,11 @@ public final class ServerStation extends Station {
         publishRates();
     }
 
+    /** A new leader does not replace what a station knows by unknown rates. */
     private void publishRates() {
-        links().values()
+        boolean tellsAll = !hasElection() || measuredLinks().slowest() > 0;
+        links().values().stream()
+                .filter(link -> tellsAll || rates.rate(link.peer()) > 0)
                 .forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(measuredAs(link.peer())))));
     }
 
