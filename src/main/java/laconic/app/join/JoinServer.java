@@ -23,6 +23,7 @@ final class JoinServer extends ClusterProgram {
     private final Optional<ServingMachines> machines;
 
     private volatile List<String> firstMembers;
+    private volatile boolean hasCheckpoint;
 
     JoinServer(Leader.Parts parts, PlannedReturn lastStop, Optional<ServingMachines> machines) {
         super(false, parts.members().isPersistent(), null, parts.members().station());
@@ -31,6 +32,11 @@ final class JoinServer extends ClusterProgram {
         this.machines = machines;
         firstMembers = parts.network()
                 .ownHost(); // A continued run may place its workers before this machine's member has its port.
+    }
+
+    /** Whether a worker has reported a checkpoint to this server. */
+    boolean hasCheckpoint() {
+        return hasCheckpoint;
     }
 
     /** Assigns the first workers to these members. */
@@ -90,6 +96,7 @@ final class JoinServer extends ClusterProgram {
 
     @Override
     public Report corrected(Report report) {
+        hasCheckpoint |= report instanceof Report.Checkpointed;
         if (report instanceof Report.Finished) {
             parts.mandate().confirm();
         }

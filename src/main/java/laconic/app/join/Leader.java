@@ -84,7 +84,7 @@ final class Leader {
         try {
             end = train(hub, program, start);
         } finally {
-            dismiss(hub, end);
+            dismiss(hub, end, state.isResumed() || program.hasCheckpoint());
         }
         if (phase.get() == Phase.ENDING) {
             conclude(end.exitCode());
@@ -165,12 +165,16 @@ final class Leader {
         }
     }
 
-    private void dismiss(ClusterMember hub, Control.Dismiss end) throws IOException {
+    /** @param hasTraining whether the run has something to lose, whatever has become of this machine's files */
+    private void dismiss(ClusterMember hub, Control.Dismiss end, boolean hasTraining) throws IOException {
         if (phase.compareAndSet(Phase.SERVING, Phase.ENDING)) {
             parts.scripts.beforeDismissal();
             boolean isOver = training.isDone() && training.join().hasResult();
             hub.stopRuns();
-            parts.mandate.onEnd(isOver ? RunRecord.State.FINISHED : record.state(), isOver || state.canContinue(), end);
+            parts.mandate.onEnd(
+                    isOver ? RunRecord.State.FINISHED : record.state(),
+                    isOver || hasTraining || state.canContinue(),
+                    end);
         } else if (phase.get() == Phase.STOPPED) {
             stopped.join();
         } else {
