@@ -17,6 +17,11 @@ import laconic.timing.Timeouts;
 final class RunStart {
 
     private static final long POLL_MILLIS = 50;
+    private static final int ATTEMPTS_MAX = 3;
+
+    /** The list of members may still have a lost one for this time. */
+    private static final long REMOVAL_MILLIS = 1000;
+
     private static final Executor SCRIPT_THREAD = task -> new Thread(task, "laconic-script").start();
 
     private final Leader.Parts parts;
@@ -48,7 +53,28 @@ final class RunStart {
         return parts.scripts() instanceof RemoteScripts && initial.needsScript() && !isResumed;
     }
 
+    /** If the member that must answer is lost, the start begins again with the members that are there. */
     Experiment complete(ClusterMember hub, JoinServer program)
+            throws ClusterException, InterruptedException, ExecutionException {
+        List<String> own = program.firstMembers();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return attempt(hub, program);
+            } catch (ExecutionException e) {
+                if (attempt == ATTEMPTS_MAX
+                        || !asksMember()
+                        || !(e.getCause() instanceof ClusterException why
+                                && why.exitCode() == ClusterException.NOT_FINISHED)) {
+                    throw e;
+                }
+                notices.accept("warning: a machine was lost before its script's first answer; the start begins again");
+                program.assignFirstWorkers(own);
+                Thread.sleep(REMOVAL_MILLIS);
+            }
+        }
+    }
+
+    private Experiment attempt(ClusterMember hub, JoinServer program)
             throws ClusterException, InterruptedException, ExecutionException {
         if (!isResumed
                 && (network.choosesShares() || members.grows() || asksMember() || initial.gossipsInFragments())) {

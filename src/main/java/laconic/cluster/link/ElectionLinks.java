@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.cluster.election.ElectionMessage;
+import laconic.cluster.election.Participant;
 import laconic.cluster.link.Connection.Hello;
 import laconic.cluster.link.Connection.Purpose;
 import laconic.cluster.link.Connection.Welcome;
@@ -176,6 +177,11 @@ final class ElectionLinks {
                 || place >= addresses().size()) {
             connection.refuseSecret();
             throw new IOException("the caller has other leaders");
+        }
+        int own = access.place().getAsInt();
+        if (own != Participant.NO_PLACE
+                && own != place) { // A name server may still list an address that this pod has inherited.
+            throw new IOException("the caller means another machine");
         }
         String refusal = refusalOfCopy(machine, caller);
         receiver.onPlace(place);

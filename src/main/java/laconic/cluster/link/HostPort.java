@@ -6,10 +6,9 @@ import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
 import java.net.Socket;
 import java.net.UnknownHostException;
-import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import laconic.timing.Timeouts;
+import java.util.stream.Stream;
 
 /**
  * An address that a station dials. Its text is {@code host:port}, or {@code [host]:port} with an IPv6 address.
@@ -63,24 +62,10 @@ public record HostPort(String host, int port) {
         }
     }
 
-    /** Tries each address of the host: Java lists those of IPv4 first, also on a machine that has only IPv6. */
     Socket connect() throws IOException {
-        IOException failure = null;
-        for (InetAddress address : addresses()) {
-            Socket socket = new Socket();
-            try {
-                socket.connect(
-                        new InetSocketAddress(address, port),
-                        Timeouts.millis(Timeouts.current().connect()));
-                return socket;
-            } catch (IOException e) {
-                Threads.close(socket);
-                failure = failure == null || Objects.equals(failure.getMessage(), e.getMessage())
-                        ? e
-                        : new IOException(failure.getMessage() + ", " + e.getMessage(), e);
-            }
-        }
-        throw failure;
+        return SocketRace.connect(Stream.of(addresses())
+                .map(each -> new InetSocketAddress(each, port))
+                .toList());
     }
 
     private InetAddress[] addresses() throws IOException {
