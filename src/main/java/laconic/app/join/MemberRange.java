@@ -11,20 +11,25 @@ record MemberRange(int min, int max) {
     private static final Pattern FORM = Pattern.compile("([+-]?\\d{1,9})(?:\\.\\.(\\d{1,9}))?");
 
     static MemberRange parse(String text) {
+        return parse("--members", text);
+    }
+
+    /** @param source what an error calls the value */
+    static MemberRange parse(String source, String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
-            throw refused(text, "a number such as 3, or a range such as 2..8");
+            throw refused(source, text, "a number such as 3, or a range such as 2..8");
         }
         int min = Integer.parseInt(form.group(1));
         int max = form.group(2) == null ? min : Integer.parseInt(form.group(2));
         if (min < 1 || max < min) {
-            throw refused(text, min < 1 ? "at least 1" : "a range with the smaller number first");
+            throw refused(source, text, min < 1 ? "at least 1" : "a range with the smaller number first");
         }
         return new MemberRange(min, max);
     }
 
-    private static BadInputException refused(String text, String allowed) {
-        return new BadInputException("--members " + text + " is not allowed; it must be " + allowed);
+    private static BadInputException refused(String source, String text, String allowed) {
+        return new BadInputException(source + " " + text + " is not allowed; it must be " + allowed);
     }
 
     boolean grows() {
