@@ -5,18 +5,29 @@ import java.io.Reader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
+import laconic.app.launcher.Launcher;
+import laconic.app.launcher.Variables;
 import laconic.cluster.link.SharedInvitation;
 import laconic.cluster.protocol.ClusterException;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
 
-/** The options that name an invitation which was made ahead: a file, or addresses and a shared secret. */
+/**
+ * The options that name an invitation which was made ahead: a file, or addresses and a shared secret. An option wins over Laconic's variable
+ * of the same name, and that wins over a {@link Launcher}.
+ */
 final class InvitationOptions {
 
     static final String SECRET_VARIABLE = "LACONIC_SECRET";
     static final String ANOTHER_RUN =
             "give all machines a new --run NAME to begin another run, and a new --out if they have that option";
+
+    private static final String LEADERS_VARIABLE = "LACONIC_LEADERS";
+
+    /** Tests replace it. */
+    Variables variables = new Variables(System.getenv());
 
     @Option(
             names = "--invitation",
@@ -35,18 +46,58 @@ final class InvitationOptions {
     @Option(
             names = "--run",
             paramLabel = "NAME",
-            description = "With --invitation or --leaders: tells the runs of one secret apart.")
-    private String run = "";
+            description =
+                    "With an invitation: tells the runs of one secret apart; by default LACONIC_RUN, or the launcher's job.")
+    private String run;
 
+    /** Whether the options or the environment name an invitation. */
     boolean isGiven() {
+        return isTyped() || variables.has(LEADERS_VARIABLE) || launcher().isPresent();
+    }
+
+    boolean isTyped() {
         if (file != null && leaders != null) {
             throw new BadInputException(
                     "--leaders contradicts --invitation, whose file names the leaders; give one of them");
         }
-        if (file == null && leaders == null && !run.isEmpty()) {
+        return file != null || leaders != null;
+    }
+
+    /** For a command that has no invitation. */
+    void refuseRun() {
+        if (run != null && !run.isEmpty()) {
             throw new BadInputException("--run " + run + " needs --invitation FILE or --leaders HOST:PORT,...");
         }
-        return file != null || leaders != null;
+    }
+
+    /** Empty if the user has named the leaders: such a run may span several jobs. */
+    Optional<Launcher> launcher() {
+        return isTyped() || variables.has(LEADERS_VARIABLE) ? Optional.empty() : Launcher.of(variables);
+    }
+
+    private String leaders() {
+        return Optional.ofNullable(leaders)
+                .or(() -> variables.find(LEADERS_VARIABLE))
+                .orElseGet(() -> String.join(",", launcher().orElseThrow().leaders(run())));
+    }
+
+    private String run() {
+        return Optional.ofNullable(run)
+                .or(() -> variables.find("LACONIC_RUN"))
+                .or(() -> launcher().map(Launcher::run))
+                .orElse("");
+    }
+
+    /** What names the leaders, without a file. */
+    private String source() {
+        return launcher()
+                .map(each -> "a run under " + each.title())
+                .orElse(leaders != null ? "--leaders" : "a run with " + LEADERS_VARIABLE);
+    }
+
+    /** Says which options the environment stands for. */
+    String understood() {
+        return "this is " + source() + ", as with --leaders " + leaders() + (run().isEmpty() ? "" : " --run " + run());
     }
 
     static String text(List<String> leaders, String secret) {
@@ -56,12 +107,7 @@ final class InvitationOptions {
 
     SharedInvitation read() throws ClusterException {
         if (file == null) {
-            String secret = System.getenv().getOrDefault(SECRET_VARIABLE, "");
-            if (secret.isBlank()) {
-                throw new BadInputException("--leaders needs the same secret on all machines in " + SECRET_VARIABLE
-                        + "; openssl rand -hex 16 makes one");
-            }
-            return of(leaders, secret);
+            return of(leaders(), variables.find(SECRET_VARIABLE).orElseThrow(this::missingSecret));
         }
         Properties fields = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
@@ -77,7 +123,15 @@ final class InvitationOptions {
         return of(fields.getProperty("leaders"), fields.getProperty("secret"));
     }
 
+    private BadInputException missingSecret() {
+        String advice = variables.has("KUBERNETES_SERVICE_HOST")
+                ? "put the output of openssl rand -hex 16 into a Secret, and name that with valueFrom.secretKeyRef in the pod's env"
+                : "openssl rand -hex 16 makes one";
+        return new BadInputException(source() + " needs the same secret on all machines in " + SECRET_VARIABLE + "; "
+                + launcher().map(Launcher::secretAdvice).orElse(advice));
+    }
+
     private SharedInvitation of(String addresses, String secret) throws ClusterException {
-        return new SharedInvitation(List.of(addresses.strip().split(" *, *", -1)), secret.strip(), run);
+        return new SharedInvitation(List.of(addresses.strip().split(" *, *", -1)), secret.strip(), run());
     }
 }

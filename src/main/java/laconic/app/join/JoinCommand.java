@@ -74,7 +74,8 @@ public final class JoinCommand extends Subcommand {
             paramLabel = "N",
             description =
                     "The number of join commands, this one included: usually one on each machine. With a range such as 2..8, the run"
-                            + " begins with two and takes in up to eight. With a token, only the first machine needs this option.")
+                            + " begins with two and takes in up to eight. With a token, only the first machine needs this option."
+                            + " With an invitation the default is LACONIC_MEMBERS, or the launcher's count.")
     private String typedMembers;
 
     @Option(
@@ -135,7 +136,10 @@ public final class JoinCommand extends Subcommand {
         if (token != null) {
             return joinWith(token, asked(members == null ? new MemberRange(2, 2) : members));
         }
-        if (place.invitation.isGiven()) {
+        if (place.hasInvitation()) {
+            if (!place.invitation.isTyped()) {
+                notices.accept(place.invitation.understood() + " --members " + members + " --name " + place.name());
+            }
             return joinWith(place.invitation.read(), JoinSetup.of(withFaults(members), false, notices));
         }
         return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
@@ -152,14 +156,14 @@ public final class JoinCommand extends Subcommand {
             throw new BadInputException(
                     "--continue contradicts --no-training: only a machine that trains has a checkpoint");
         }
-        if (anew && place.invitation.isGiven()) {
+        if (anew && place.hasInvitation()) {
             throw new BadInputException("--new is not for an invitation, because each restart would begin anew; "
                     + InvitationOptions.ANOTHER_RUN);
         }
         if (from != null && !takesOver) {
             throw new BadInputException("--from " + from + " needs --continue");
         }
-        if (typedMembers == null && !hasToken && !takesOver) {
+        if (typedMembers() == null && !hasToken && !takesOver) {
             throw new BadInputException("--members N is missing: the number of machines that the run waits for");
         }
     }
@@ -168,9 +172,9 @@ public final class JoinCommand extends Subcommand {
         return !place.trainsNothing;
     }
 
-    /** Null without the option. */
+    /** Null if neither the option nor the environment has a number. */
     MemberRange typedMembers() {
-        return typedMembers == null ? null : MemberRange.parse(typedMembers);
+        return typedMembers == null ? place.members().orElse(null) : MemberRange.parse(typedMembers);
     }
 
     private JoinTraining asked(MemberRange members) {
@@ -273,7 +277,8 @@ public final class JoinCommand extends Subcommand {
 
     private int joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
         setup.asked().options(List.of()).changeOfChoice().ifPresent(notices);
-        return Machine.join(this, setup, invitation.token(), Optional.of(invitation));
+        return Machine.join(
+                this, setup, invitation.token(), place.mayLead() ? Optional.of(invitation) : Optional.empty());
     }
 
     /** @param guessed the command with any number of members, so that bad input is refused before a wait */

@@ -1,6 +1,8 @@
 package laconic.app.join;
 
 import java.nio.file.Path;
+import java.util.Optional;
+import laconic.app.launcher.Launcher;
 import laconic.cluster.link.HostPort;
 import laconic.cluster.link.Token;
 import laconic.cluster.protocol.ClusterException;
@@ -15,6 +17,7 @@ final class JoinPlace {
 
     static final int NAME_MAX = 100;
 
+    private static final String MEMBERS_VARIABLE = "LACONIC_MEMBERS";
     private static final int PORT_MAX = 65_535;
 
     @Mixin
@@ -79,21 +82,24 @@ final class JoinPlace {
 
     /** Refuses options that contradict each other. {@code LACONIC_TOKEN} counts only if no option names a way. */
     void check() {
+        if (!hasInvitation()) {
+            invitation.refuseRun();
+        }
         int ways = (invite == null ? 0 : 1)
                 + (token == null ? 0 : 1)
                 + (server == null ? 0 : 1)
-                + (invitation.isGiven() ? 1 : 0);
-        if (ways > 1
-                || ways == 0 && System.getenv().getOrDefault(TOKEN_VARIABLE, "").isBlank()) {
+                + (hasInvitation() ? 1 : 0);
+        if (ways > 1 || ways == 0 && !invitation.variables.has(TOKEN_VARIABLE)) {
             throw new BadInputException(
                     "join needs exactly one of --invite HOST:PORT (the first machine), --token TOKEN (the others) and --server HOST:PORT"
-                            + "; or on all machines --invitation FILE or --leaders HOST:PORT,...");
+                            + "; or on all machines --invitation FILE or --leaders HOST:PORT,..."
+                            + "; or none of them under Slurm, Kubeflow Trainer or SkyPilot");
         }
         if (name != null && !name.matches("\\w[\\w.-]{0," + (NAME_MAX - 1) + "}")) {
             throw new BadInputException("--name " + name + " is not allowed; it takes up to " + NAME_MAX
                     + " letters, digits, dots and hyphens");
         }
-        if (trainsNothing && invite == null && !invitation.isGiven()) {
+        if (trainsNothing && invite == null && !hasInvitation()) {
             throw new BadInputException(
                     "--no-training is for the first machine, and needs --invite HOST:PORT, or an invitation");
         }
@@ -115,13 +121,39 @@ final class JoinPlace {
         }
     }
 
+    /** The environment names an invitation only if nothing else names a way. */
+    boolean hasInvitation() {
+        boolean hasOtherWay =
+                invite != null || token != null || server != null || invitation.variables.has(TOKEN_VARIABLE);
+        return hasOtherWay ? invitation.isTyped() : invitation.isGiven();
+    }
+
+    private Optional<Launcher> launcher() {
+        return hasInvitation() ? invitation.launcher() : Optional.empty();
+    }
+
+    /** The members that the environment gives to a run with an invitation. */
+    Optional<MemberRange> members() {
+        return invitation
+                .variables
+                .find(MEMBERS_VARIABLE)
+                .filter(text -> hasInvitation())
+                .map(text -> MemberRange.parse(MEMBERS_VARIABLE, text))
+                .or(() -> launcher()
+                        .map(each -> MemberRange.parse(each.title() + "'s count of", Long.toString(each.members()))));
+    }
+
+    boolean mayLead() {
+        return launcher().map(Launcher::mayLead).orElse(true);
+    }
+
     String name() {
-        return name == null ? MachineIdentity.defaultName() : name;
+        return name != null ? name : launcher().map(Launcher::machine).orElseGet(MachineIdentity::defaultName);
     }
 
     /** Null unless this machine joins with a token. */
     Token token() throws ClusterException {
-        return invite != null || server != null || invitation.isGiven()
+        return invite != null || server != null || hasInvitation()
                 ? null
                 : Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
     }
