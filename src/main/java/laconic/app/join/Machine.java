@@ -100,7 +100,7 @@ final class Machine {
             throws Exception {
         WorkerFolders state = JoinMembers.ofEnvironment().recovery().workers();
         try (MachineIdentity identity = new MachineIdentity(state, token, command.place.name(), setup.notices())) {
-            RunCopy stored = RunCopy.of(identity.stored().promise().entry());
+            RunCopy stored = RunCopy.of(identity.newestOnDisk());
             if (stored.state().isOver()) {
                 invitation.ifPresent(each -> requireSameCommand(stored, each, setup));
                 setup.notices()

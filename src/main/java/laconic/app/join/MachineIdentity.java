@@ -103,6 +103,14 @@ public final class MachineIdentity implements AutoCloseable {
         return stored;
     }
 
+    /** On a shared disk, the other machines' entries tell of an end that this machine has missed. */
+    Entry newestOnDisk() {
+        return Stream.of(stored.promise, inherited(folder.path()))
+                .map(Promise::entry)
+                .max(Entry.OLDEST_FIRST)
+                .orElseThrow();
+    }
+
     Path file(String name) {
         return folder.path().resolve(name);
     }

@@ -51,6 +51,18 @@ class MachineIdentityTest {
     }
 
     @Test
+    void aMachineThatWasAwaySeesTheNewestEntryOnASharedDisk() throws Exception {
+        open("north").close();
+        try (MachineIdentity other = open("south")) {
+            other.store(new Promise(4, ENTRY));
+        }
+        try (MachineIdentity returned = open("north")) {
+            assertThat(returned.newestOnDisk().content()).containsExactly(7);
+            assertThat(returned.stored().promise().term()).isZero();
+        }
+    }
+
+    @Test
     void aDamagedPromiseTakesTheIdentityWithIt() throws Exception {
         String id;
         try (MachineIdentity first = open("north")) {
