@@ -22,16 +22,24 @@ public final class MachineChecks {
     public static List<Check> run() throws IOException {
         Path shared = TemporaryFolder.inMemory().getParent();
         return List.of(
-                java(),
+                java(
+                        System.getProperty("os.arch"),
+                        ModuleFinder.ofSystem().find("jdk.incubator.vector").isPresent()),
                 sharedMemory(shared, Files.getFileStore(shared).getUsableSpace()),
                 memory(Files.isReadable(MEMINFO) ? Files.readAllLines(MEMINFO) : List.of(), MachineResources.MEMORY));
     }
 
-    private static Check java() {
+    /** @param architecture as Java names it: a Mac has aarch64 or x86_64, and never amd64 */
+    static Check java(String architecture, boolean hasVectorApi) {
         String found = Runtime.version() + ", " + Runtime.getRuntime().availableProcessors()
                 + " processors, a heap of up to " + size(Runtime.getRuntime().maxMemory());
-        return ModuleFinder.ofSystem().find("jdk.incubator.vector").isPresent()
-                        || !System.getProperty("os.arch").equals("amd64")
+        if (!architecture.equals("amd64")) {
+            return new Check(
+                    "Java",
+                    Verdict.NOTE,
+                    found + ", but no vector kernels on " + architecture + ": Linux on amd64 compresses faster");
+        }
+        return hasVectorApi
                 ? new Check("Java", Verdict.OK, found)
                 : new Check("Java", Verdict.NOTE, found + ", but no Vector API: a full JDK compresses faster");
     }

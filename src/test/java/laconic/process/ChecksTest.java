@@ -68,6 +68,14 @@ class ChecksTest {
     }
 
     @Test
+    void plainKernelsAreNotedWithTheirCause() {
+        assertThat(MachineChecks.java("amd64", true).verdict()).isEqualTo(Verdict.OK);
+        assertThat(MachineChecks.java("amd64", false).text()).contains("a full JDK");
+        assertThat(MachineChecks.java("aarch64", true).verdict()).isEqualTo(Verdict.NOTE);
+        assertThat(MachineChecks.java("x86_64", false).text()).contains("no vector kernels on x86_64");
+    }
+
+    @Test
     void aDiskReplacesSmallSharedMemoryIfItHasRoom() {
         assertThat(MachineChecks.sharedMemory(Path.of("/dev/shm"), 2 * GIB).verdict())
                 .isEqualTo(Verdict.OK);

@@ -30,6 +30,13 @@ class MemberConfigTest {
     }
 
     @Test
+    void theUnitForSystemdLeavesJavasOptionsToTheLauncher() {
+        assertThat(Path.of("cluster-config", "systemd", "laconic@.service"))
+                .content()
+                .contains("install laconic /opt/laconic/laconic\n", "\nExecStart=/opt/laconic/laconic node ");
+    }
+
+    @Test
     void leastFileGetsTheDefaults() throws Exception {
         MemberConfig config = read("role = worker, port = 2552, seeds = [\"10.0.0.1:2551\"]");
         assertThat(config.role()).isEqualTo(MemberConfig.Role.WORKER);
