@@ -158,9 +158,7 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
         StationTransport transport = StationTransport.of(getContext().getSystem());
         boolean isNews = transport == null || !transport.station().hasElection(); // Else the election says who leads.
         if (up.isEmpty() && !alone && isNews) {
-            LOG.warn(
-                    "no server answers: this member retries at {}. Its workers wait; they restart if the run goes on without them",
-                    firstMachine == null ? String.join(", ", servers) : firstMachine + ", the first machine");
+            LOG.warn("{}", absence(firstMachine == null ? servers : List.of(firstMachine + ", the first machine")));
         } else if (!up.isEmpty() && alone && isNews) {
             NOTICES.info("the server {} is there", firstMachine == null ? up.get(0) : firstMachine);
         }
@@ -180,6 +178,14 @@ final class ServerWatch extends AbstractBehavior<ServerWatch.Command> {
                             (open, e) -> new Probed(open != null && open));
         }
         return this;
+    }
+
+    /** @param servers empty if the member has found its cluster by discovery, and has seen no server yet */
+    static String absence(Collection<String> servers) {
+        return servers.isEmpty()
+                ? "the cluster has no server yet: this member waits for one to join"
+                : "no server answers: this member retries at " + String.join(", ", servers)
+                        + ". Its workers wait; they restart if the run goes on without them";
     }
 
     /** Whether one of the addresses accepts connections but is no member's, under any name. */

@@ -79,6 +79,12 @@ class ServerWatchTest {
         assertThat(foreignListener.isOverdue(true, 360, true)).isTrue();
     }
 
+    @Test
+    void aMemberThatKnowsNoServerNamesNone() {
+        assertThat(ServerWatch.absence(List.of())).contains("no server yet").doesNotContain("retries at");
+        assertThat(ServerWatch.absence(List.of("a:1", "b:2"))).contains("retries at a:1, b:2. ");
+    }
+
     private static void becomes(ClusterMember member, int status) {
         Awaitility.await()
                 .atMost(Duration.ofMinutes(5))
