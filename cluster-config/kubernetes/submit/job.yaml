@@ -19,7 +19,11 @@ metadata:
   name: laconic-submit
   labels: {app: laconic, role: client}
 spec:
-  backoffLimit: 0
+  # A deleted pod is replaced, and follows the same run. The script's own exit codes are final.
+  backoffLimit: 6
+  podFailurePolicy:
+    rules:
+      - {action: FailJob, onExitCodes: {operator: NotIn, values: [137, 143]}}
   template:
     metadata:
       # With "app: laconic" the others would take it for a contact point; the network policy lets it in by a rule of its own.
@@ -36,21 +40,43 @@ spec:
       containers:
         - name: submit
           image: laconic:0.2.0
-          args:
+          command:
+            - sh
+            - -c
+            - |
+              # The run has this Job's ID in its name. So each attempt sees whether the server has the run already.
+              name=first-${JOB_UID%%-*}
+              out=/var/lib/laconic/$name
+              for attempt in `seq 30`; do
+                [ "$attempt" = 1 ] || sleep 10
+                runs=`laconic runs "$@"` || continue
+                case $runs in
+                  *" $name "*) ;;
+                  *) laconic submit /etc/laconic/experiment/first.conf --set "name=$name" --members 4 --detach "$@" || {
+                       # A refusal is final, unless the server has gone meanwhile.
+                       [ $? = 2 ] && laconic runs "$@" >/dev/null && exit 2
+                       continue
+                     } ;;
+                esac
+                rm -rf "$out"
+                laconic runs "$name" --out "$out" "$@" && exit
+                code=$?
+                # A run that can go on leaves a checkpoint folder.
+                [ -e "$out/summary.json" ] && [ ! -e "$out/checkpoint" ] && exit "$code"
+              done
+              echo "this Job gives up after $attempt attempts; laconic runs says whether the cluster has the run $name" >&2
+              exit 3
             - submit
-            - /etc/laconic/experiment/first.conf
+          args:
             - --cluster
             - laconic-server-0.laconic-server.$(POD_NAMESPACE).svc.cluster.local:2551
-            - --members
-            - "4"
             - --tls
             - /etc/laconic/tls
             - --host-domain
             - $(POD_NAMESPACE).pod.cluster.local
-            - --out
-            - /var/lib/laconic/run
           env:
             - {name: POD_NAMESPACE, valueFrom: {fieldRef: {fieldPath: metadata.namespace}}}
+            - {name: JOB_UID, valueFrom: {fieldRef: {fieldPath: "metadata.labels['batch.kubernetes.io/controller-uid']"}}}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

@@ -11,6 +11,7 @@ import akka.remote.artery.ThisActorSystemQuarantinedEvent;
 import java.io.IOException;
 import java.net.DatagramSocket;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -33,6 +34,8 @@ public final class ClientSystem implements AutoCloseable {
 
     private static final int LISTEN_SECONDS = 30;
     private static final int LISTEN_EVERY_MILLIS = 200;
+    /** A member logs each failed handshake. */
+    private static final int HANDSHAKE_EVERY_MILLIS = 2000;
 
     private final ActorSystem<Void> system;
 
@@ -66,11 +69,7 @@ public final class ClientSystem implements AutoCloseable {
         }
         InetSocketAddress contact = contact("--cluster", hostPort);
         String here = localHost(contact);
-        await(contact, hostPort, notices);
-        String mistake = PortProbe.misconfiguration(contact, client.tls());
-        if (mistake != null) {
-            throw ClusterException.badInput(mistake);
-        }
+        await(contact, client.tls(), notices);
         // A member replies only under its canonical name, which may be its IP address.
         List<String> addresses = Stream.of(
                         contact.getHostString(), contact.getAddress().getHostAddress())
@@ -114,22 +113,32 @@ public final class ClientSystem implements AutoCloseable {
         return new InetSocketAddress(hostPort.substring(0, colon), port);
     }
 
-    /** Waits until the member listens, since it may have just started. */
-    private static void await(InetSocketAddress contact, String hostPort, Consumer<String> notices)
+    /** Waits until the member listens and completes a handshake, since it may have just started. */
+    static void await(InetSocketAddress contact, Path tls, Consumer<String> notices)
             throws ClusterException, InterruptedException {
+        String silence = "cannot connect to " + contact.getHostString() + ":" + contact.getPort();
         long until = System.nanoTime() + TimeUnit.SECONDS.toNanos(LISTEN_SECONDS);
-        boolean notified = false;
-        while (!PortProbe.isListening(contact)) {
-            if (System.nanoTime() > until) {
-                throw ClusterException.notFinished("cannot connect to " + hostPort
+        String said = "";
+        while (true) {
+            boolean listens = PortProbe.isListening(contact);
+            String obstacle = listens ? PortProbe.misconfiguration(contact, tls) : silence + " yet";
+            if (obstacle == null) {
+                return;
+            }
+            boolean isLate = System.nanoTime() > until;
+            if (listens && (isLate || !PortProbe.mayPass(obstacle))) {
+                throw ClusterException.badInput(obstacle);
+            }
+            if (isLate) {
+                throw ClusterException.notFinished(silence
                         + ": no member runs there, or a firewall blocks the connection; any other member of the cluster "
                         + "works, too");
             }
-            if (!notified) {
-                notices.accept("cannot connect to " + hostPort + " yet; retrying for up to " + LISTEN_SECONDS + " s");
+            if (!obstacle.equals(said)) {
+                notices.accept(obstacle + "; retrying for up to " + LISTEN_SECONDS + " s");
             }
-            notified = true;
-            Thread.sleep(LISTEN_EVERY_MILLIS);
+            said = obstacle;
+            Thread.sleep(listens ? HANDSHAKE_EVERY_MILLIS : LISTEN_EVERY_MILLIS);
         }
     }
 

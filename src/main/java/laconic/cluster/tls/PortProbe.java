@@ -1,5 +1,6 @@
 package laconic.cluster.tls;
 
+import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -24,6 +25,10 @@ public final class PortProbe {
     private static final int ANSWER_MILLIS = 300;
     private static final int HANDSHAKE_MILLIS = 5000;
     private static final String ALERT = "Received fatal alert: ";
+
+    private static final String HANG_UP =
+            " ends the TLS handshake without a reason: it is still starting, or it refuses this process's"
+                    + " certificate, or it does not speak TLS";
 
     private PortProbe() {}
 
@@ -63,10 +68,17 @@ public final class PortProbe {
             return target + " ends connections without TLS: this process needs a directory of certificates (--tls, or"
                     + " tls.directory of a member), or no member is there";
         } catch (SSLException e) {
-            return target + " and this process do not agree on TLS: " + reason(e, at.getHostString());
+            return e.getCause() instanceof EOFException || e.getCause() instanceof SocketException
+                    ? target + HANG_UP
+                    : target + " and this process do not agree on TLS: " + reason(e, at.getHostString());
         } catch (IOException e) {
             return null; // nothing listens
         }
+    }
+
+    /** Whether a member that is starting or ending may cause this {@link #misconfiguration}, too. */
+    public static boolean mayPass(String misconfiguration) {
+        return misconfiguration.endsWith(HANG_UP);
     }
 
     /** Sends Akka's connection header. A member without TLS then waits silently; a member with TLS closes the connection. */
@@ -109,8 +121,7 @@ public final class PortProbe {
         } catch (SocketTimeoutException e) {
             return null;
         } catch (SocketException e) { // the connection closed before this end could read the alert
-            return at.getHostString() + ":" + at.getPort() + " and this process do not agree on TLS: it refuses this"
-                    + " process's certificate, or it does not speak TLS (" + e.getMessage() + ")";
+            return at.getHostString() + ":" + at.getPort() + HANG_UP;
         } catch (GeneralSecurityException e) {
             throw ClusterException.badInput("tls: " + e.getMessage(), e);
         }
