@@ -15,6 +15,7 @@ import laconic.cluster.link.HostPort;
 import laconic.cluster.link.Station;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
+import laconic.cluster.tls.CertifiedHost;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.DirectPort;
 import laconic.experiment.BadInputException;
@@ -115,10 +116,13 @@ final class JoinMembers {
                             + address.getAddress().getHostAddress()
                             + " here, which other machines do not reach; for them set LACONIC_HOST to this machine's address, or give --plaintext");
         }
-        serverHost = everywhere
+        String local = ClientSystem.localHost(address);
+        String certified = CertifiedHost.of(local, given.certificates());
+        // If this machine's certificate has only names, so has the server's.
+        serverHost = everywhere || !certified.equals(local)
                 ? address.getHostString()
                 : ownName && own != null ? own : address.getAddress().getHostAddress();
-        String host = own != null ? own : everywhere ? serverHost : ClientSystem.localHost(address);
+        String host = own != null ? own : everywhere ? serverHost : certified;
         binding = everywhere ? "akka.remote.artery.bind.hostname = \"0.0.0.0\"\n" : "";
         // By default a member that starts before its server retries only after 5 s.
         worker = read(

@@ -21,6 +21,7 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
 import laconic.cluster.protocol.Control;
+import laconic.cluster.tls.CertifiedHost;
 import laconic.cluster.wire.AkkaSettings;
 import laconic.cluster.wire.Reassembler;
 import laconic.cluster.wire.TransportMessage;
@@ -65,7 +66,7 @@ public final class ClusterSubmission implements AutoCloseable {
      * The client's connection settings.
      *
      * @param tls the client's certificate directory; null without TLS. The certificate names this machine's address on the route to the
-     *     cluster, or its name in the domain
+     *     cluster, or a name of that address
      * @param hostDomain if set, this machine is reached as 10-0-0-7.DOMAIN instead of 10.0.0.7; null for none
      * @param station carries the client's messages in a run with a token; else null
      * @param local shared with the server, if that runs in the client's process
@@ -83,10 +84,10 @@ public final class ClusterSubmission implements AutoCloseable {
                     station instanceof ServerStation first ? first.client() : station.name());
         }
 
-        Config settings(String address) {
+        Config settings(String address) throws ClusterException {
             Config own = tls == null ? AkkaSettings.plaintext() : AkkaSettings.tls(tls);
             if (hostDomain == null) {
-                return AkkaSettings.client(own, address);
+                return AkkaSettings.client(own, CertifiedHost.of(address, tls));
             }
             Config bind = ConfigFactory.parseMap(Map.of("akka.remote.artery.bind.hostname", address));
             return AkkaSettings.client(own.withFallback(bind), AkkaSettings.inDomain(address, hostDomain));
