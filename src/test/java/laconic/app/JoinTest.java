@@ -12,11 +12,14 @@ import java.util.Map;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
 import laconic.Ports;
+import laconic.cluster.tls.Certificates;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.yaml.snakeyaml.LoaderOptions;
 import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
@@ -54,7 +57,10 @@ class JoinTest {
     private static final String SRUN = """
             #!/usr/bin/env bash
             while [[ $1 == --* ]]; do shift; done
-            for ((i = 0; i < MEMBERS; i++)); do SLURM_PROCID=$i "$@" & members+=($!); done
+            for ((i = 0; i < MEMBERS; i++)); do
+                SLURM_STEP_ID=0 SLURM_STEP_NODELIST=127.0.0.1 SLURM_STEP_NUM_TASKS=$MEMBERS SLURM_PROCID=$i SLURM_LOCALID=$i "$@" &
+                members+=($!)
+            done
             for each in "${members[@]}"; do wait "$each" || code=$?; done
             exit "${code:-0}"
             """;
@@ -70,6 +76,7 @@ class JoinTest {
         port = Ports.handOver(Ports.reserve());
         Path bin = Files.createDirectory(directory.resolve("bin"));
         program(bin.resolve("srun"), SRUN);
+        program(bin.resolve("scontrol"), "#!/bin/sh\necho \"$@\"\n");
         program(bin.resolve("laconic"), "#!/bin/sh\nexec " + ChildProcess.laconicInShell() + " \"$@\"\n");
     }
 
@@ -219,32 +226,72 @@ class JoinTest {
         PythonScripts.assumePython("torch");
         Files.writeString(directory.resolve("train.py"), LOOP);
         Path example = Path.of("cluster-config", "slurm", "train.sbatch").toAbsolutePath();
-        start(
-                Map.of(
-                        "MEMBERS", "3",
-                        "SLURM_JOB_NUM_NODES", "3",
-                        "SLURM_JOB_ID", Integer.toString(port),
-                        "SLURMD_NODENAME", "127.0.0.1"),
-                List.of("bash", example.toString()));
+        start(Map.of("MEMBERS", "3", "SLURM_JOB_ID", Integer.toString(port)), List.of("bash", example.toString()));
         assertThat(digest(directory.resolve("runs"))).isEqualTo(trainedHere("train.py"));
     }
 
-    @Test
-    void theExampleForSlurmRequeuesOnlyAfterTheCheckpoint() throws Exception {
-        program(directory.resolve("bin/scontrol"), "#!/bin/sh\necho \"$@\"\n");
+    @ParameterizedTest
+    @CsvSource({
+        "0, 0, 3, checkpoint; requeue 7; ended 3",
+        "0, 0, 0, checkpoint; ended 0",
+        "0, 0, 1, checkpoint; ended 1",
+        "0, 3, 143, checkpoint; ended 143",
+        "31, 0, 3, ended 3"
+    })
+    void theExampleForSlurmRequeuesOnlyAStoppedRunAfterItsCheckpoint(
+            String restarts, String ofStop, String ofJoin, String expected) throws Exception {
+        program(directory.resolve("bin/scancel"), "#!/bin/sh\necho >stops\n");
         program(directory.resolve("bin/laconic"), """
                 #!/usr/bin/env bash
-                trap 'echo checkpoint; exit 143' TERM
+                if [[ $1 == stop ]]; then ((STOP)) || echo >stops; exit "$STOP"; fi
+                mkfifo stops
                 kill -USR1 "$JOB"
-                while ((SECONDS < 20)); do :; done
+                read -t 20 <>stops && echo checkpoint
+                exit "$JOIN"
                 """);
         Path example = Path.of("cluster-config", "slurm", "train.sbatch").toAbsolutePath();
 
         String said = start(
-                Map.of("MEMBERS", "1", "SLURM_JOB_ID", "7"),
-                List.of("bash", "-c", "(export JOB=$BASHPID; exec bash \"$0\"); echo ended", example.toString()));
+                Map.of(
+                        "MEMBERS",
+                        "1",
+                        "SLURM_JOB_ID",
+                        "7",
+                        "SLURM_RESTART_COUNT",
+                        restarts,
+                        "STOP",
+                        ofStop,
+                        "JOIN",
+                        ofJoin),
+                List.of(
+                        "bash",
+                        "-c",
+                        "(export JOB=$BASHPID; exec bash \"$0\" 2>errors); echo ended $?",
+                        example.toString()));
 
-        assertThat(said.lines()).containsExactly("checkpoint", "requeue 7", "ended");
+        assertThat(said.strip().replace("\n", "; ")).isEqualTo(expected);
+    }
+
+    @Tag("long")
+    @Test
+    void aCertificateWithOnlyNamesIsEnough() throws Exception {
+        Certificates certificates = new Certificates(directory);
+        Path tls = certificates.member(certificates.authority(), "dns:*.train.test", "-1d");
+        Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.1 pod-0.train.test localhost\n");
+
+        String said = start(
+                Map.of("MEMBERS", "2", "JAVA_TOOL_OPTIONS", "-Djdk.net.hosts.file=" + hosts),
+                List.of(
+                        srun(),
+                        "laconic",
+                        "join",
+                        "--server=pod-0.train.test:" + port,
+                        "--tls=" + tls,
+                        "--members=2",
+                        "--set=stop.rounds=5",
+                        "quickstart"));
+
+        assertThat(said).contains("runs a server at pod-0.train.test:").doesNotContain("certificate");
     }
 
     @Tag("long")
