@@ -89,6 +89,9 @@ class MemberConfigTest {
         assertThat(akka.getString("akka.remote.artery.transport")).isEqualTo("tcp");
         assertThat(akka.getStringList("akka.cluster.seed-nodes")).isEqualTo(List.of("akka://laconic@127.0.0.1:2551"));
         assertThat(akka.getStringList("akka.cluster.roles")).containsExactly(role);
+        assertThat(akka.getDuration("akka.cluster.typed.receptionist.prune-removed-older-than"))
+                .as("a member that waits long to join keeps its registration")
+                .isGreaterThan(config.joinTimeout().multipliedBy(10));
     }
 
     @ParameterizedTest
