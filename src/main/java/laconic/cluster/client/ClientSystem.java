@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Commands;
 import laconic.cluster.protocol.ContactActor;
+import laconic.cluster.tls.CertifiedHost;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.ActorSystems;
 import laconic.timing.Timeouts;
@@ -70,9 +71,11 @@ public final class ClientSystem implements AutoCloseable {
         InetSocketAddress contact = contact("--cluster", hostPort);
         String here = localHost(contact);
         await(contact, client.tls(), notices);
-        // A member replies only under its canonical name, which may be its IP address.
+        // A member replies only under its canonical name, which may be its IP address if certificates have those.
+        boolean hasOnlyNames = !CertifiedHost.of(here, client.tls()).equals(here);
         List<String> addresses = Stream.of(
                         contact.getHostString(), contact.getAddress().getHostAddress())
+                .limit(hasOnlyNames ? 1 : 2)
                 .distinct()
                 .map(host -> host + ":" + contact.getPort())
                 .toList();
