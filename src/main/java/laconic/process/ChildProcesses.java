@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import laconic.process.channel.ProcessGoneException;
@@ -39,6 +40,7 @@ final class ChildProcesses implements ProcessSource {
 
     private final Script script;
     private final Path output;
+    private final MemoryKills memory = new MemoryKills(MachineResources::memoryKills, MachineResources.MEMORY);
     private long printedBefore;
     private boolean killed;
     private Process process;
@@ -67,6 +69,7 @@ final class ChildProcesses implements ProcessSource {
             address.configureBlocking(false);
             printedBefore = Files.exists(output) ? Files.size(output) : 0;
             killed = false;
+            memory.onStart();
             process = startScript(socketPath.path());
             process.onExit().thenRun(timeout::wakeUp);
             awaitConnection(address, timeout);
@@ -157,7 +160,16 @@ final class ChildProcesses implements ProcessSource {
                 ? " ended with exit code " + code
                 : " was killed by signal " + (code - SIGNALS)
                         + (code - SIGNALS == 9 ? " (too little memory, a kill, or an injected crash)" : "");
-        return this + how;
+        // The launcher of a group ends with an exit code when one of its processes is killed.
+        boolean mayBeMemory = code - SIGNALS == 9 || code != 0 && script.groupSize() > 1;
+        Optional<String> shortage = mayBeMemory ? memory.onFailure(toString(), System.nanoTime()) : Optional.empty();
+        killed |= shortage.isPresent();
+        return shortage.orElse(this + how);
+    }
+
+    @Override
+    public boolean endsMachine() {
+        return memory.endsMachine();
     }
 
     @Override

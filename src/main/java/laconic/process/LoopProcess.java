@@ -42,6 +42,9 @@ final class LoopProcess {
         published.onDeparted = this::onLastReport;
         process.onDisconnect = () -> {
             training = false;
+            if (process.source.endsMachine()) {
+                departing = true;
+            }
             onLastReport();
         };
         process.timeout.onSilence(how -> {
@@ -108,7 +111,8 @@ final class LoopProcess {
     }
 
     private ChannelSession connected() throws IOException, ProcessGoneException {
-        if (departing && process.session == null) {
+        if (process.session == null && (departing || process.source.endsMachine())) {
+            departing = true; // Also if the last process was killed before it had connected.
             throw process.closed();
         }
         return process.connected();

@@ -18,10 +18,13 @@ import java.util.stream.Stream;
 /** Reports the total memory of this machine or container, and tunes the garbage collector to leave memory for the scripts. */
 public final class MachineResources {
 
+    private static final Path MEMBERSHIP = Path.of("/proc/self/cgroup");
+    private static final Path GROUPS = Path.of("/sys/fs/cgroup");
+
     /** Total memory in bytes. Using the free memory would make runs differ. */
     public static final long MEMORY = Math.min(
             ((OperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean()).getTotalMemorySize(),
-            groupLimit(Path.of("/proc/self/cgroup"), Path.of("/sys/fs/cgroup")));
+            groupLimit(MEMBERSHIP, GROUPS));
 
     private static final long FREE_PERCENT_MIN = 2;
 
@@ -42,17 +45,34 @@ public final class MachineResources {
 
     /** The lowest limit of this process's control group and its parents. Some releases of Java miss it (JDK-8322420, JDK-8349988). */
     static long groupLimit(Path membership, Path root) {
+        return groupLines(membership, root, "memory.max", "memory.limit_in_bytes")
+                .filter(limit -> limit.matches("\\d{1,18}"))
+                .mapToLong(Long::parseLong)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    /** How many processes the kernel has killed for lack of memory: in the nearest control group that counts them, or on the machine. */
+    static long memoryKills() {
+        return memoryKills(MEMBERSHIP, GROUPS, Path.of("/proc/vmstat"));
+    }
+
+    static long memoryKills(Path membership, Path root, Path ofMachine) {
+        return Stream.concat(groupLines(membership, root, "memory.events", "memory.oom_control"), lines(ofMachine))
+                .filter(line -> line.matches("oom_kill \\d{1,18}"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
+                .findFirst()
+                .orElse(0);
+    }
+
+    /** The lines of a file of this process's control group, and then of its parents. The file has two names, in cgroup v2 and v1. */
+    private static Stream<String> groupLines(Path membership, Path root, String inV2, String inV1) {
         return lines(membership)
                 .map(line -> line.split(":/?", 3))
                 .filter(fields -> fields.length == 3 && (fields[1].isEmpty() || fields[1].equals("memory")))
                 .flatMap(fields -> Stream.iterate(
                         root.resolve(fields[1]).resolve(fields[2]), group -> group.startsWith(root), Path::getParent))
-                .flatMap(group ->
-                        Stream.of("memory.max", "memory.limit_in_bytes").flatMap(name -> lines(group.resolve(name))))
-                .filter(limit -> limit.matches("\\d{1,18}"))
-                .mapToLong(Long::parseLong)
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .flatMap(group -> Stream.of(inV2, inV1).flatMap(name -> lines(group.resolve(name))));
     }
 
     static Stream<String> lines(Path file) {

@@ -25,6 +25,7 @@ import laconic.process.vector.StoredVector;
  * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
  * @param ownData whether that loop has {@code data="own"}
  * @param memory the process's memory use in bytes; 0 if not reported
+ * @param leastMemory the bytes that a training loop certainly needs for itself when it trains; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
  * @param precision in which the process exchanges its parameters
  * @param device where the process computes
@@ -44,6 +45,7 @@ public record ModelDescription(
         boolean ownPace,
         boolean ownData,
         long memory,
+        long leastMemory,
         boolean hasFloat64,
         Precision precision,
         Device device) {
@@ -115,6 +117,7 @@ public record ModelDescription(
                 begun.path("deals").asBoolean(),
                 begun.path("own_data").asBoolean(),
                 begun.path("memory").asLong(),
+                begun.path("least_memory").asLong(),
                 begun.path("float64").asBoolean(),
                 precision,
                 new Device(

@@ -60,6 +60,9 @@ record MemoryPlan(
 
     private static final long JVM_BYTES = 300_000_000L;
 
+    /** No JVM of a run is smaller, without its vectors and its libraries. */
+    private static final long JVM_BYTES_LEAST = 150_000_000L;
+
     /** Up to this much of a script's memory may be libraries that all scripts share. */
     private static final long SHARED_BYTES = 500_000_000L;
 
@@ -279,6 +282,23 @@ record MemoryPlan(
                 .collect(Collectors.joining(", or for "));
         throw new BadInputException(dimension + " parameters need " + size(planned) + " here for " + nodes + limit
                 + (room.isEmpty() ? "" : "; now there is room for " + room));
+    }
+
+    /**
+     * Refuses training loops that do not fit beside the nodes. Unlike {@link #check} it keeps no reserve, and counts only the machine's
+     * own slices.
+     *
+     * @param loops the bytes that all scripts here certainly need
+     */
+    void checkWithLoops(boolean hub, int workers, long loops, long machine) {
+        double servers = slices == 0 ? (hub ? 1 : 0) : Math.min(workers, slices) / slices;
+        long nodes = JVM_BYTES_LEAST + (long) (dimension * (servers * server.least + workers * worker.least));
+        if (loops > 0 && nodes + loops > machine) {
+            throw new BadInputException(dimension + " parameters need at least " + size(nodes + loops) + " here ("
+                    + size(loops) + " for the scripts, and " + size(nodes)
+                    + " for Java and the shared memory), but the limit of this machine or container is "
+                    + (machine >> 20) + " MiB; give it more memory, or take a smaller model");
+        }
     }
 
     private static String workers(long count) {

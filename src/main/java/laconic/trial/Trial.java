@@ -289,6 +289,10 @@ public record Trial(
                             script.processes().count(workers),
                             script.description().memory());
             here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+            if (scripts.count() > 0) {
+                here.checkWithLoops(
+                        hub, workers, scripts.count() * script.description().leastMemory(), MachineResources.MEMORY);
+            }
             if (memory.packed() && dimension() > RangeRules.LARGE) {
                 MachineResources.keepHeapSteady();
             } else if (memory.ranged() && dimension() > RangeRules.LARGE) {

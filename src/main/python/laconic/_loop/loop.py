@@ -62,7 +62,7 @@ from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import WARM_UP_ROUNDS, Events, Numbers, Rounds
 from laconic._rounds.status import Status
 from laconic._rounds.worker_state import Phase
-from laconic._script import optimizers
+from laconic._script import least_memory, optimizers
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
 from laconic._script.script_model import ScriptModel
@@ -361,6 +361,7 @@ class Loop:
             "digest": "0" * 16,
             "software": f"torch {torch.__version__}",
             "memory": memory(),
+            "least_memory": least_memory.held() + least_memory.of_first_step(self.objects.optimizers.values()),
             "loop": True,
             "own_data": self.sites is not None,
             "batches": self.interface == "laconic.steps",

@@ -143,4 +143,15 @@ class MemoryPlanTest {
         assertThatThrownBy(() -> plan.check(false, 1, false, MemoryPlan.Scripts.NONE, 13 * GB, 17_000_000_000L))
                 .hasMessageContainingAll("need 17.6 GB", "has 17.0 GB");
     }
+
+    @Test
+    void aLoopsOwnMemoryCountsBesideOnlyTheSlicesThatItsMachineServes() {
+        MemoryPlan.Need need = new MemoryPlan.Need(8, 8, 30);
+        MemoryPlan serving = new MemoryPlan(25_000_000, 1, 3, true, need, need, 4, true);
+        MemoryPlan other = new MemoryPlan(25_000_000, Double.POSITIVE_INFINITY, 3, true, need, need, 4, true);
+
+        other.checkWithLoops(false, 1, 650_000_000, 1L << 30);
+        assertThatThrownBy(() -> serving.checkWithLoops(false, 1, 650_000_000, 1L << 30))
+                .hasMessageContainingAll("at least 1.2 GB", "650 MB for the scripts", "1024 MiB");
+    }
 }

@@ -15,6 +15,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.app.training.Training;
+import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.Report;
 import laconic.node.StoredText;
@@ -24,6 +25,7 @@ import laconic.report.FaultSummary;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
+import laconic.timing.Timeouts;
 import laconic.trial.Trial;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +58,7 @@ final class JoinWorkers extends ClusterProgram {
     private final Setting setting;
     private final Set<String> toldFaults = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Report.ModelFile> exported = new CompletableFuture<>();
+    private final CompletableFuture<String> tooSmall = new CompletableFuture<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private volatile Optional<Kept> kept = Optional.empty();
 
@@ -64,6 +67,7 @@ final class JoinWorkers extends ClusterProgram {
         this.setup = setup;
         this.members = members;
         this.setting = setting;
+        MemoryExit.install(setup.notices());
     }
 
     @Override
@@ -84,7 +88,7 @@ final class JoinWorkers extends ClusterProgram {
     @Override
     void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         setting.admission.accept(trial.experiment(), nodes);
-        trial.planMemory(setting.isBesideServer, nodes);
+        planMemory(trial, nodes);
         boolean isSliced = trial.slices() != null;
         Optional<KeptRun> run = Optional.ofNullable(
                         isSliced || trial.experiment().hasLoop() ? folder.get() : null)
@@ -100,6 +104,22 @@ final class JoinWorkers extends ClusterProgram {
                     .filter(toldFaults::add)
                     .forEach(each -> NOTICES.info("the run injects {}", each));
         }
+    }
+
+    private void planMemory(Trial trial, List<Integer> nodes) {
+        try {
+            trial.planMemory(setting.isBesideServer, nodes);
+        } catch (BadInputException e) {
+            // The server must learn the reason first. It then ends a new run on all machines.
+            tooSmall.completeOnTimeout(
+                    e.getMessage(), Timeouts.current().reply().toNanos(), TimeUnit.NANOSECONDS);
+            throw e;
+        }
+    }
+
+    /** Completes with a sentence if this machine has declined its workers for lack of memory. */
+    CompletableFuture<String> tooSmall() {
+        return tooSmall;
     }
 
     /** The local training loop's newest model after an interruption, requested only once; null for none. */

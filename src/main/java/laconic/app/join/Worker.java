@@ -90,6 +90,7 @@ final class Worker {
                 + " shows the progress");
         workers.reportFetches();
         member.dismissal().thenAccept(this::dismiss);
+        workers.tooSmall().thenAccept(why -> dismiss(new Control.Dismiss(ExitCodes.BAD_INPUT, why)));
         dismissal.thenRun(workers::checkpoint); // At once, because a dismissed member soon ends its scripts.
         CompletableFuture<Integer> end =
                 CompletableFuture.supplyAsync(member::await, task -> new Thread(task, "laconic-member").start());

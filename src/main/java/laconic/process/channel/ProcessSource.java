@@ -32,6 +32,11 @@ public interface ProcessSource {
         return false;
     }
 
+    /** Whether the processes lack memory, so that this machine is leaving its run. */
+    default boolean endsMachine() {
+        return false;
+    }
+
     /** The latest process's exit code, valid after {@link #describeExit}; 0 if unknown. */
     default int exitCode() {
         return 0;
