@@ -3,8 +3,6 @@ package laconic.store;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -14,27 +12,17 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 
 /** A locked directory for stored state: only its owner may read it, and one process at a time can open it. */
-record OwnedDirectory(Path path, FileChannel lockFile) implements Closeable {
+record OwnedDirectory(Path path, LockFile lock) implements Closeable {
 
-    private static final String LOCK = "lock";
     private static final String TEMPORARY_SUFFIX = ".tmp";
 
-    /** Opens and locks the directory, creating it if needed. Throws {@link CheckpointException} if another process has it. */
+    /** Opens and locks the directory, creating it if needed. Throws {@link CheckpointException} if a process of this host has it. */
     static OwnedDirectory open(Path path) throws IOException {
         make(path);
-        FileChannel lockFile =
-                FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock lock = null;
-        try {
-            lock = lockFile.tryLock();
-        } catch (OverlappingFileLockException e) {
-            // This process holds the lock.
-        }
-        if (lock == null) {
-            lockFile.close();
-            throw new CheckpointException(path + " is in use: the run is going on");
-        }
-        return new OwnedDirectory(path, lockFile);
+        return new OwnedDirectory(
+                path,
+                LockFile.acquire(path)
+                        .orElseThrow(() -> new CheckpointException(path + " is in use: the run is going on")));
     }
 
     static void make(Path path) throws IOException {
@@ -80,13 +68,12 @@ record OwnedDirectory(Path path, FileChannel lockFile) implements Closeable {
             deleteTemporary(name);
             Files.deleteIfExists(file(name));
         }
-        Files.deleteIfExists(file(LOCK));
-        Files.delete(path);
+        lock.removeEmptyFolder();
     }
 
     @Override
     public void close() throws IOException {
-        lockFile.close(); // This releases the lock.
+        lock.close();
     }
 
     @Override

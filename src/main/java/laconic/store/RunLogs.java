@@ -12,6 +12,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -80,11 +81,12 @@ public record RunLogs(Path directory) {
         forgotten.addAll(runs.subList(0, Math.max(0, runs.size() - runsMax)));
         forgotten.removeIf(old -> runs.contains(old) && Files.exists(old.resolve(RunRecords.LOG)));
         for (Path old : forgotten) {
-            try (OwnedDirectory own = OwnedDirectory.open(old)) {
-                new StoredModels(old).retain(round -> false);
-                own.delete(RunLog.FILES);
-            } catch (CheckpointException inUse) {
-                // The run is still active.
+            Optional<LockFile> lock = LockFile.ifFree(old);
+            if (lock.isPresent()) { // Else the run is still active.
+                try (OwnedDirectory own = new OwnedDirectory(old, lock.get())) {
+                    new StoredModels(old).retain(round -> false);
+                    own.delete(RunLog.FILES);
+                }
             }
         }
     }

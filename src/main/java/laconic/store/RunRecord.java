@@ -116,6 +116,7 @@ public record RunRecord(Path folder) {
     public boolean isRunning() {
         long written = folder.resolve(FILE).toFile().lastModified();
         return state() == State.BEGUN
+                && List.of("", ThisHost.name()).contains(get("host")) // Earlier releases name no host.
                 && get("process").matches("\\d{1,18}")
                 && ProcessHandle.of(Long.parseLong(get("process")))
                         .flatMap(process -> process.info().startInstant())
@@ -152,7 +153,15 @@ public record RunRecord(Path folder) {
         firsts.remove(first);
         firsts.add(0, first);
         String process = Long.toString(ProcessHandle.current().pid());
-        write(Map.of("state", State.BEGUN.name(), "firsts", String.join(" ", firsts), "process", process));
+        write(Map.of(
+                "state",
+                State.BEGUN.name(),
+                "firsts",
+                String.join(" ", firsts),
+                "process",
+                process,
+                "host",
+                ThisHost.name()));
     }
 
     public void enter(State state) {

@@ -99,10 +99,11 @@ public final class TemporaryFolder {
                 return;
             }
             try (FileChannel lock = FileChannel.open(folder.resolve(LOCK), StandardOpenOption.WRITE)) {
-                if (lock.tryLock() != null) {
-                    remove(folder);
+                if (lock.tryLock() == null) {
+                    return;
                 }
             }
+            remove(folder); // NFS removes no folder with an open file.
         } catch (IOException | UncheckedIOException | OverlappingFileLockException e) {
             // Another JVM is removing it, or this one holds its lock.
         }

@@ -129,6 +129,7 @@ public final class JoinCommand extends Subcommand {
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         MemberRange members = typedMembers();
         notices = ProgressLine.notices(false, err());
+        JoinFolders.requireForCheckpoints(state());
         metricsAddress = metrics.freeAddress();
         if (metricsAddress != null) {
             notices.accept(MetricsOption.sentence(metricsAddress));

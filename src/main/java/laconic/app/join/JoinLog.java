@@ -10,6 +10,7 @@ import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.util.FileSize;
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -53,8 +54,14 @@ final class JoinLog {
                     .forEach(File::delete);
         }
         String name = "join-" + RunFolder.stamp(Clock.systemUTC()) + "-"
-                + ProcessHandle.current().pid() + ".log";
-        return Files.write(folder.resolve(name), new byte[0]);
+                + ProcessHandle.current().pid();
+        for (int copy = 1; true; copy++) {
+            try {
+                return Files.createFile(folder.resolve(name + (copy == 1 ? "" : "-" + copy) + ".log"));
+            } catch (FileAlreadyExistsException e) {
+                // Pods may share the folder, and Java is process 1 in each.
+            }
+        }
     }
 
     private static void appendTo(String file) {

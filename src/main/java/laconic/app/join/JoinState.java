@@ -1,10 +1,8 @@
 package laconic.app.join;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.util.List;
 import laconic.app.training.ClusterRun;
@@ -13,31 +11,28 @@ import laconic.cluster.link.Invitation;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.node.StoredText;
+import laconic.store.LockFile;
 import laconic.store.RunLogs;
-import laconic.store.TemporaryFolder;
 
 /**
  * The run directory of {@code laconic join}, which one process at a time locks. {@code checkpoint/server} has the server's state.
  *
  * @param isResumed whether an earlier process has begun the run
  */
-record JoinState(RunFolder folder, boolean isResumed, FileChannel lock) implements AutoCloseable {
+record JoinState(RunFolder folder, boolean isResumed, LockFile lock) implements AutoCloseable {
 
     private static final String INVITATION = "invitation";
 
     static JoinState locked(RunFolder folder, boolean isResumed) throws IOException {
-        FileChannel lock = FileChannel.open(
-                folder.checkpoint().resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        if (lock.tryLock() == null) {
-            lock.close();
-            throw new BadInputException(
-                    folder.path() + " is in use: this command is running already; --out DIR begins another run");
-        }
+        LockFile lock = LockFile.acquire(folder.checkpoint())
+                .orElseThrow(() -> new BadInputException(
+                        folder.path() + " is in use: this command is running already; --out DIR begins another run"));
         return new JoinState(folder, isResumed, lock);
     }
 
     /** Opens or creates the directory of the run that a command means. */
     static JoinState open(RunChoice choice, RunChoice.Meant meant, Clock clock) throws Exception {
+        JoinFolders.requireForRun(choice.out() == null ? choice.runs() : choice.out());
         if (meant.resumed() != null) {
             return locked(meant.resumed(), true);
         }
@@ -108,7 +103,9 @@ record JoinState(RunFolder folder, boolean isResumed, FileChannel lock) implemen
             if (hasBegun(folder)) {
                 return;
             }
-            TemporaryFolder.remove(folder.checkpoint());
+            if (Files.exists(folder.checkpoint())) {
+                lock.removeFolder();
+            }
             if (!Files.exists(folder.file("rounds.csv"))) {
                 Files.deleteIfExists(folder.file("experiment.conf"));
                 Files.deleteIfExists(folder.file("split.txt"));

@@ -22,6 +22,7 @@ import laconic.node.StoredText;
 import laconic.process.ModelProcesses;
 import laconic.process.TrainingLoop;
 import laconic.report.FaultSummary;
+import laconic.store.RunLocks;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
@@ -94,6 +95,7 @@ final class JoinWorkers extends ClusterProgram {
                         isSliced || trial.experiment().hasLoop() ? folder.get() : null)
                 .map(KeptRun::new);
         run.ifPresent(each -> each.begin(setup.command(), text, members.first()));
+        run.map(KeptRun::folder).ifPresent(RunLocks::hold);
         kept = run.map(each -> new Kept(each, isSliced, trial.keepsLastCheckpoint()));
         hosted = new WeakReference<>(trial);
         members.station().ifPresent(station -> trial.processes()

@@ -5,6 +5,7 @@ import java.util.List;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.Subcommand;
 import laconic.experiment.BadInputException;
+import laconic.store.RunLocks;
 import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -38,6 +39,11 @@ public final class KeptCommand extends Subcommand {
         KeptRun run = named.get(0);
         if (run.record().isRunning()) {
             throw new BadInputException("run " + run.name() + " is running; stop it first");
+        }
+        if (RunLocks.isHeld(run.folder())) {
+            throw new BadInputException(
+                    "run " + run.name() + " is running on a host that shares this folder; stop it first, or delete "
+                            + RunLocks.file(run.folder()) + " if that host is dead");
         }
         String size = run.size();
         WorkerFolders.remove(run.folder(), !run.hasEnded());

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import laconic.experiment.BadInputException;
+import laconic.store.RunLocks;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 
@@ -73,7 +74,7 @@ record KeptRun(Path folder) {
     }
 
     String state() {
-        return hasEnded() ? "finished" : record().isRunning() ? "running" : "unfinished";
+        return hasEnded() ? "finished" : record().isRunning() || RunLocks.isHeld(folder) ? "running" : "unfinished";
     }
 
     Instant written() {

@@ -3,8 +3,6 @@ package laconic.app.join;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -18,6 +16,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.Records;
 import laconic.experiment.BadInputException;
 import laconic.store.MachineFolder;
+import laconic.store.ThisHost;
 import laconic.store.WorkerFolders;
 
 /**
@@ -40,6 +39,7 @@ public final class MachineIdentity implements AutoCloseable {
             throw new BadInputException(
                     "LACONIC_STATE is empty, but a machine with an invitation must store its votes; name a folder");
         }
+        JoinFolders.requireForVotes(state);
         this.notices = notices;
         Path path = machines(state).resolve(token.serverName()).resolve(name);
         folder = MachineFolder.lock(path).orElseThrow(() -> new BadInputException(startedTwice(name, state)));
@@ -61,20 +61,8 @@ public final class MachineIdentity implements AutoCloseable {
     /** The host's name. Members that divide a computer's GPUs differ by their devices. */
     static String defaultName() {
         String devices = System.getenv().getOrDefault("CUDA_VISIBLE_DEVICES", "");
-        String name = (hostName() + (devices.isEmpty() ? "" : "-gpu-" + devices)).replaceAll("[^\\w.-]", "-");
+        String name = (ThisHost.name() + (devices.isEmpty() ? "" : "-gpu-" + devices)).replaceAll("[^\\w.-]", "-");
         return name.substring(0, Math.min(name.length(), JoinPlace.NAME_MAX));
-    }
-
-    /** Java's own call also resolves the name, which fails or takes long without a name server. */
-    private static String hostName() {
-        Path ofLinux = Path.of("/proc/sys/kernel/hostname");
-        try {
-            return Files.exists(ofLinux)
-                    ? Files.readAllLines(ofLinux).get(0)
-                    : InetAddress.getLocalHost().getHostName();
-        } catch (IOException e) {
-            return "localhost";
-        }
     }
 
     private Optional<Stored> read(Path path) {

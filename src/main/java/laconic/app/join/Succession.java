@@ -14,6 +14,7 @@ import laconic.experiment.BadInputException;
 import laconic.report.Recorder;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
+import laconic.store.FolderProbe;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
 
@@ -37,6 +38,7 @@ record Succession(JoinSetup setup, Path pointer, Path out, long term, String add
             throw new BadInputException("this machine may have to lead, but cannot write a run directory in " + existing
                     + "; name a writable one with --out");
         }
+        JoinFolders.requireForRun(wanted);
     }
 
     /** A machine keeps its directory through its terms. A hub with the model has only one directory. */
@@ -64,7 +66,7 @@ record Succession(JoinSetup setup, Path pointer, Path out, long term, String add
         if (out == null) {
             return RunFolder.named(setup.experiment().name(), Clock.systemUTC());
         }
-        String[] files = out.toFile().list();
+        String[] files = out.toFile().list((parent, name) -> !name.startsWith(FolderProbe.PREFIX));
         boolean isTaken = term > 1 && files != null && files.length > 0;
         return RunFolder.at(isTaken ? out.resolveSibling(out.getFileName() + "-term-" + term) : out);
     }

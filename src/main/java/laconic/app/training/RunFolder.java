@@ -16,6 +16,7 @@ import laconic.experiment.BadInputException;
 import laconic.node.StoredText;
 import laconic.process.Script;
 import laconic.report.directory.RunDirectory;
+import laconic.store.FolderProbe;
 import laconic.store.RunRecord;
 import laconic.store.TemporaryFolder;
 
@@ -54,7 +55,7 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
 
     private static boolean hasEntries(Path folder) throws IOException {
         try (Stream<Path> inside = Files.list(folder)) {
-            return inside.findAny().isPresent();
+            return inside.anyMatch(each -> !each.getFileName().toString().startsWith(FolderProbe.PREFIX));
         }
     }
 

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import laconic.store.WorkerFolders;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,5 +39,11 @@ class JoinLogTest {
         assertThat(JoinLog.open(WorkerFolders.NONE)).endsWith("LACONIC_STATE is empty");
         assertThat(JoinLog.open(WorkerFolders.in(Files.createFile(directory.resolve("file")))))
                 .startsWith("warning: this machine keeps no log");
+    }
+
+    @Test
+    void processesWithOneNumberHaveTheirOwnLogs() throws IOException {
+        assertThat(List.of(JoinLog.create(directory), JoinLog.create(directory), JoinLog.create(directory)))
+                .doesNotHaveDuplicates();
     }
 }
