@@ -14,6 +14,7 @@ import laconic.app.training.ExperimentOptions;
 import laconic.app.training.GossipOption;
 import laconic.experiment.Settings;
 import laconic.report.Version;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -72,6 +73,7 @@ public final class Main {
         }
         try {
             Timeouts.current();
+            Notice.current();
         } catch (IllegalArgumentException e) {
             err.println("laconic: " + e.getMessage());
             System.exit(ExitCodes.BAD_INPUT);

@@ -40,6 +40,7 @@ import laconic.process.channel.DealChannel;
 import laconic.process.channel.JsonChannel;
 import laconic.process.vector.Parameters;
 import laconic.process.vector.Precision;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -151,14 +152,16 @@ public final class TrainingLoop implements Loop {
      * @return completes when the worker can go; with a {@code TimeoutException} if some steps are unsent, or the handover takes too long
      */
     public CompletableFuture<Void> depart() {
-        CompletableFuture<Void> sent = process.depart().orTimeout(lastTurn().toNanos(), TimeUnit.NANOSECONDS);
+        Notice notice = Notice.current();
+        CompletableFuture<Void> sent = process.depart()
+                .orTimeout(notice.limit(Notice.Wait.LAST_STEPS, lastTurn().toNanos()), TimeUnit.NANOSECONDS);
         sent.exceptionally(late -> null).thenRun(() -> {
             leaving = true;
             peers.node().ifPresentOrElse(RemoteCalls::wake, this::onLeft);
         });
         return left.thenCompose(gone -> sent)
                 .thenRun(() -> hasDeparted = true)
-                .orTimeout(stopNanos(), TimeUnit.NANOSECONDS);
+                .orTimeout(notice.limit(Notice.Wait.HANDOVER, stopNanos()), TimeUnit.NANOSECONDS);
     }
 
     /** Twice the measured turn, within its limits. */
@@ -209,9 +212,10 @@ public final class TrainingLoop implements Loop {
             long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
             CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
             long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + 3 * roundNanos);
-            StopCheckpoint.within(patience, all);
+            StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, patience), all);
             if (published.checkpoints.begun() != null) {
-                StopCheckpoint.within(stopNanos() - patience, all);
+                StopCheckpoint.within(
+                        Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, stopNanos() - patience), all);
             }
         }
     }

@@ -33,8 +33,8 @@ public record Timeouts(
 
     public static final String VARIABLE = "LACONIC_TIMEOUTS";
 
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofDays(1);
+    static final Duration SHORTEST = Duration.ofSeconds(1);
+    static final Duration LONGEST = Duration.ofDays(1);
 
     private static Timeouts current;
 

@@ -308,7 +308,7 @@ public final class JoinCommand extends Subcommand {
         ServerScripts scripts =
                 trains() ? new OwnScripts(setup, members) : new RemoteScripts(Optional.empty(), notices);
         Leader leader = new Leader(new Leader.Parts(setup, members, network, scripts, Mandate.PERMANENT), this, state);
-        Thread signal = new Thread(leader::stop, "laconic-leave");
+        Thread signal = new Thread(leader::onSignal, "laconic-leave");
         Runtime.getRuntime().addShutdownHook(signal);
         try {
             return leader.serve();

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import laconic.app.training.Training;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.loop.message.RemoteCalls;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.process.ModelProcesses;
@@ -132,6 +133,12 @@ final class JoinWorkers extends ClusterProgram {
                     Optional.ofNullable(hosted.get()).map(Training::newestModel).orElse(null));
         }
         return exported.join();
+    }
+
+    /** As {@link #newestModel}, without a server. Calls to other machines fail at once, so that a script can still write its model. */
+    Report.ModelFile newestModelAlone() {
+        loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
+        return newestModel();
     }
 
     /** The training loops that this member hosts. */

@@ -23,6 +23,7 @@ import laconic.node.StoredText;
 import laconic.report.Version;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 
 /** The role of the machine with the server. It submits or resumes the run, and dismisses the others with the run's exit code. */
@@ -196,6 +197,11 @@ final class Leader {
         }
     }
 
+    void onSignal() {
+        Notice.current().begin();
+        stop();
+    }
+
     /**
      * Stops the run with a checkpoint, from any thread. A script writes the newest model to the run directory before it is ended.
      *
@@ -210,12 +216,15 @@ final class Leader {
             Optional<Training> running = Optional.ofNullable(training.getNow(null));
             running.ifPresent(Training::expectInterruption);
             Control.Dismiss why = checkpoint();
-            parts.scripts.newestModel();
+            if (!parts.scripts.exportsLast()) {
+                parts.scripts.newestModel();
+            }
             CompletableFuture<Void> recorded = CompletableFuture.runAsync(
                     () -> running.ifPresent(Training::interrupt),
                     task -> new Thread(task, "laconic-interruption").start());
             server().ifPresent(ClusterMember::stopRuns);
             parts.mandate.onEnd(record.state(), true, why);
+            parts.scripts.newestModel(); // The dismissal ends the scripts.
             server().ifPresent(hub -> hub.dismissAll(why));
             server().ifPresent(ClusterMember::await);
             recorded.join();

@@ -28,6 +28,7 @@ import laconic.cluster.web.WebServer;
 import laconic.experiment.BadInputException;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 
 /**
@@ -309,6 +310,7 @@ final class Machine {
 
     /** A leader hands over if a standby stays, and else stops the run. */
     private void onSignal() {
+        Notice.current().begin();
         isSignalled = true;
         try {
             Optional<Term> running = term.filter(each -> !each.isYielded());
@@ -337,7 +339,11 @@ final class Machine {
             return false;
         }
         notices.accept("a standby takes over, and the run goes on; laconic stop would stop the whole run");
-        ownWorker().ifPresent(own -> own.leave(false));
+        CompletableFuture<Void> left = CompletableFuture.runAsync(
+                () -> ownWorker().ifPresent(own -> own.leave(false)), task -> Threads.daemon("laconic-handover", task));
+        awaitUntil(
+                now -> left.isDone() || now.standbys().isEmpty(), // The standbys' signals may come later.
+                Duration.ofNanos(Notice.current().limit(Notice.Wait.OWN_WORKER, Long.MAX_VALUE)));
         History.awaitPass();
         if (election.standing().standbys().isEmpty()) {
             return false;

@@ -12,6 +12,7 @@ import laconic.node.Report;
 import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.store.RunLogs;
+import laconic.timing.Notice;
 
 /** The workers of a first machine that leads for good. Their member begins and ends with the server's. */
 final class OwnScripts implements ServerScripts {
@@ -46,14 +47,19 @@ final class OwnScripts implements ServerScripts {
     @Override
     public Optional<String> checkpointAll() {
         workers.loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
-        Optional<String> kept = workers.checkpoint().join();
+        Optional<String> kept = Notice.current().await(Notice.Wait.OWN_WORKER, workers.checkpoint(), Optional.empty());
         workers.recordStop(kept.map(each -> "; " + each).orElse(""));
         return kept;
     }
 
     @Override
     public Report.ModelFile newestModel() {
-        return workers.newestModel();
+        return exportsLast() ? workers.newestModelAlone() : workers.newestModel();
+    }
+
+    @Override
+    public boolean exportsLast() {
+        return Notice.current().isRunning();
     }
 
     /** Scripts still run only if the run has given up, as below the quorum. */

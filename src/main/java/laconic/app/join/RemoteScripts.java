@@ -18,6 +18,7 @@ import laconic.node.Node;
 import laconic.node.NodeWrapper;
 import laconic.node.Report;
 import laconic.store.RunLogs;
+import laconic.timing.Notice;
 
 /** The scripts that a leader reaches only through its hub: it trains nothing, or its own workers may outlive its term. */
 final class RemoteScripts implements ServerScripts {
@@ -82,20 +83,40 @@ final class RemoteScripts implements ServerScripts {
 
     @Override
     public Optional<String> checkpointAll() {
-        return ask(LoopHub::checkpointAll, CHECKPOINT_SECONDS, "the workers' checkpoint")
+        Optional<String> common = ask(
+                        LoopHub::checkpointAll,
+                        Notice.Wait.COMMON_CHECKPOINT,
+                        CHECKPOINT_SECONDS,
+                        "the workers' checkpoint")
                 .filter(said -> !said.isEmpty());
+        if (!exportsLast()) {
+            return common;
+        }
+        return Notice.current()
+                .await(Notice.Wait.OWN_WORKER, own.orElseThrow().checkpoint(), common)
+                .or(() -> common);
+    }
+
+    @Override
+    public boolean exportsLast() {
+        return Notice.current().isRunning() && own.isPresent();
     }
 
     @Override
     public synchronized Report.ModelFile newestModel() {
         if (model == null) {
-            model = ask(LoopHub::newestModel, MODEL_SECONDS, "the newest model");
+            model = exportsLast()
+                    ? own.map(JoinWorkers::newestModelAlone)
+                    : ask(LoopHub::newestModel, Notice.Wait.HANDOVER, MODEL_SECONDS, "the newest model");
         }
         return model.orElse(null);
     }
 
-    private <T> Optional<T> ask(Function<LoopHub, CompletableFuture<T>> request, long seconds, String what) {
-        return Optional.ofNullable(hub).map(request).map(answer -> answer.orTimeout(seconds, TimeUnit.SECONDS)
+    private <T> Optional<T> ask(
+            Function<LoopHub, CompletableFuture<T>> request, Notice.Wait wait, long usualSeconds, String what) {
+        long nanos = Notice.current().limit(wait, TimeUnit.SECONDS.toNanos(usualSeconds));
+        long seconds = Math.round(nanos / 1e9);
+        return Optional.ofNullable(hub).map(request).map(answer -> answer.orTimeout(nanos, TimeUnit.NANOSECONDS)
                 .exceptionally(late -> {
                     notices.accept("this machine has waited in vain for " + what + ", for up to " + seconds + " s");
                     return null;

@@ -21,6 +21,9 @@ sealed interface ServerScripts permits OwnScripts, RemoteScripts {
     /** It is requested only once; null for none. */
     Report.ModelFile newestModel();
 
+    /** Whether a notice is running, and {@link #newestModel} needs no hub. The end of the run then does not wait for that model. */
+    boolean exportsLast();
+
     /** Called before the members are dismissed, unless the run was stopped. */
     default void beforeDismissal() {}
 

@@ -15,13 +15,13 @@ import laconic.cluster.member.ClusterMember;
 import laconic.cluster.member.MemberConfig;
 import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
-import laconic.loop.message.RemoteCalls;
 import laconic.node.Fault;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.process.TrainingLoop;
 import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 
 /** The role of a machine that trains apart from the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
@@ -184,9 +184,7 @@ final class Worker {
         }
         isRescued = true;
         checkpoint();
-        // Calls to other machines must fail at once, so that a script can still write its model.
-        workers.loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
-        Report.ModelFile model = workers.newestModel();
+        Report.ModelFile model = workers.newestModelAlone();
         if (model != null) {
             try {
                 Path file = RunFolder.named(setup.experiment().name(), Clock.systemUTC())
@@ -217,6 +215,7 @@ final class Worker {
      * @param isLast whether the machine has nothing else to hand over
      */
     void leave(boolean isLast) {
+        Notice.current().begin();
         member().ifPresent(member -> leave(member, isLast));
     }
 

@@ -33,6 +33,7 @@ import laconic.report.Recorder;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.Checkpoint;
+import laconic.timing.Notice;
 import laconic.timing.Timeouts;
 import laconic.trial.Trial;
 
@@ -422,15 +423,14 @@ public final class Training {
 
     /** The newest model of a training loop on this machine; null if there is none in time. */
     public static Report.ModelFile newestModel(Trial trial) {
+        Duration usual = Timeouts.current().modelFile().plusSeconds(trial.dimension() / PARAMETERS_A_SECOND);
         return trial.processes()
                 .flatMap(all -> all.loops().findFirst())
                 .filter(loop -> !loop.isPinned())
                 .map(loop -> loop.export(new LoopRequest.Export(0, 0), null))
                 .orElse(CompletableFuture.completedFuture(null))
                 .completeOnTimeout(
-                        null,
-                        Timeouts.current().modelFile().toSeconds() + trial.dimension() / PARAMETERS_A_SECOND,
-                        TimeUnit.SECONDS)
+                        null, Notice.current().limit(Notice.Wait.MODEL_FILE, usual.toNanos()), TimeUnit.NANOSECONDS)
                 .exceptionally(e -> null)
                 .join();
     }
