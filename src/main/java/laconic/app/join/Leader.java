@@ -57,6 +57,7 @@ final class Leader {
     private final CompletableFuture<ClusterMember> server = new CompletableFuture<>();
     private final CompletableFuture<Training> training = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    private volatile CompletableFuture<Void> lastScrape = CompletableFuture.completedFuture(null);
 
     Leader(Parts parts, JoinCommand command, JoinState state) {
         this.parts = parts;
@@ -172,6 +173,9 @@ final class Leader {
             parts.scripts.beforeDismissal();
             boolean isOver = training.isDone() && training.join().hasResult();
             hub.stopRuns();
+            if (end.exitCode() != ExitCodes.DONE && training.isDone()) {
+                lastScrape = hub.nextScrape();
+            }
             parts.mandate.onEnd(
                     isOver ? RunRecord.State.FINISHED : record.state(),
                     isOver || hasTraining || state.canContinue(),
@@ -183,6 +187,10 @@ final class Leader {
         }
         hub.dismissAll(end);
         parts.scripts.afterDismissal();
+        if (!lastScrape.isDone()) {
+            notices.accept("waiting up to a minute until the metrics are read once more, so that an alert can fire");
+        }
+        lastScrape.join();
         hub.await();
     }
 
@@ -209,6 +217,7 @@ final class Leader {
      */
     String stop() {
         if (!phase.compareAndSet(Phase.SERVING, Phase.STOPPED)) {
+            lastScrape.join(); // A scheduler ends this machine as soon as another has failed.
             server().ifPresent(ClusterMember::await);
             return "the run was ending already";
         }

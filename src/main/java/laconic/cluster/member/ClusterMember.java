@@ -28,6 +28,7 @@ import laconic.cluster.tls.TlsCredentials;
 import laconic.cluster.web.LivePage;
 import laconic.cluster.web.MemberPages;
 import laconic.cluster.web.RunsPages;
+import laconic.cluster.web.Scrapes;
 import laconic.cluster.web.WebServer;
 import laconic.cluster.wire.ActorSystems;
 import laconic.cluster.wire.ReleaseChecker;
@@ -58,6 +59,7 @@ public final class ClusterMember {
     private final LivePage page;
     private final CompletableFuture<Control.Dismiss> dismissal = new CompletableFuture<>();
     private final CompletableFuture<Void> runsStopped = new CompletableFuture<>();
+    private final Scrapes scrapes = new Scrapes(System::nanoTime);
     private WebServer server;
     private WebServer runs;
     /** Null before the first attempt to join. */
@@ -131,7 +133,15 @@ public final class ClusterMember {
 
     /** This member's metrics, health and live page. */
     public MemberPages pages() {
-        return new MemberPages(metrics::scrape, () -> membership != null && membership.isReady(), page.contents());
+        return new MemberPages(
+                () -> scrapes.serve(metrics::scrape),
+                () -> membership != null && membership.isReady(),
+                page.contents());
+    }
+
+    /** As {@link Scrapes#next}. */
+    public CompletableFuture<Void> nextScrape() {
+        return scrapes.next();
     }
 
     private Instant certificateExpiry() {

@@ -131,9 +131,15 @@ public final class WebServer implements AutoCloseable {
         }
     }
 
-    /** Closes all connections and frees the port. */
+    /** Closes all connections and frees the port. An answer that is under way gets a second. */
     @Override
     public void close() {
+        threads.shutdown();
+        try {
+            threads.awaitTermination(1, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         server.stop(0);
         threads.shutdownNow();
     }

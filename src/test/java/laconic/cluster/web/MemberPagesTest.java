@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import laconic.cluster.protocol.ClusterException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -141,5 +144,21 @@ class MemberPagesTest {
     void readsItsCertificateBeforeItBindsThePort(@TempDir Path empty) {
         InetSocketAddress taken = new InetSocketAddress("127.0.0.1", server.port());
         assertThatThrownBy(() -> new WebServer(taken, empty, request -> null)).isInstanceOf(ClusterException.class);
+    }
+
+    @Test
+    void aLastScrapeIsAwaitedOnlyIfSomebodyHasBeenScraping() {
+        AtomicLong now = new AtomicLong();
+        Scrapes scrapes = new Scrapes(now::get);
+        assertThat(scrapes.next()).isDone();
+
+        scrapes.serve(() -> "running");
+        CompletableFuture<Void> last = scrapes.next();
+        assertThat(last).isNotDone();
+        assertThat(scrapes.serve(() -> "failed")).isEqualTo("failed");
+        assertThat(last).isDone();
+
+        now.set(TimeUnit.MINUTES.toNanos(2));
+        assertThat(scrapes.next()).isDone();
     }
 }
