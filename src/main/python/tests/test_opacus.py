@@ -89,3 +89,8 @@ def test_a_restarted_site_draws_new_noise_at_the_levels_of_its_own_schedules(new
         assert multipliers == [(1 + site) * 1.5**epoch for epoch in epochs]
         assert norms == [0.5**epoch for epoch in epochs]
         assert len(set(drawn)) == len(drawn)
+
+
+def test_the_file_of_a_wrapped_model_has_the_plain_models_names(finished):
+    run = finished(SCRIPT.replace("sync(model,", "sync(private,").replace("epochs(6)", "epochs(1)"))
+    assert set(run.model) == {"weight", "bias"}

@@ -1,11 +1,14 @@
 """Tests with the weights and optimizers of bitsandbytes and torchao, on the CPU."""
 
 import sys
+from copy import deepcopy
+from unittest.mock import MagicMock
 
 import pytest
 from nets import torch
 
 from laconic import doctor
+from laconic._recovery.soundness import Soundness
 from laconic._script import object_states
 
 
@@ -102,3 +105,17 @@ def test_the_doctors_optimizers_return():
         doctor.check_return("cpu", "bitsandbytes.optim", "PagedAdamW8bit"),
     ):
         assert check.verdict == "ok", check
+
+
+def test_spoiled_moments_of_bitsandbytes_return_to_the_saved_ones():
+    from bitsandbytes.optim import AdamW8bit
+
+    weight = torch.zeros(4096, requires_grad=True)
+    optimizer, weight.grad = AdamW8bit([weight]), torch.ones(4096)
+    optimizer.step()
+    saved, scales = deepcopy(optimizer.state_dict()), optimizer.state[weight]["absmax2"].clone()
+    optimizer.state[weight]["absmax2"].fill_(torch.inf)
+
+    objects = MagicMock(optimizers={"optimizer": optimizer})
+    Soundness(MagicMock(), objects, MagicMock(), MagicMock()).heal({"states": {"optimizer": saved}})
+    assert scales.all() and torch.equal(optimizer.state[weight]["absmax2"], scales)

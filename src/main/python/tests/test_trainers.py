@@ -1,5 +1,9 @@
 """Tests of what the trainers of Hugging Face and Lightning count, keep and average over all workers."""
 
+import errno
+import fcntl
+import os
+import tempfile
 from textwrap import dedent
 
 import numpy as np
@@ -9,6 +13,7 @@ from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
 
 from laconic._data.shard import Sharing, shard_of
+from laconic._trainers.trainer_loop import in_turn
 
 HUGGING_FACE = """
     from transformers import Trainer, TrainingArguments
@@ -237,9 +242,11 @@ def test_a_late_or_live_trainer_goes_on_at_the_others_step(new_run, text, late):
 
 def test_lightning_departs_although_it_stops_at_sigterm(new_run):
     hook = "lambda *given: toy.rank() and given[4] == 2 and os.kill(os.getpid(), 15)"
-    kill = f"type('Kill', (Callback,), dict(on_train_batch_start={hook}))()"
+    note = "lambda *_: print('teardown begins', flush=True)"
+    kill = f"type('Kill', (Callback,), dict(on_train_batch_start={hook}, on_exception={note}))()"
     run = new_run(lightning(kill)).start().train(4)
     assert run.departed == {1} and not any("left" in answers[1] for answers in run.answers)
+    assert "teardown begins" not in run.output(1)  # That moves the model from its GPU.
     assert sum(each["steps"] for each in run.statuses[1]) == 3
     assert run.workers.pop(1).end() == 0 and "Traceback" not in run.output(1)
     assert run.train().finish().codes == {0: 0}
@@ -435,3 +442,21 @@ def test_scale_lr_trains_as_a_trainer_with_that_multiple_of_the_rate(new_run):
     doubled = HUGGING_FACE.replace("learning_rate=0.05", "learning_rate=0.1")
     finals = [new_run(each).start().train(effective=4).finish().values("final") for each in (scaled, doubled)]
     assert finals[0] == finals[1] != [[], []]
+
+
+def test_workers_take_turns_although_nfs_locks_no_file_that_is_only_read(monkeypatch, tmp_path):
+    flock = fcntl.flock
+
+    def as_on_nfs(file, how):
+        if fcntl.fcntl(file, fcntl.F_GETFL) & os.O_ACCMODE == os.O_RDONLY:
+            raise OSError(errno.EBADF, "Bad file descriptor")
+        flock(file, how)
+
+    monkeypatch.setattr(fcntl, "flock", as_on_nfs)
+    monkeypatch.setattr(tempfile, "tempdir", str(tmp_path))
+    with in_turn():
+        (lock,) = tmp_path.iterdir()
+        with lock.open() as other, pytest.raises(BlockingIOError):
+            flock(other, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    with lock.open() as other:
+        flock(other, fcntl.LOCK_EX | fcntl.LOCK_NB)

@@ -87,6 +87,15 @@ def arrays(
     return found, types, METADATA
 
 
+def without_opacus(model: torch.nn.Module, entries: Mapping[str, Any]) -> dict[str, Any]:
+    """The entries under the names of the module within Opacus' wrapper.
+
+    `unwrapped` leaves that wrapper, because stored states and the patterns of `local=` have its names.
+    """
+    is_wrapped = any(each.__name__ == "AbstractGradSampleModule" for each in type(unwrapped(model)).__mro__)
+    return {name.removeprefix("_module." if is_wrapped else ""): each for name, each in entries.items()}
+
+
 def _owner(name: str, parameters: Container[str]) -> str:
     """The parameter that an entry describes, as `layer.weight` for QLoRA's constants `layer.weight.absmax`; else an
     empty name."""

@@ -18,6 +18,9 @@ from laconic._exchange.packing import STATISTICS
 from laconic._pace.averages import Averages
 from laconic._script.saved_objects import SavedObjects
 
+NESTED_MOMENTS = "__bnb_optimizer_quant_state__"
+"""The key under which bitsandbytes saves a parameter's moments."""
+
 
 class Soundness:
     def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
@@ -91,7 +94,8 @@ class Soundness:
         for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
             if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
-            state, earlier = inner.state.get(p, {}), saved.get(index, {})
+            state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
+            earlier.update(earlier.pop(NESTED_MOMENTS, {}))
             is_sound = _are_finite(_moments(state))
             if all(group.current.all_gather(is_sound)) if sharded.is_sharded(p) else is_sound:
                 continue

@@ -81,6 +81,7 @@ class CommonModel:
             arrays, types, metadata = model_file.arrays(self._model, trained, weights)
             if not with_local:
                 arrays = self._connection.channel.gate.part("model file", arrays)
+            arrays, types = (model_file.without_opacus(self._model, each) for each in (arrays, types))
             tensorfile.write(path, arrays, types, metadata)
 
     def _export_for_site(self, request: Request) -> None:

@@ -5,8 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable
 from contextlib import suppress
 
-import torch
-from torch.optim import Optimizer
+from torch.optim import Adam, AdamW, Optimizer
 
 from laconic._exchange import sharded
 
@@ -21,14 +20,16 @@ def held() -> int:
 def of_first_step(optimizers: Iterable[Optimizer]) -> int:
     """The bytes of the gradients and moments that are still to come on the CPU.
 
-    Only Adam's are certain. Another optimizer may have sparse gradients, or smaller moments.
+    Only Adam's are known. Another optimizer may have sparse gradients, or smaller moments. Of several optimizers
+    only the largest counts, because they may take turns.
     """
-    coming = {
-        id(p): ((p.grad is None) + 2 * (p not in optimizer.state)) * sharded.local(p).numel() * p.element_size()
-        for optimizer in optimizers
-        if type(optimizer) in (torch.optim.Adam, torch.optim.AdamW)
+    return max((_of_adam(each) for each in optimizers if type(each) in (Adam, AdamW)), default=0)
+
+
+def _of_adam(optimizer: Optimizer) -> int:
+    return sum(
+        ((p.grad is None) + 2 * (p not in optimizer.state)) * sharded.local(p).numel() * p.element_size()
         for group in optimizer.param_groups
         for p in group["params"]
         if p.requires_grad and p.device.type == "cpu"
-    }
-    return sum(coming.values())
+    )

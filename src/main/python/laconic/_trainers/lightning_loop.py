@@ -9,7 +9,7 @@ from typing import Any
 
 import torch
 
-from laconic._channel import group
+from laconic._channel import group, sigterm
 from laconic._script.script_model import SHARDED
 from laconic._trainers.lightning_averages import LightningAverages
 from laconic._trainers.lightning_callbacks import LightningCallbacks
@@ -129,7 +129,12 @@ class LightningLoop(TrainerLoop):
             self.on_ready()
             self._pass_stop_on()
             self._set_up_data()
-            run()
+            try:
+                run()
+            except self._package.utilities.exceptions.SIGTERMException:
+                if sigterm.received and not self.loop.ended:  # Lightning is about to move the model to the CPU.
+                    self.loop.depart()
+                raise
 
     def _set_up_data(self) -> None:
         self.trainer.fit_loop.setup_data()

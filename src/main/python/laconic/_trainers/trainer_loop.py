@@ -8,8 +8,10 @@ import fcntl
 import functools
 import os
 import sys
+import tempfile
+import zlib
 from collections.abc import Iterator, Mapping
-from contextlib import contextmanager, suppress
+from contextlib import ExitStack, contextmanager, suppress
 from itertools import count
 from typing import Any, Callable, NoReturn
 
@@ -355,15 +357,24 @@ def in_turn() -> Iterator[None]:
 
     Else they would download into the same files.
     """
-    with open(sys.modules["__main__"].__file__ or os.devnull) as script:
+    script = os.path.abspath(sys.modules["__main__"].__file__ or os.devnull)
+    # NFS locks no file that is only read. A file on this machine then takes the script's place.
+    local = f"laconic-turn-{os.getuid()}-{zlib.crc32(os.fsencode(script)):08x}"
+    with ExitStack() as stack:
         if not group.current.process:
-            with suppress(OSError):  # Some network file systems lock no file that is only read.
-                fcntl.flock(script, fcntl.LOCK_EX)
-        try:
-            yield
-        finally:
-            with suppress(OSError):  # A process that was forked meanwhile would keep the lock.
-                fcntl.flock(script, fcntl.LOCK_UN)
+            try:
+                _lock(script, os.O_RDONLY, stack)
+            except OSError:
+                with suppress(OSError):
+                    _lock(os.path.join(tempfile.gettempdir(), local), os.O_RDWR | os.O_CREAT | os.O_NOFOLLOW, stack)
+        yield
+
+
+def _lock(path: str, flags: int, until: ExitStack) -> None:
+    file = os.open(path, flags, 0o600)
+    until.callback(os.close, file)
+    fcntl.flock(file, fcntl.LOCK_EX)
+    until.callback(fcntl.flock, file, fcntl.LOCK_UN)  # A process that was forked meanwhile would keep the lock.
 
 
 def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
