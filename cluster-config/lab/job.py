@@ -59,6 +59,7 @@ class Machine:
     def __init__(self, number: int, folder: Path) -> None:
         self.number, self.folder = number, folder
         self.is_connected = self.trains = True
+        self.entry = ["ip", "netns", "exec", switch.namespace(number)]  # comes before each command
         self.commands: list[subprocess.Popen[bytes]] = []
         self._log = folder.with_suffix(".log")
         self._printed_before = self._steps_read = 0  # in bytes
@@ -72,17 +73,7 @@ class Machine:
             "LACONIC_STATE": str(self.folder / "state"),
         }
         # A shell's background job would ignore Ctrl-C.
-        command = [
-            "ip",
-            "netns",
-            "exec",
-            switch.namespace(self.number),
-            "env",
-            "--default-signal=INT",
-            LACONIC,
-            "join",
-            *words,
-        ]
+        command = [*self.entry, "env", "--default-signal=INT", LACONIC, "join", *words]
         with self._log.open("ab") as log:
             self._printed_before = log.tell()
             self.commands.append(
