@@ -98,4 +98,7 @@ public interface Node {
      * @param reachable bit i is node i; the node must copy it
      */
     default void onPeers(BitSet reachable, Outbox out) {}
+
+    /** For a worker: the hub's process is a new one. Messages between workers that the old process had to relay are lost. */
+    default void onNewRelay(Outbox out) {}
 }

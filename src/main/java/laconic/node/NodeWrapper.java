@@ -53,6 +53,11 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     }
 
     @Override
+    public void onNewRelay(Outbox out) {
+        on(out, () -> node.onNewRelay(this));
+    }
+
+    @Override
     public void giveUpAbsent() {
         node.giveUpAbsent();
     }

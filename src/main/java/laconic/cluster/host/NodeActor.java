@@ -73,6 +73,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** A report of another node in this JVM. The hub's actor passes all reports on in one order. */
     record Reported(Report report) implements Commands.Node {}
 
+    /** See {@link Node#onNewRelay}. */
+    public record NewRelay() implements Commands.Node {}
+
     /** The set of reachable nodes has changed. */
     public record Reachable(BitSet nodes) implements Commands.Node {}
 
@@ -165,6 +168,7 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
                 .onMessage(Wake.class, it -> step(() -> node.onTimer(it.timer, this)))
                 .onMessage(Reported.class, it -> step(() -> report(it.report)))
                 .onMessage(Reachable.class, it -> step(() -> node.onPeers(it.nodes, this)))
+                .onMessage(NewRelay.class, it -> step(() -> node.onNewRelay(this)))
                 .onMessage(Inquire.class, it -> step(() -> it.lacksNodes.accept(node.lacksNodes())))
                 .onMessage(Save.class, it -> step(() -> it.into.accept(node.save())))
                 .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(router::connect)))

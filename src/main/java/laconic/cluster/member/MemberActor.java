@@ -83,6 +83,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         private final FrameCodec codec;
         private final Map<Integer, ActorRef<Commands.Node>> nodes;
         private int wire;
+        private boolean hasNewRelay;
 
         private Hosted(Prepared prepared, FrameCodec codec, Map<Integer, ActorRef<Commands.Node>> nodes) {
             process = prepared.host.process();
@@ -225,6 +226,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         if (held == null) {
             recall.stage().tell(new Control.Held(self, -1, Map.of(), wires));
         } else {
+            held.hasNewRelay = !assembler.isPermanent();
             FrameVersions supported = held.wire == 0 ? wires : wires.after(held.wire);
             recall.stage().tell(new Control.Held(self, held.process, held.nodes, supported));
             LOG.info("the server is back, and continues with {}", Roster.workers(held.slots()));
@@ -355,7 +357,11 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             for (ActorRef<Commands.Node> node : running.nodes.values()) {
                 node.tell(new NodeActor.Connect(all));
                 node.tell(new NodeActor.Begin());
+                if (running.hasNewRelay) {
+                    node.tell(new NodeActor.NewRelay());
+                }
             }
+            running.hasNewRelay = false;
         });
     }
 

@@ -419,6 +419,14 @@ public final class ServerNode implements Node {
         }
     }
 
+    /** The time-out is four times the slowest recent round, which may be minutes. */
+    @Override
+    public void onNewRelay(Outbox out) {
+        if (!hub.finished() && !hub.isEvaluating() && asked.length > 0) {
+            askAll(round.waiting().stream(), true, out);
+        }
+    }
+
     @Override
     public void onPeers(BitSet nowReachable, Outbox out) {
         BitSet back = round.updateReachable(nowReachable);

@@ -250,6 +250,11 @@ public final class SlicedNode implements Node {
         });
     }
 
+    @Override
+    public void onNewRelay(Outbox host) {
+        on(host, () -> servers.values().forEach(each -> each.node.onNewRelay(each)));
+    }
+
     private void start(SliceServer server) {
         server.node.onPeers(assignment.reachable(), server);
         server.node.onStart(server);

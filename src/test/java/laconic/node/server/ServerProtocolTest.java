@@ -346,4 +346,13 @@ class ServerProtocolTest {
     private static CatchUp firstOffer(ServerFixture fixture) {
         return ((Message.Downlink) fixture.out.sent.peek().message()).offers().get(0);
     }
+
+    @Test
+    void whatALostRelayHasSwallowedIsAskedForAtOnce() {
+        ServerFixture run = ServerFixture.gd(2);
+        run.server.onMessage(0, run.answer(0, run.out.next(Message.Downlink.class)), run.out);
+        run.out.sent.clear();
+        run.server.onNewRelay(run.out);
+        assertThat(run.out.sent).extracting(each -> each.to()).containsExactly(1);
+    }
 }
