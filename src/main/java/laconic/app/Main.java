@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import laconic.app.join.InviteCommand;
 import laconic.app.join.JoinCommand;
+import laconic.app.join.KeeperCommand;
 import laconic.app.join.KeptCommand;
 import laconic.app.join.StopCommand;
 import laconic.app.terminal.TerminalLog;
@@ -41,6 +42,7 @@ public final class Main {
             JoinCommand.class,
             InviteCommand.class,
             StopCommand.class,
+            KeeperCommand.class,
             KeptCommand.class,
             NodeCommand.class,
             SubmitCommand.class,

@@ -28,6 +28,13 @@ public enum Metric {
     LEADER_TERM(
             "leader.term", "", "With an invitation: the newest term that this machine knows; each election raises it"),
     STANDBYS("standbys", "", "On the leader: the machines that could take over if it were lost now"),
+    KEEPER_RUN(
+            "keeper.run",
+            "",
+            "On a keeper: 1 for the state of its run, and 0 for the others",
+            "state = unfinished, failed, stopped, finished"),
+    KEEPER_BACKUP_AGE(
+            "keeper.backup.age", "seconds", "On a keeper: the time since its unfinished run has sent a checkpoint"),
     MEMBERS("members", "", "Members of the cluster, as seen by this one", "state = reachable, unreachable"),
     NODES_HOSTED("nodes.hosted", "", "Workers or peers in this process"),
     MAILBOX_DEPTH("mailbox.depth", "", "Unprocessed messages in the fullest mailbox of this process"),

@@ -8,6 +8,7 @@ import java.io.RandomAccessFile;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -61,10 +62,10 @@ public final class FolderMirror {
     }
 
     /** Unlike {@link Files#walk}, it is not disturbed by files that vanish. */
-    private static Stream<String> files(File folder, String prefix) {
+    static Stream<String> files(File folder, String prefix) {
         return Stream.ofNullable(folder.listFiles())
                 .flatMap(Stream::of)
-                .flatMap(each -> each.isDirectory()
+                .flatMap(each -> Files.isDirectory(each.toPath(), LinkOption.NOFOLLOW_LINKS)
                         ? files(each, prefix + each.getName() + "/")
                         : Stream.of(prefix + each.getName()));
     }

@@ -232,8 +232,8 @@ class PrometheusTest {
             }
         }
         expressions.values().removeIf(it -> NUMBERLESS.matcher(it).find());
-        // A permanent cluster has no election. The lab's test_takeover.py reads these meters.
-        expressions.values().removeIf(it -> it.contains("laconic_leader") || it.contains("laconic_standbys"));
+        // A permanent cluster has no election and no keeper. The lab's test_kubernetes.py asks for these panels.
+        expressions.values().removeIf(it -> it.matches(".*laconic_(leader|standbys|keeper).*"));
         return expressions;
     }
 

@@ -40,7 +40,9 @@ class DashboardTest {
             RunMetricsTest.run(runs, () -> {});
             runs.accept(RunMetricsTest.progress(0));
             runs.accept(new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[1]));
-            scrape = metrics.scrape() + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape();
+            scrape = metrics.scrape()
+                    + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape()
+                    + new KeeperMetrics(List.of("finished"), () -> "finished", () -> 1).scrape();
         }
     }
 

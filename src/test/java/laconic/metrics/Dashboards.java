@@ -407,6 +407,18 @@ final class Dashboards {
                         "standbys",
                         "max(laconic_standbys)")
                 .series(
+                        "State at the keeper",
+                        "With the Helm chart: what has become of the run.",
+                        "short",
+                        "{{state}}",
+                        "max by (state) (laconic_keeper_run) == 1")
+                .series(
+                        "Age of the keeper's checkpoint",
+                        "With the Helm chart: the loss of all pods would cost this much training, or more.",
+                        "s",
+                        "age",
+                        "max(laconic_keeper_backup_age_seconds)")
+                .series(
                         "Incidents",
                         "What the protocol handled, in 5 minutes.",
                         "short",

@@ -50,7 +50,9 @@ class MetricsPageTest {
 
     private static String scrapeOfMember() {
         try (NodeMetrics metrics = new NodeMetrics("worker", "1", NodeMetrics.Limits.DEFAULT)) {
-            return metrics.scrape() + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape();
+            return metrics.scrape()
+                    + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape()
+                    + new KeeperMetrics(List.of("finished"), () -> "finished", () -> 1).scrape();
         }
     }
 

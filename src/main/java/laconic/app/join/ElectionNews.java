@@ -88,7 +88,10 @@ final class ElectionNews {
         if (standing.entry().isBlank()) {
             long trainers =
                     standing.present().stream().filter(Participant::trains).count();
-            return Roster.waiting(membersMin, (int) trainers) + lacking;
+            return (trainers < membersMin
+                            ? Roster.waiting(membersMin, (int) trainers)
+                            : trainers + " members are here; waiting for any others")
+                    + lacking;
         }
         Set<String> voters = standing.entry().voters().present().keySet();
         if (voters.size() == 1) {

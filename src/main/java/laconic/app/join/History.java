@@ -23,7 +23,7 @@ final class History {
     private static final long RETRY_MILLIS = 500;
 
     /** Rows, logs and warnings; the script's hash, the serving machines, and the server's reports. */
-    private static final Predicate<String> COPIED = Pattern.compile(
+    static final Predicate<String> COPIED = Pattern.compile(
                     "[^/]*\\.(csv|txt|conf)|checkpoint/(script|machines|server/\\w+/(log|reports))")
             .asMatchPredicate();
 
@@ -89,6 +89,13 @@ final class History {
         new FolderMirror(copy, COPIED).copyTo(directory);
         discard();
         return exists;
+    }
+
+    /** Takes a keeper's copy, unless this machine has one. */
+    synchronized void fillFrom(Path backup) throws IOException {
+        if (!Files.exists(copy.resolve("rounds.csv"))) {
+            new FolderMirror(backup, COPIED).copyTo(copy);
+        }
     }
 
     synchronized void discard() throws IOException {

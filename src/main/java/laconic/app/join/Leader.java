@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import laconic.app.training.ClusterRun;
@@ -44,6 +45,9 @@ final class Leader {
     }
 
     private static final long POLL_MILLIS = 50;
+
+    /** A good end waits so long for a scrape: a little more than the interval of dashboards/prometheus.yml. */
+    private static final long GOOD_END_SECONDS = 6;
 
     private final Parts parts;
     private final JoinCommand command;
@@ -173,8 +177,10 @@ final class Leader {
             parts.scripts.beforeDismissal();
             boolean isOver = training.isDone() && training.join().hasResult();
             hub.stopRuns();
-            if (end.exitCode() != ExitCodes.DONE && training.isDone()) {
-                lastScrape = hub.nextScrape();
+            if (training.isDone()) {
+                lastScrape = end.exitCode() == ExitCodes.DONE
+                        ? hub.nextScrape().completeOnTimeout(null, GOOD_END_SECONDS, TimeUnit.SECONDS)
+                        : hub.nextScrape();
             }
             parts.mandate.onEnd(
                     isOver ? RunRecord.State.FINISHED : record.state(),
@@ -187,7 +193,7 @@ final class Leader {
         }
         hub.dismissAll(end);
         parts.scripts.afterDismissal();
-        if (!lastScrape.isDone()) {
+        if (!lastScrape.isDone() && end.exitCode() != ExitCodes.DONE) {
             notices.accept("waiting up to a minute until the metrics are read once more, so that an alert can fire");
         }
         lastScrape.join();

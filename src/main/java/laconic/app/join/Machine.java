@@ -2,6 +2,7 @@ package laconic.app.join;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.Training;
+import laconic.cluster.election.Entry;
 import laconic.cluster.election.Role;
 import laconic.cluster.election.Rules;
 import laconic.cluster.election.Standing;
@@ -26,6 +28,8 @@ import laconic.cluster.protocol.ClusterException;
 import laconic.cluster.protocol.Control;
 import laconic.cluster.web.WebServer;
 import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.process.TrainingLoop;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 import laconic.timing.Notice;
@@ -60,6 +64,7 @@ final class Machine {
     private final CompletableFuture<Void> departure = new CompletableFuture<>();
     private volatile JoinSetup setup;
     private volatile Optional<Term> term = Optional.empty();
+    private volatile Optional<Experiment> hosted = Optional.empty();
     private volatile boolean isSignalled;
     private long joinedTerm;
 
@@ -68,7 +73,8 @@ final class Machine {
             JoinSetup setup,
             Token token,
             Optional<SharedInvitation> invitation,
-            MachineIdentity identity)
+            MachineIdentity identity,
+            Optional<Keeping> keeping)
             throws IOException, ClusterException {
         this.command = command;
         this.setup = setup;
@@ -92,8 +98,8 @@ final class Machine {
         news = new ElectionNews(token.addresses(), members.min(), notices);
         network = new ElectionNetwork(token, invitation, command.place.listen, own, notices);
         election = network.election();
-        seat = invitation.map(each ->
-                new Term.Seat(command, each, network, identity, new History(identity.file("history"), each), duty));
+        seat = invitation.map(each -> new Term.Seat(
+                command, each, network, identity, new History(identity.file("history"), each), duty, keeping));
     }
 
     /** Takes part until the run ends. Returns the exit code. */
@@ -101,12 +107,18 @@ final class Machine {
             throws Exception {
         WorkerFolders state = JoinMembers.ofEnvironment().recovery().workers();
         try (MachineIdentity identity = new MachineIdentity(state, token, command.place.name(), setup.notices())) {
-            RunCopy stored = RunCopy.of(identity.newestOnDisk());
+            Optional<Keeping> keeping = invitation.flatMap(each -> Keeping.of(command, setup, each, identity));
+            Entry entry = identity.newestOnDisk();
+            RunCopy stored = RunCopy.of(entry);
             if (stored.state().isOver()) {
                 invitation.ifPresent(each -> requireSameCommand(stored, each, setup));
                 setup.notices()
                         .accept("nothing is trained: this invitation's run has finished, with its result in "
                                 + stored.where() + "; " + InvitationOptions.ANOTHER_RUN);
+                deliver(
+                        keeping,
+                        stored,
+                        entry.version().leader().equals(identity.stored().id()));
                 return stored.exitCode();
             }
             invitation.ifPresent(each -> Succession.requireWritable(command.out));
@@ -114,8 +126,35 @@ final class Machine {
             setup.notices()
                     .accept("this machine is " + identity.stored().id() + ", and looks for a leader at "
                             + token.address());
-            return new Machine(command, setup, token, invitation, identity).run();
+            return new Machine(command, setup, token, invitation, identity, keeping).run();
         }
+    }
+
+    private static void deliver(Optional<Keeping> keeping, RunCopy copy, boolean hasLed)
+            throws ClusterException, IOException {
+        if (keeping.isPresent() && copy.hasBegun()) {
+            keeping.get().delivery().conclude(copy, hasLed);
+        }
+    }
+
+    private Optional<Keeping> keeping() {
+        return seat.flatMap(Term.Seat::keeping);
+    }
+
+    /** Whether this machine takes part now. A script that starts, or fetches the model, does not. */
+    private boolean takesPart() {
+        boolean trains = ownWorker()
+                .filter(own -> own.member().filter(ClusterMember::isReady).isPresent())
+                .flatMap(own -> hosted.map(
+                        each -> !each.hasLoop() || own.program().loops().anyMatch(TrainingLoop::hasTrained)))
+                .orElse(false);
+        return !isSignalled && election.standing().hearsLeader() && (trains || !command.trains());
+    }
+
+    private void onWorkers(Experiment experiment, List<Integer> workers) {
+        hosted = Optional.of(experiment);
+        duty.onWorker(workers.get(0));
+        keeping().ifPresent(each -> each.delivery().onTraining(experiment));
     }
 
     private static void requireSameCommand(RunCopy copy, SharedInvitation invitation, JoinSetup setup) {
@@ -130,10 +169,11 @@ final class Machine {
         Thread signal = new Thread(this::onSignal, "laconic-leave");
         Runtime.getRuntime().addShutdownHook(signal);
         Optional<WebServer> pages =
-                MachinePages.serve(command.metricsAddress, election, () -> term.flatMap(Term::server)
+                MachinePages.serve(command.metricsAddress, election, this::takesPart, () -> term.flatMap(Term::server)
                         .or(() -> ownWorker().flatMap(Worker::member)));
         try (network) {
             Threads.daemon("laconic-worker", this::work);
+            keeping().ifPresent(each -> each.watchForEnd(election));
             try {
                 return conclude(followElection());
             } finally {
@@ -165,8 +205,7 @@ final class Machine {
                 worker.complete(Optional.empty());
                 return;
             }
-            var setting = new JoinWorkers.Setting(
-                    false, duty.variables(), (experiment, workers) -> duty.onWorker(workers.get(0)));
+            var setting = new JoinWorkers.Setting(false, duty.variables(), this::onWorkers);
             Worker own = new Worker(setup, new JoinMembers(station, null), setting, token.address());
             station.beforeFault(() -> term.ifPresent(each -> History.awaitPass()));
             station.onCrash(fault -> {
@@ -296,6 +335,7 @@ final class Machine {
         if (copy.state().isOver() && seat.isPresent()) {
             seat.get().history().discard();
         }
+        deliver(keeping(), copy, asLeader.isPresent());
         if (asLeader.isPresent() || isSignalled) {
             return asLeader.orElse(ExitCodes.UNFINISHED);
         }

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import laconic.cluster.election.Role;
-import laconic.cluster.election.Standing;
 import laconic.cluster.link.ElectionHost;
 import laconic.cluster.link.HostPort;
 import laconic.cluster.member.ClusterMember;
@@ -19,11 +19,12 @@ import laconic.cluster.wire.ActorSystems;
 import laconic.metrics.LeadMetrics;
 
 /** Serves the metrics and health of a machine in a run with an election. They are its server's while it leads, and else its workers'. */
-record MachinePages(ElectionHost election, LeadMetrics lead, Supplier<Optional<ClusterMember>> member)
+record MachinePages(LeadMetrics lead, BooleanSupplier isReady, Supplier<Optional<ClusterMember>> member)
         implements WebServer.Pages {
 
     /** @param typed as {@code --metrics} gives it; null if the environment decides */
-    static Optional<WebServer> serve(HostPort typed, ElectionHost election, Supplier<Optional<ClusterMember>> member)
+    static Optional<WebServer> serve(
+            HostPort typed, ElectionHost election, BooleanSupplier isReady, Supplier<Optional<ClusterMember>> member)
             throws ClusterException {
         MemberConfig.Metrics configured = JoinMembers.ofEnvironment().metrics();
         HostPort at = typed != null ? typed : new HostPort(configured.host(), configured.port());
@@ -38,7 +39,7 @@ record MachinePages(ElectionHost election, LeadMetrics lead, Supplier<Optional<C
                         : 0);
         try {
             return Optional.of(new WebServer(
-                    new InetSocketAddress(at.host(), at.port()), null, new MachinePages(election, lead, member)));
+                    new InetSocketAddress(at.host(), at.port()), null, new MachinePages(lead, isReady, member)));
         } catch (IOException e) {
             throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);
         }
@@ -46,11 +47,9 @@ record MachinePages(ElectionHost election, LeadMetrics lead, Supplier<Optional<C
 
     @Override
     public WebServer.Answer answer(HttpExchange request) {
-        Standing standing = election.standing();
-        MemberPages own = member.get()
-                .map(ClusterMember::pages)
-                .orElseGet(() ->
-                        new MemberPages(() -> "", () -> !standing.self().trains() && standing.hearsLeader(), Map.of()));
-        return new MemberPages(() -> own.metrics().get() + lead.scrape(), own.ready(), own.contents()).answer(request);
+
+        MemberPages own =
+                member.get().map(ClusterMember::pages).orElseGet(() -> new MemberPages(() -> "", isReady, Map.of()));
+        return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents()).answer(request);
     }
 }

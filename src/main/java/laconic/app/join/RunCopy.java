@@ -119,6 +119,24 @@ public record RunCopy(
         return Records.encode(RunCopy.class, this);
     }
 
+    /** A keeper's copy is not sealed and has no term, because machines with a new invitation may continue it. */
+    byte[] forKeeper(SharedInvitation invitation) {
+        try {
+            return new RunCopy(state, exitCode, 0, address, directory, "", invitation.unseal(server)).bytes();
+        } catch (DecodeException e) {
+            throw unreadable(e);
+        }
+    }
+
+    static RunCopy fromKeeper(byte[] bytes, SharedInvitation invitation) {
+        try {
+            RunCopy open = Records.decode(RunCopy.class, bytes);
+            return open.with(open.state, open.exitCode, invitation.seal(open.server));
+        } catch (DecodeException e) {
+            throw new BadInputException("the keeper's file backup/copy is damaged, or of a later release", e);
+        }
+    }
+
     boolean hasBegun() {
         return server.length > 0;
     }

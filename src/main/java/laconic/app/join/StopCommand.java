@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import laconic.app.terminal.ProgressLine;
 import laconic.app.training.ExitCodes;
 import laconic.app.training.Subcommand;
@@ -41,8 +42,7 @@ public final class StopCommand extends Subcommand {
         for (long began = System.nanoTime(); System.nanoTime() - began < timeout.toNanos(); ) {
             for (String address : invitation.token().addresses()) {
                 try {
-                    OwnerCall.STOP.make(invitation, address, STOPPING, in -> out().println(in.readUTF()));
-                    return ExitCodes.DONE;
+                    return stopAt(invitation, address);
                 } catch (IOException e) {
                     obstacles.put(address, address + ": " + e.getMessage());
                 }
@@ -52,5 +52,18 @@ public final class StopCommand extends Subcommand {
         throw ClusterException.notFinished(
                 "no leader has answered within " + timeout.toSeconds() + " s (" + String.join("; ", obstacles.values())
                         + "); if the run has not ended, send SIGTERM to all its machines");
+    }
+
+    private int stopAt(SharedInvitation invitation, String address) throws IOException, ClusterException {
+        AtomicBoolean lacksBackup = new AtomicBoolean();
+        OwnerCall.STOP.make(invitation, address, STOPPING, in -> {
+            out().println(in.readUTF());
+            lacksBackup.set(in.readBoolean());
+        });
+        if (lacksBackup.get()) {
+            throw ClusterException.notFinished(
+                    "the keeper has not taken the checkpoint, and its log may say why; do not remove the machines, which have the only copy");
+        }
+        return ExitCodes.DONE;
     }
 }

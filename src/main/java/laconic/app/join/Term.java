@@ -38,7 +38,8 @@ final class Term implements Mandate {
             ElectionNetwork network,
             MachineIdentity identity,
             History history,
-            FileDuty duty) {}
+            FileDuty duty,
+            Optional<Keeping> keeping) {}
 
     private static final long POLL_MILLIS = 20;
 
@@ -56,8 +57,13 @@ final class Term implements Mandate {
     private volatile CompletableFuture<Void> stopAnswered = CompletableFuture.completedFuture(null);
     private volatile OptionalInt remainingMembers = OptionalInt.empty();
     private volatile boolean lacksFirstWorker;
+    private volatile boolean isStoppedByOwner;
+    private volatile boolean lacksBackup;
     private RunCopy copy;
     private boolean isMovable;
+
+    /** Empty until the server has made the run. */
+    private Optional<Boolean> hasOwnData = Optional.empty();
 
     /** @param own completes with this machine's workers, when its station is admitted */
     Term(Seat seat, Standing elected, JoinSetup setup, CompletableFuture<Optional<Worker>> own) {
@@ -114,6 +120,9 @@ final class Term implements Mandate {
     }
 
     private int lead(Optional<JoinWorkers> workers) throws IOException, ClusterException, InterruptedException {
+        if (seat.keeping.isPresent() && !copy.hasBegun()) {
+            copy = seat.keeping.get().unfinishedRun(setup, seat.history).orElse(copy);
+        }
         RunCopy before = copy;
         Optional<RunCopy.Server> server =
                 Optional.of(before).filter(RunCopy::hasBegun).map(each -> each.unsealed(seat.invitation));
@@ -126,11 +135,14 @@ final class Term implements Mandate {
                 station.announceTakeover();
                 if (hasSurvivors) {
                     station.measureOnlyNewcomers();
+                } else if (seat.keeping.isPresent()) {
+                    seat.keeping.get().supplyCheckpoint(before, seat.history);
                 }
                 remainingMembers = remainingMembers(hasSurvivors, opened.experiment());
             }
             announce(opened.folder().path());
             state.complete(opened);
+            seat.keeping.ifPresent(each -> each.onLead(this::forBackup));
             Leader.Parts parts = new Leader.Parts(
                     setup,
                     new JoinMembers(station, null),
@@ -211,6 +223,17 @@ final class Term implements Mandate {
     @Override
     public synchronized void onTrial(Trial trial) {
         isMovable = trial.hasHubWithoutModel();
+        hasOwnData = Optional.of(trial.experiment().hasOwnData());
+    }
+
+    private Backup.Source sourceOf(RunCopy run) {
+        return new Backup.Source(hasOwnData.isPresent() ? run : RunCopy.NONE, !hasOwnData.orElse(true));
+    }
+
+    /** As {@link Keeping#onLead} needs it. */
+    private synchronized Optional<Backup.Source> forBackup() {
+        return Optional.of(sourceOf(copy))
+                .filter(run -> !isYielded() && !election.dismissal().isDone());
     }
 
     @Override
@@ -251,10 +274,17 @@ final class Term implements Mandate {
 
     @Override
     public synchronized void onEnd(RunRecord.State next, boolean isKept, Control.Dismiss why) {
+        RunCopy last = copy.with(next, why.exitCode(), isKept ? copy.server() : new byte[0]);
+        if (next.isOver()) {
+            seat.keeping.ifPresent(each -> each.onFinished(last));
+        }
         try {
-            commit(copy.with(next, why.exitCode(), isKept ? copy.server() : new byte[0]));
+            commit(last);
         } catch (UncheckedIOException e) {
             setup.notices().accept("warning: too few machines are left to store how the run has ended");
+        }
+        if (!next.isOver() && seat.keeping.isPresent()) {
+            lacksBackup = !seat.keeping.get().onEarlyEnd(sourceOf(last), why, isStoppedByOwner);
         }
         election.dismissAll(number, why);
     }
@@ -269,9 +299,11 @@ final class Term implements Mandate {
         }
         CompletableFuture<Void> answered = new CompletableFuture<>();
         stopAnswered = answered;
+        isStoppedByOwner = true;
         try {
             setup.notices().accept("laconic stop ends the run");
             out.writeUTF(leader.join().stop());
+            out.writeBoolean(lacksBackup);
             out.flush();
         } finally {
             answered.complete(null);

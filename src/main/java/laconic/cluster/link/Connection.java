@@ -45,7 +45,9 @@ final class Connection implements AutoCloseable {
         /** A standby copies the leader's run directory. */
         MIRROR,
         /** {@code laconic stop}. */
-        STOP
+        STOP,
+        /** A machine calls the run's keeper. See {@link KeeperCall}. */
+        KEEPER
     }
 
     /**

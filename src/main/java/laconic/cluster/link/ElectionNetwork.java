@@ -94,6 +94,7 @@ public final class ElectionNetwork implements AutoCloseable {
             case ELECTION -> election.links().accept(connection, hello);
             case MIRROR -> OwnerCall.MIRROR.serve(connection, access.token(), serving().service);
             case STOP -> OwnerCall.STOP.serve(connection, access.token(), serving().service);
+            case KEEPER -> throw new IOException("this machine is no keeper");
             default ->
                 (hello.route().peer().equals(workers.serverName()) ? serving().station : workers)
                         .accept(connection, hello);

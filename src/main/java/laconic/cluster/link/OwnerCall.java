@@ -12,7 +12,7 @@ import laconic.timing.Timeouts;
 public enum OwnerCall {
     /** The answer is the stream of a {@link laconic.store.FolderMirror}. */
     MIRROR(Connection.Purpose.MIRROR),
-    /** The answer is a sentence, when the run has stopped. */
+    /** The answer is a sentence, when the run has stopped, and whether a keeper lacks its checkpoint. */
     STOP(Connection.Purpose.STOP);
 
     @FunctionalInterface
@@ -36,8 +36,7 @@ public enum OwnerCall {
      * @throws IOException if the machine does not answer, or does not lead
      */
     public void make(SharedInvitation invitation, String address, Duration silence, Reader reader) throws IOException {
-        Access access = new Access(invitation.identity(), invitation.token(), new ProxySettings(System.getenv()));
-        Dialer dialer = access.dialer(address);
+        Dialer dialer = invitation.access().dialer(address);
         try (Connection connection = dialer.dial(address)) {
             connection.greet(dialer.hello("", purpose, 0, 0));
             connection.expectHeartbeats(Timeouts.millis(silence));

@@ -86,6 +86,11 @@ public final class SharedInvitation {
         return token;
     }
 
+    /** For a process that shows the invitation's key. */
+    Access access() {
+        return new Access(identity, token, new ProxySettings(System.getenv()));
+    }
+
     Identity identity() {
         return identity;
     }

@@ -1,0 +1,159 @@
+package laconic.app.join;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.function.Consumer;
+import laconic.app.training.RunFolder;
+import laconic.cluster.link.KeeperCall;
+import laconic.report.directory.AtomicFile;
+import laconic.store.Parcel;
+import laconic.store.TemporaryFolder;
+
+/** Keeps a run's checkpoint and result in one folder, for machines without a lasting disk. The folder's layout is a stored format. */
+final class Keeper implements KeeperCall {
+    /** A request begins with its name. Each answer ends with the keeper's status. */
+    enum Request {
+        STATUS,
+        /** A status follows. */
+        REPORT,
+        /** A part's name and a {@link Parcel} follow, which replaces that part. */
+        STORE,
+        /** The answer is the {@link #BACKUP}, which may be empty. */
+        RESTORE
+    }
+
+    static final String BACKUP = "backup";
+    static final String RESULT = "result";
+    static final String RUN = RESULT + "/run";
+
+    /** A machine's name follows. */
+    static final String FILES = RESULT + "/files/";
+
+    private static final String PART = BACKUP + "|" + RUN + "|" + FILES + "\\w[\\w.-]*";
+
+    private final Path folder;
+    private final Path incoming;
+    private final Consumer<String> notices;
+    private volatile KeeperStatus status;
+
+    /** @param invitation its public name. With another one than before, a finished run is set aside, and any other goes on */
+    Keeper(Path folder, String invitation, Consumer<String> notices) throws IOException {
+        this.folder = folder;
+        this.notices = notices;
+        incoming = folder.resolve("incoming");
+        TemporaryFolder.remove(incoming);
+        Files.createDirectories(incoming);
+        if (!Files.exists(folder.resolve(BACKUP)) && Files.exists(replaced(BACKUP))) {
+            Files.move(replaced(BACKUP), folder.resolve(BACKUP));
+        }
+        status = KeeperStatus.parse(read("status", KeeperStatus.UNFINISHED.text()));
+        if (!invitation.equals(read("invitation", ""))) {
+            setAside();
+            enter(KeeperStatus.UNFINISHED);
+            AtomicFile.write(folder.resolve("invitation"), invitation);
+        }
+    }
+
+    private String read(String file, String ifMissing) throws IOException {
+        return Files.exists(folder.resolve(file)) ? Files.readString(folder.resolve(file)) : ifMissing;
+    }
+
+    private void setAside() throws IOException {
+        if (status.state() == KeeperStatus.State.FINISHED) {
+            TemporaryFolder.remove(replaced(BACKUP));
+            TemporaryFolder.remove(folder.resolve(BACKUP));
+        }
+        if (Files.exists(folder.resolve(RESULT))) {
+            Path earlier = folder.resolve(RESULT + "-" + RunFolder.stamp(Clock.systemUTC()));
+            Files.move(folder.resolve(RESULT), earlier);
+            notices.accept("the earlier result is now in " + earlier);
+        }
+    }
+
+    KeeperStatus status() {
+        return status;
+    }
+
+    /** The seconds since the backup has arrived, or since this invitation has begun; NaN after the run's end. */
+    double backupAge() {
+        long arrived = Math.max(
+                folder.resolve(BACKUP).toFile().lastModified(),
+                folder.resolve("invitation").toFile().lastModified());
+        return status.isFinal() ? Double.NaN : (System.currentTimeMillis() - arrived) / 1e3;
+    }
+
+    private void enter(KeeperStatus next) throws IOException {
+        AtomicFile.write(folder.resolve("status"), next.text());
+        status = next;
+    }
+
+    @Override
+    public void exchange(DataInputStream in, DataOutputStream out) throws IOException {
+        try {
+            switch (Request.valueOf(in.readUTF())) {
+                case STATUS -> {}
+                case REPORT -> onReport(KeeperStatus.parse(in.readUTF()));
+                case STORE -> store(in.readUTF(), in);
+                case RESTORE -> sendBackup(out);
+            }
+            out.writeUTF(status.text());
+        } catch (IOException | RuntimeException e) {
+            notices.accept("warning: a machine's request has failed: " + e);
+            throw new IOException(e);
+        }
+    }
+
+    private synchronized void onReport(KeeperStatus next) throws IOException {
+        if (!status.isFinal() && !next.equals(status)) {
+            enter(next);
+            notices.accept(next.reason().isEmpty() ? "the run goes on" : next.reason());
+        }
+    }
+
+    private void store(String part, DataInputStream in) throws IOException {
+        if (!part.matches(PART)) {
+            throw new IOException("a keeper has no part " + part);
+        }
+        Path arriving = Files.createTempDirectory(incoming, "");
+        try {
+            Parcel.receive(in, arriving);
+            replace(part, arriving);
+        } finally {
+            TemporaryFolder.remove(arriving);
+        }
+    }
+
+    /** A leader that has missed the end must not replace the result. */
+    private synchronized void replace(String part, Path arrived) throws IOException {
+        if (status.state() == KeeperStatus.State.FINISHED && !part.startsWith(FILES)) {
+            return;
+        }
+        Path target = folder.resolve(part);
+        Files.createDirectories(target.getParent());
+        if (Files.exists(target)) {
+            TemporaryFolder.remove(replaced(part));
+            Files.move(target, replaced(part));
+        } else {
+            notices.accept(target + " has arrived");
+        }
+        Files.move(arrived, target);
+        TemporaryFolder.remove(replaced(part));
+    }
+
+    private Path replaced(String part) {
+        return folder.resolve(part + "~");
+    }
+
+    private void sendBackup(DataOutputStream out) throws IOException {
+        try (Parcel backup = new Parcel()) {
+            synchronized (this) {
+                backup.add("", folder.resolve(BACKUP), name -> !status.isFinal());
+            }
+            backup.send(out);
+        }
+    }
+}

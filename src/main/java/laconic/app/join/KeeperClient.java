@@ -1,0 +1,96 @@
+package laconic.app.join;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import laconic.cluster.link.HostPort;
+import laconic.cluster.link.KeeperCall;
+import laconic.cluster.link.SharedInvitation;
+import laconic.experiment.BadInputException;
+import laconic.store.Parcel;
+import laconic.store.TemporaryFolder;
+
+/** A machine's requests to the run's {@link Keeper}. */
+record KeeperClient(SharedInvitation invitation, HostPort address, Consumer<String> notices) {
+    static final String VARIABLE = "LACONIC_KEEPER";
+
+    private static final long RETRY_MILLIS = 2000;
+
+    @FunctionalInterface
+    interface Attempt {
+        void run() throws IOException;
+    }
+
+    static Optional<HostPort> addressOfEnvironment() {
+        String text = System.getenv().getOrDefault(VARIABLE, "");
+        if (!text.isEmpty() && HostPort.parse(text) == null) {
+            throw new BadInputException(VARIABLE + "=" + text + " is not of the form HOST:PORT");
+        }
+        return Optional.ofNullable(HostPort.parse(text));
+    }
+
+    KeeperStatus status() throws IOException {
+        return ask(Keeper.Request.STATUS, (in, out) -> {});
+    }
+
+    void report(KeeperStatus status) throws IOException {
+        ask(Keeper.Request.REPORT, (in, out) -> out.writeUTF(status.text()));
+    }
+
+    void store(String part, Parcel parcel) throws IOException {
+        if (!parcel.isEmpty()) {
+            ask(Keeper.Request.STORE, (in, out) -> {
+                out.writeUTF(part);
+                parcel.send(out);
+            });
+        }
+    }
+
+    KeeperStatus fetchBackup(Path into) throws IOException {
+        TemporaryFolder.remove(into);
+        return ask(Keeper.Request.RESTORE, (in, out) -> Parcel.receive(in, into));
+    }
+
+    private KeeperStatus ask(Keeper.Request request, KeeperCall body) throws IOException {
+        AtomicReference<String> status = new AtomicReference<>();
+        KeeperCall.make(invitation, address.toString(), (in, out) -> {
+            out.writeUTF(request.name());
+            body.exchange(in, out);
+            status.set(in.readUTF());
+        });
+        return KeeperStatus.parse(status.get());
+    }
+
+    /**
+     * Retries until the time-out, or until this thread is interrupted. Returns whether an attempt has succeeded.
+     *
+     * @param task completes "the keeper cannot"
+     */
+    boolean persist(String task, Duration timeout, Attempt attempt) {
+        long began = System.nanoTime();
+        boolean isTold = false;
+        while (true) {
+            try {
+                attempt.run();
+                return true;
+            } catch (IOException e) {
+                String obstacle = "the keeper at " + address + " cannot " + task + ": " + e.getMessage();
+                if (System.nanoTime() - began >= timeout.toNanos()
+                        || Thread.currentThread().isInterrupted()) {
+                    notices.accept("warning: " + obstacle);
+                    return false;
+                }
+                if (!isTold) {
+                    notices.accept(obstacle + "; retrying for " + timeout.toSeconds() + " s");
+                }
+                isTold = true;
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+        }
+    }
+}

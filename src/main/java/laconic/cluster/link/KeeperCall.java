@@ -1,0 +1,74 @@
+package laconic.cluster.link;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.EOFException;
+import java.io.FilterOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import laconic.cluster.protocol.ClusterException;
+import laconic.timing.Timeouts;
+
+/** One end of a request to a run's keeper. Both ends must show the invitation's key. Neither waits for ever, not even to write. */
+@FunctionalInterface
+public interface KeeperCall {
+    void exchange(DataInputStream in, DataOutputStream out) throws IOException;
+
+    /** An open port. */
+    record Port(int number, Runnable closer) implements AutoCloseable {
+        @Override
+        public void close() {
+            closer.run();
+        }
+    }
+
+    static void make(SharedInvitation invitation, String address, KeeperCall request) throws IOException {
+        Dialer dialer = invitation.access().dialer(address);
+        try (Connection connection = dialer.dial(address)) {
+            connection.greet(dialer.hello("", Connection.Purpose.KEEPER, 0, 0));
+            run(request, connection);
+        } catch (Connection.Refused e) {
+            throw new IOException("it has another secret, another --run, or another release", e);
+        } catch (EOFException e) {
+            throw new IOException("it has closed the connection", e);
+        }
+    }
+
+    /** Answers each request on a thread of its own. */
+    static Port listen(SharedInvitation invitation, int port, KeeperCall answer) throws ClusterException {
+        Listener listener = invitation.access().listener(port, (connection, hello) -> {
+            try (connection) {
+                if (hello.purpose() == Connection.Purpose.KEEPER
+                        && Arrays.equals(
+                                connection.peerFingerprint(), invitation.token().fingerprint())) {
+                    connection.welcome(new Connection.Welcome("", ""));
+                    run(answer, connection);
+                }
+            }
+        });
+        Threads threads = new Threads("keeper");
+        listener.start(threads);
+        return new Port(listener.port(), () -> threads.end("the keeper has ended"));
+    }
+
+    private static void run(KeeperCall call, Connection connection) throws IOException {
+        int silenceMillis =
+                4 * Timeouts.millis(Timeouts.current().reply()); // The other end may be flushing a large file.
+        connection.expectHeartbeats(silenceMillis);
+        DataOutputStream out = new DataOutputStream(new FilterOutputStream(connection.out()) {
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+                isLate.completeOnTimeout(true, silenceMillis, TimeUnit.MILLISECONDS)
+                        .thenRun(connection::close);
+                connection.out().write(bytes, offset, length);
+                connection.out().flush();
+                isLate.cancel(false);
+            }
+        });
+        call.exchange(connection.in(), out);
+        out.flush();
+    }
+}
