@@ -185,6 +185,65 @@ tests:
               summary: A run could not be finished.
               description: A run at s:9551 ended before a stop criterion was met.
 
+  - name: a run that ends well, and one whose machine dies
+    interval: 15s
+    input_series:
+      - { series: 'up{job="laconic", instance="good", lifetime="run"}', values: 1x4 0x20 }
+      - { series: 'laconic_run_active{instance="good"}', values: 1x3 0 stale }
+      - { series: 'up{job="laconic", instance="dead", lifetime="run"}', values: 1x4 0x20 }
+      - { series: 'laconic_run_active{instance="dead"}', values: 1x4 stale }
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: LaconicMemberDown
+        exp_alerts:
+          - exp_labels: { severity: warning, job: laconic, instance: dead, lifetime: run }
+            exp_annotations:
+              summary: A member does not answer.
+              description: Prometheus cannot scrape dead.
+
+  - name: a takeover before a good end, and a run without machines
+    interval: 15s
+    input_series:
+      - { series: 'laconic_leader{cluster="a", instance="0"}', values: 0 1x8 stale }
+      - { series: 'laconic_leader_term{cluster="a", instance="0"}', values: 0 1x8 stale }
+      - { series: 'laconic_leader{cluster="a", instance="1"}', values: 0x10 1x8 stale }
+      - { series: 'laconic_leader_term{cluster="a", instance="1"}', values: 0 1x9 2x8 stale }
+      - { series: 'laconic_keeper_run{cluster="a", state="unfinished"}', values: 1x19 0x60 }
+      - { series: 'laconic_keeper_run{cluster="b", state="unfinished"}', values: 1x80 }
+    alert_rule_test:
+      - { eval_time: 2m, alertname: LaconicTakeover }
+      - eval_time: 4m
+        alertname: LaconicTakeover
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: a }
+            exp_annotations:
+              summary: A standby has taken over.
+              description: The run a has lost its leader, and goes on in term 2.
+      - { eval_time: 6m, alertname: LaconicTakeover }
+      - eval_time: 19m
+        alertname: LaconicNoLeader
+        exp_alerts:
+          - exp_labels: { severity: critical, cluster: b }
+            exp_annotations:
+              summary: An unfinished run has no leader.
+              description: No machine has led the run b for ten minutes.
+
+  - name: a pod of the chart that is not replaced
+    interval: 15s
+    input_series:
+      - { series: 'laconic_workers_lost{cluster="a", instance="0"}', values: 0x4 1x60 }
+      - { series: 'laconic_standbys{cluster="a", instance="0"}', values: 2x4 0x60 }
+      - { series: 'laconic_keeper_run{cluster="a", state="unfinished"}', values: 1x65 }
+    alert_rule_test:
+      - { eval_time: 8m, alertname: LaconicWorkerLost }
+      - eval_time: 13m
+        alertname: LaconicNoStandby
+        exp_alerts:
+          - exp_labels: { severity: warning, cluster: a, instance: "0" }
+            exp_annotations:
+              summary: A run has lost its standbys.
+              description: The run at 0 would wait if its leader were lost, too.
+
   - name: members that are away
     interval: 15s
     input_series:

@@ -26,13 +26,35 @@ groups:
           summary: A run takes no steps.
           description: The training loops of the run at {{ $labels.instance }} have taken no step for ten minutes.
 
+      # The Helm chart replaces a lost pod. So there a lasting lack is a run that was scaled down, or a cluster without room.
       - alert: LaconicWorkerLost
-        expr: laconic_workers_lost > 0
+        expr: laconic_workers_lost > 0 unless (changes(laconic_workers_lost[5m]) == 0 and on (cluster) laconic_keeper_run)
         for: 10s
         labels: { severity: warning }
         annotations:
           summary: A worker is lost.
           description: The run at {{ $labels.instance }} lacks {{ $value }} of its workers.
+
+      - alert: LaconicTakeover
+        expr: max by (cluster) (laconic_leader_term and laconic_leader == 1) > min_over_time((max by (cluster) (laconic_leader_term and laconic_leader == 1))[5m:15s])
+        labels: { severity: warning }
+        annotations:
+          summary: A standby has taken over.
+          description: The run {{ $labels.cluster }} has lost its leader, and goes on in term {{ $value }}.
+      - alert: LaconicNoStandby
+        expr: laconic_standbys == 0 and on (cluster) max_over_time(laconic_standbys[1d]) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: A run has lost its standbys.
+          description: The run at {{ $labels.instance }} would wait if its leader were lost, too.
+      - alert: LaconicNoLeader
+        expr: count by (cluster) (laconic_leader or laconic_keeper_run{state=~"unfinished|failed"} == 1) unless on (cluster) laconic_leader == 1
+        for: 10m
+        labels: { severity: critical }
+        annotations:
+          summary: An unfinished run has no leader.
+          description: No machine has led the run {{ $labels.cluster }} for ten minutes.
 
       - alert: LaconicGradientsDeclined
         expr: increase(laconic_incidents_total{kind="declined"}[10m]) > 0
@@ -73,7 +95,7 @@ groups:
           summary: Much of what is sent is repair.
           description: "{{ $value | humanizePercentage }} of the payloads of {{ $labels.instance }}'s run bring nodes up to date that lost something."
       - alert: LaconicCheckpointTooOld
-        expr: laconic_checkpoint_age_seconds > 900
+        expr: laconic_checkpoint_age_seconds > 900 or laconic_keeper_backup_age_seconds > 3600
         labels: { severity: warning }
         annotations:
           summary: The newest checkpoint is old.
@@ -92,7 +114,7 @@ groups:
           summary: A run diverged.
           description: In a run at {{ $labels.instance }} the loss was beyond float32, or a vector was not finite.
       - alert: LaconicRunFailed
-        expr: increase(laconic_runs_total{outcome="failed"}[10m]) > 0
+        expr: increase(laconic_runs_total{outcome="failed"}[10m]) > 0 or laconic_keeper_run{state="failed"} == 1
         labels: { severity: critical }
         annotations:
           summary: A run could not be finished.
@@ -104,8 +126,9 @@ groups:
         annotations:
           summary: A member cannot reach another.
           description: "{{ $labels.instance }} cannot reach {{ $value }} members of its cluster."
+      # A target with lifetime="run" ends with its run, so it is missed only if that run was still going on.
       - alert: LaconicMemberDown
-        expr: up{job="laconic"} == 0
+        expr: up{job="laconic", lifetime!="run"} == 0 or (up{job="laconic"} == 0 and on (instance) last_over_time(laconic_run_active[1d]) == 1)
         for: 1m
         labels: { severity: warning }
         annotations:

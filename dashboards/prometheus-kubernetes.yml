@@ -1,7 +1,5 @@
-# The scrape configuration for a cluster on Kubernetes. Prometheus runs in the same cluster and may list the pods of the namespace
-# (a Role with get, list and watch on pods). Members are the pods with the label app: laconic or app: train that
-# name their port "metrics", as those
-# of cluster-config/kubernetes do; their metrics.host must not be the loopback there.
+# The scrape configuration for the namespace laconic of a Kubernetes cluster. prometheus-pod.yaml runs a Prometheus with it.
+# It finds the pods of the Helm chart, of a permanent cluster (app: laconic), and of a Job of your own (app: train), by their port "metrics".
 global:
   scrape_interval: 15s
   evaluation_interval: 15s
@@ -18,12 +16,18 @@ scrape_configs:
         selectors:
           - role: pod
             label: app in (laconic, train)
+      - role: pod
+        namespaces:
+          names: [laconic]
+        selectors:
+          - role: pod
+            label: app.kubernetes.io/name=laconic
     relabel_configs:
       - source_labels: [__meta_kubernetes_pod_container_port_name, __meta_kubernetes_pod_annotation_batch_kubernetes_io_job_completion_index]
         regex: metrics;.*|metrics-worker;0
         action: keep
       - source_labels: [__meta_kubernetes_pod_phase]
-        regex: Succeeded|Failed
+        regex: Pending|Succeeded|Failed
         action: drop
       # Series keep their name when a pod moves to another address.
       - source_labels: [__meta_kubernetes_pod_name]
@@ -35,6 +39,10 @@ scrape_configs:
         target_label: instance
       # The dashboards let people choose one of several clusters by this label.
       - source_labels: [__meta_kubernetes_namespace]
+        target_label: cluster
+      - source_labels: [__meta_kubernetes_namespace, __meta_kubernetes_pod_label_app_kubernetes_io_instance]
+        regex: (.*);(.+)
+        replacement: $1/$2
         target_label: cluster
       - source_labels: [__meta_kubernetes_pod_label_role]
         target_label: component

@@ -13,5 +13,5 @@ scrape_configs:
     # metrics_path is /metrics; / is a page for people, /alive and /ready are for the orchestrator.
     static_configs:
       - targets: ["127.0.0.1:9551"]
-        # The dashboards let people choose one of several clusters by this label.
-        labels: { cluster: here }
+        # The dashboards let people choose one of several clusters by the first label. With the second, a good end is no alert.
+        labels: { cluster: here, lifetime: run }

@@ -9,6 +9,7 @@
 /\/(busy|lossy|speeds)\.py/d          # They take minutes, and a machine to themselves.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 /^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
+/^(kubectl|helm|docker|pip wheel) /d  # They need a cluster or a registry. test_kubernetes.py runs them, with buildah for docker.
 /^laconic kept --remove /d            # Its run is only an example. RunChoiceTest runs it.
 / # zsh$/d                            # It is for another shell.
 /^HTTPS_PROXY=/d                      # Its proxy is only an example.

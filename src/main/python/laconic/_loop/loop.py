@@ -198,6 +198,11 @@ class Loop:
                     f'without pace="own" each machine needs --processes-per-worker {self.sharing.usual_processes}, '
                     "as the first has"
                 )
+            if os.environ.get("LACONIC_ELASTIC") and (self.sites or not self.sharing.dealt_to):
+                raise UsageError(
+                    'an elastic run needs pace="own" and common data, or it would skip the rows of absent machines; '
+                    "give the Helm chart --set elastic=false"
+                )
             self._make_parts(self._find_tensors(caller))
         self.state.on("start")
         folder = os.path.dirname(connection.begin["vectors"])

@@ -14,7 +14,6 @@ import io.kubernetes.client.openapi.models.V1ConfigMap;
 import io.kubernetes.client.openapi.models.V1Deployment;
 import io.kubernetes.client.openapi.models.V1Job;
 import io.kubernetes.client.openapi.models.V1NetworkPolicy;
-import io.kubernetes.client.openapi.models.V1PersistentVolumeClaim;
 import io.kubernetes.client.openapi.models.V1PodDisruptionBudget;
 import io.kubernetes.client.openapi.models.V1Role;
 import io.kubernetes.client.openapi.models.V1RoleBinding;
@@ -48,7 +47,6 @@ class KubernetesFilesTest {
     /** Each checks required and unknown fields all the way down; reading checks the types of values. */
     private static final Map<String, Schema> SCHEMAS = Map.ofEntries(
             Map.entry("v1 ConfigMap", V1ConfigMap::validateJsonElement),
-            Map.entry("v1 PersistentVolumeClaim", V1PersistentVolumeClaim::validateJsonElement),
             Map.entry("v1 Service", V1Service::validateJsonElement),
             Map.entry("v1 ServiceAccount", V1ServiceAccount::validateJsonElement),
             Map.entry("apps/v1 Deployment", V1Deployment::validateJsonElement),
@@ -60,7 +58,6 @@ class KubernetesFilesTest {
             Map.entry("rbac.authorization.k8s.io/v1 RoleBinding", V1RoleBinding::validateJsonElement));
 
     private static final Map<String, Class<?>> TYPES = Map.ofEntries(
-            Map.entry("v1 PersistentVolumeClaim", V1PersistentVolumeClaim.class),
             Map.entry("v1 ConfigMap", V1ConfigMap.class),
             Map.entry("v1 Service", V1Service.class),
             Map.entry("v1 ServiceAccount", V1ServiceAccount.class),
@@ -131,13 +128,14 @@ class KubernetesFilesTest {
 
     @Test
     void theTrainingImageFindsTheDriverThatGkeMounts() throws IOException {
-        assertThat(Files.readAllLines(FILES.resolve("train/Dockerfile")))
-                .contains("ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64");
+        assertThat(Files.readAllLines(FILES.resolveSibling("image/Dockerfile")))
+                .anyMatch(line -> line.startsWith("ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64"));
     }
 
     @Test
     void theTrainingImageHasACompilerForTorchCompile() throws IOException {
-        assertThat(Files.readString(FILES.resolve("train/Dockerfile"))).containsPattern("apt-get install .* g\\+\\+");
+        assertThat(Files.readString(FILES.resolveSibling("image/Dockerfile")))
+                .containsPattern("apt-get install .* g\\+\\+");
     }
 
     @Test

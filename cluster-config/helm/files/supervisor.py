@@ -1,0 +1,136 @@
+"""usage: supervisor.py RELEASE
+
+Tells how a run is going, frees its machines at its end, and ends with its result. The training does not need it.
+"""
+
+from __future__ import annotations
+
+import http.client
+import re
+import sys
+import textwrap
+import time
+
+from pods import Exit, Failures, Pod
+from release import Release
+
+POLL_SECONDS = 3
+PROGRESS_SECONDS = 30
+
+DELIVERY_SECONDS = 2 * 3600
+"""When the keeper has the run directory, a machine may take so long to deliver its script's files."""
+
+
+def say(text: str) -> None:
+    print(time.strftime("%Y-%m-%d %H:%M:%S"), text)
+
+
+class Supervisor:
+    def __init__(self, release: Release, now: float) -> None:
+        self.release = release
+        self.failures = Failures(now)
+        self.cause = release.failure()
+        self.ended_at: float | None = None
+        self.earlier_exits: set[Exit | None] = {None}
+        self.step: float | None = None
+        self.told: set[str] = set()
+        self.told_at = now
+
+    def look(self, now: float) -> int | None:
+        """Returns the Job's exit code, when all machines are free."""
+        pods, names = self.release.pods(), self.release.machines()
+        machines = [each for each in pods if each.name in names]
+        state, code, reason = self._ask_keeper(pods)
+        if state in ("finished", "stopped"):
+            self.ended_at = now if self.ended_at is None else self.ended_at
+            if not names:
+                return self._conclude(f"{reason} (exit code {code})" if code else self.cause)
+            if now - self.ended_at >= DELIVERY_SECONDS and not self.cause:
+                self._give_up(f"the keeper has the run directory, but may lack the files of {', '.join(names)}")
+        elif self.cause and not names:
+            return self._conclude(self.cause)
+        elif not self.cause and self.ended_at is None:
+            self._follow(pods, machines, names, now)
+        for name in names:
+            if self.cause or self._is_done([each for each in machines if each.name == name]):
+                self.release.free(name)
+                say(f"{name} is freed")
+        return None
+
+    def _ask_keeper(self, pods: list[Pod]) -> tuple[str, int, str]:
+        for pod in pods:
+            if pod.role == "keeper" and pod.is_ready and (status := self.release.page(pod, "/status")):
+                state, code, reason = status.split(" ", 2)
+                return state, int(code), reason
+        return "unknown", 0, ""
+
+    def _is_done(self, pods: list[Pod]) -> bool:
+        """A machine exits only after it has delivered its files. Kubernetes would then start it again."""
+        if any(each.last_exit and each.last_exit.code == 0 for each in pods):
+            return True
+        delivers = any(each.is_running and each.last_exit in self.earlier_exits for each in pods)
+        return self.ended_at is not None and not delivers
+
+    def _follow(self, pods: list[Pod], machines: list[Pod], names: list[str], now: float) -> None:
+        for name, end in self.failures.update(machines, self.step, now):
+            self.earlier_exits.add(end)
+            say(f"{name} has failed ({end.cause}). Its last lines:\n{textwrap.indent(end.output.strip(), '    ')}")
+        self._tell(pods, [each for each in machines if each.is_ready], len(names), now)
+        if cause := self.failures.cause_to_give_up(names, now):
+            self._give_up(cause)
+
+    def _give_up(self, cause: str) -> None:
+        self.release.record_failure(cause)
+        self.cause = cause
+
+    def _tell(self, pods: list[Pod], ready: list[Pod], wanted: int, now: float) -> None:
+        lines = {f"{each.name} cannot start: {each.obstacle}" for each in pods if each.obstacle}
+        for pod in pods:
+            if pod.role == "keeper" and pod.last_exit and not pod.is_ready:
+                lines.add(f"{pod.name} has failed ({pod.last_exit.cause})")
+            elif pod.role == "keeper" and not pod.is_running:
+                lines.add(f"{pod.name} is not running yet; if that lasts, kubectl describe pod -l role=keeper says why")
+        for line in sorted(lines - self.told):
+            say(line)
+        count = f"{len(ready)} of {wanted} machines train"
+        if count not in self.told or now - self.told_at >= PROGRESS_SECONDS:
+            say(count + self._progress(ready))
+            self.told_at = now
+        self.told = lines | {count}
+
+    def _progress(self, ready: list[Pod]) -> str:
+        for pod in ready:
+            metrics = dict(re.findall(r"(?m)^laconic_(\w+) ([-0-9]\S*)$", self.release.page(pod, "/metrics")))
+            if float(metrics.get("leader", 0)):
+                if "script_step" not in metrics:
+                    return f"; {pod.name} leads"
+                step = float(metrics["script_step"])
+                self.step = max(step, self.step or 0)
+                return f"; {pod.name} leads; step {step:.0f}"
+        return ""
+
+    def _conclude(self, failure: str) -> int:
+        if not failure:
+            fetch = f"kubectl exec deploy/{self.release.name}-keeper -- tar -c result | tar -x"
+            say(f"the run has finished; this fetches its model and its report: {fetch}")
+            return 0
+        self.release.record_failure(failure)
+        self.release.allow_no_retry()
+        say(f"the job has failed: {failure}")
+        say("helm uninstall and helm install continue an unfinished run from the keeper's checkpoint, if there is one")
+        return 1
+
+
+def main() -> int:
+    supervisor = Supervisor(Release(sys.argv[1]), time.monotonic())
+    while True:
+        try:
+            if (code := supervisor.look(time.monotonic())) is not None:
+                return code
+        except (OSError, http.client.HTTPException) as error:
+            say(f"the Kubernetes API does not serve the supervisor ({error}); retrying")
+        time.sleep(POLL_SECONDS)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

@@ -1,0 +1,37 @@
+# Laconic with Java, Python and PyTorch, for the Helm chart and for a permanent cluster. In the sources' root:
+#
+#   pip wheel --no-deps --wheel-dir cluster-config/image .
+#   docker build --tag laconic:0.2.0 cluster-config/image
+#
+# BASE may be any image of Debian 12 or Ubuntu with Python and pip. A PyTorch that it has is kept.
+ARG BASE=python:3.13-slim-bookworm
+FROM $BASE
+
+# This Java has the vector module, which the fast kernels need. torch.compile needs g++.
+RUN apt-get update \
+    && apt-get install --yes --no-install-recommends openjdk-17-jre-headless g++ \
+    && rm -rf /var/lib/apt/lists/* \
+    && useradd --uid 10001 --create-home laconic
+
+# Further packages for your scripts, as in --build-arg PACKAGES="transformers accelerate".
+ARG PACKAGES=""
+ARG PIP_BREAK_SYSTEM_PACKAGES=1
+RUN python3 -m pip install --no-cache-dir torch numpy $PACKAGES
+
+# A base may lack Python's bytecode, and a pod's root is read-only. Each start would then compile these modules again.
+RUN python3 -c 'import numpy, torch, torch._dynamo'
+
+# The first join makes an archive of Java's classes, and holds a lock meanwhile. Else each new pod would do that.
+COPY laconic_training-*.whl /tmp/
+RUN python3 -m pip install --no-cache-dir /tmp/laconic_training-*.whl \
+    && package=$(python3 -c 'import laconic; print(laconic.__path__[0])') \
+    && XDG_CACHE_HOME=/tmp laconic join --help >/dev/null \
+    && flock "$package/laconic" true \
+    && mv /tmp/laconic/classes/*-17.jsa "$package/laconic-17.jsa" \
+    && rm -rf /tmp/*
+
+# GKE mounts the GPU's driver here. Without it PyTorch finds no GPU, and a script may train on the CPU.
+ENV LD_LIBRARY_PATH=/usr/local/nvidia/lib64${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
+USER 10001:10001
+WORKDIR /home/laconic
+ENTRYPOINT ["laconic"]
