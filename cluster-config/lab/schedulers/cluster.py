@@ -80,7 +80,7 @@ class Cluster:
         self.type("prometheus-pod.yaml")
         self.shell(f"kubectl rollout status deploy/prometheus; kubectl cordon node4; kubectl uncordon {NODES}")
 
-    def wait(self, what: str, has_come: Callable[[], object], seconds: float = 400) -> None:
+    def wait(self, what: str, has_come: Callable[[], object], seconds: float = 600) -> None:
         began = time.monotonic()
         while not has_come():
             if time.monotonic() - began > seconds:

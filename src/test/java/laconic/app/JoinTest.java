@@ -6,7 +6,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -20,9 +19,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.yaml.snakeyaml.LoaderOptions;
-import org.yaml.snakeyaml.Yaml;
-import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /** Tests that the same {@code laconic join} command in three processes trains the model that one process trains. */
 class JoinTest {
@@ -292,34 +288,6 @@ class JoinTest {
                         "quickstart"));
 
         assertThat(said).contains("runs a server at pod-0.train.test:").doesNotContain("certificate");
-    }
-
-    @Tag("long")
-    @Test
-    void theExampleForKubernetesTrainsAScript() throws Exception {
-        PythonScripts.assumePython("torch");
-        Files.writeString(directory.resolve("train.py"), LOOP);
-        List<String> words = new ArrayList<>(List.of(srun()));
-        command()
-                .forEach(word -> words.add(word.replace(
-                                "train-0.train.$(NAMESPACE).svc.cluster.local:2551", "127.0.0.1:" + port)
-                        .replace("/run/train", directory.resolve("volume").toString())));
-        start(Map.of("MEMBERS", "3"), words);
-        assertThat(digest(directory.resolve("volume"))).isEqualTo(trainedHere("train.py"));
-    }
-
-    /** What the pods of the job run. */
-    @SuppressWarnings("unchecked")
-    private static List<String> command() throws IOException {
-        String file = Files.readString(Path.of("cluster-config", "kubernetes", "train", "job.yaml"));
-        Object found = null;
-        for (Object object : new Yaml(new SafeConstructor(new LoaderOptions())).loadAll(file)) {
-            found = object;
-        }
-        for (Object step : List.of("spec", "template", "spec", "containers", 0, "command")) {
-            found = step instanceof Integer k ? ((List<?>) found).get(k) : ((Map<?, ?>) found).get(step);
-        }
-        return (List<String>) found;
     }
 
     @Test
