@@ -234,7 +234,11 @@ tests:
       - { series: 'laconic_workers_lost{cluster="a", instance="0"}', values: 0x4 1x60 }
       - { series: 'laconic_standbys{cluster="a", instance="0"}', values: 2x4 0x60 }
       - { series: 'laconic_keeper_run{cluster="a", state="unfinished"}', values: 1x65 }
+      - { series: 'laconic_response_rate{cluster="a", instance="0"}', values: 0.25x65 }
+      - { series: 'laconic_frames_dropped_total{instance="1", cause="transport"}', values: 0+100x4 stale }
     alert_rule_test:
+      - { eval_time: 2m, alertname: LaconicMessagesLost }
+      - { eval_time: 8m, alertname: LaconicLowResponseRate }
       - { eval_time: 8m, alertname: LaconicWorkerLost }
       - eval_time: 13m
         alertname: LaconicNoStandby

@@ -74,8 +74,9 @@ groups:
         annotations:
           summary: Connections are refused.
           description: "{{ $labels.instance }} does not trust who connects, or whom it asks: another authority, an expired certificate, another host. Its log says which."
+      # The free places of an elastic run count as workers that do not answer.
       - alert: LaconicLowResponseRate
-        expr: laconic_response_rate < 0.5
+        expr: laconic_response_rate < 0.5 unless on (cluster) laconic_keeper_run
         for: 5m
         labels: { severity: warning }
         annotations:
@@ -141,8 +142,9 @@ groups:
         annotations:
           summary: Prometheus knows no member.
           description: The scrape configuration finds nobody to ask, so that no other alert can fire.
+      # With the second term, the alert ends with its member.
       - alert: LaconicMessagesLost
-        expr: sum by (instance, cause) (increase(laconic_frames_dropped_total[10m])) > 10
+        expr: sum by (instance, cause) (increase(laconic_frames_dropped_total[10m]) and laconic_frames_dropped_total) > 10
         labels: { severity: warning }
         annotations:
           summary: Messages are lost at a member.
