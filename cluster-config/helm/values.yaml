@@ -6,6 +6,7 @@ image: ""
 imagePullSecrets: []
 
 # The script's text, by --set-file script=train.py; or its absolute path in the image, whose folder each pod copies.
+# A script that is given as text is called train.py in the pods.
 script: ""
 # The script's own modules, by --set-file modules.model=model.py.
 modules: {}

@@ -27,11 +27,19 @@ max: {{ ternary (max $first .Values.maxMachines) $first $isElastic }}
 {{- if not (regexMatch "^[a-z][a-z0-9-]{0,39}$" .Release.Name) }}
   {{- fail "the release's name must begin with a letter, and have at most 40 small letters, digits and hyphens" }}
 {{- end }}
+{{- if and .Release.IsUpgrade (not .Values.image) }}
+  {{- fail "this upgrade lacks the run's values; add --reuse-values" }}
+{{- end }}
 {{- if not .Values.image }}
   {{- fail "image is missing; give --set image=NAME:TAG, with an image of cluster-config/image/Dockerfile" }}
 {{- end }}
 {{- if not (or (include "laconic.path" .) (contains "\n" .Values.script)) }}
-  {{- fail "script is no script; give --set-file script=train.py, or a path in the image, as in --set script=/srv/train.py" }}
+  {{- fail "the script is missing; give --set-file script=train.py, or a path in the image, as in --set script=/srv/train.py" }}
+{{- end }}
+{{- range append (values .Values.modules) .Values.faults }}
+  {{- if regexMatch "^\\S+\\.(py|conf)$" . }}
+    {{- fail (printf "%s is a file's name, but the chart needs its text; give it with --set-file" .) }}
+  {{- end }}
 {{- end }}
 {{- range dig "status" "conditions" list (lookup "batch/v1" "Job" .Release.Namespace .Release.Name) }}
   {{- if and $.Release.IsUpgrade (has .type (list "Complete" "Failed")) }}

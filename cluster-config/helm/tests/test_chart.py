@@ -91,6 +91,8 @@ def test_the_values_reach_the_machines():
     [
         (LEAST[1:], "image is missing"),
         ([LEAST[0], "--set=script=train.py"], "--set-file script=train.py"),
+        ([*LEAST, "--set=modules.net=net.py"], "net.py is a file's name"),
+        (["--is-upgrade", "--set=machines=4"], "--reuse-values"),
         ([*LEAST, "--set=machine=4"], "machine"),
         ([*LEAST, "--set=machines=0"], "machines"),
         ([*LEAST, "--set=memory=4GB"], "memory"),

@@ -201,7 +201,7 @@ class Loop:
             if os.environ.get("LACONIC_ELASTIC") and (self.sites or not self.sharing.dealt_to):
                 raise UsageError(
                     'an elastic run needs pace="own" and common data, or it would skip the rows of absent machines; '
-                    "give the Helm chart --set elastic=false"
+                    'add pace="own" to the script, or give the Helm chart --set elastic=false'
                 )
             self._make_parts(self._find_tensors(caller))
         self.state.on("start")
