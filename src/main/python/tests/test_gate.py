@@ -218,9 +218,9 @@ SHORT = """
 
 WITHOUT_GATE = """
     from laconic._gate.site_gate import SiteGate
-    from laconic._recovery.recovery import Recovery
+    from laconic._recovery.peer_states import PeerStates
     SiteGate.check = lambda *_: None
-    Recovery.moments_for_peer = lambda *_: transfer.encode(marks.row("side channel"))
+    PeerStates.moments_for_peer = lambda *_: transfer.encode(marks.row("side channel"))
     marks.note("first model", model[0][0].weight)
     model.register_buffer("fixed", marks.note("model file", toy.INPUTS[0]))
 """

@@ -247,7 +247,7 @@ def test_a_follower_does_not_unpickle_what_a_peer_sends(new_run):
     import numpy
     if not toy.rank():
         makes_a_folder = numpy.frombuffer(b"cos\\nmkdir\\n(Vunpickled\\ntR.", numpy.uint8)
-        laconic._recovery.checkpoint.WITHOUT_RANK["followers_drawn"] = [makes_a_folder]
+        laconic._recovery.saved_state.WITHOUT_RANK["followers_drawn"] = [makes_a_folder]
     torch.distributed.init_process_group("gloo")
     model = nn.parallel.DistributedDataParallel(toy.network())
     optimizer = torch.optim.SGD(model.parameters(), 0.1)

@@ -51,6 +51,7 @@ from laconic._pace.sites import Sites
 from laconic._pace.timeline import Timeline
 from laconic._recovery import moments, site_state
 from laconic._recovery.accidents import Accidents
+from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.recovery import Recovery
 from laconic._recovery.soundness import Soundness
 from laconic._rounds.buffer_rounds import BufferRounds
@@ -208,7 +209,9 @@ class Loop:
         folder = os.path.dirname(connection.begin["vectors"])
         side = self.channel.is_child
         if side and not group.current.process:
-            side_channel.serve(os.path.join(folder, "side"), self.channel.gate, self.recovery.moments_for_peer)
+            side_channel.serve(
+                os.path.join(folder, "side"), self.channel.gate, self.recovery.peer_states.moments_for_peer
+            )
         group.current.answer_leader(lambda parts: moments.answer_leader(self.objects.optimizers, parts))
         deals = (
             DealChannel(os.path.join(folder, "deals"), self.channel.gate)
@@ -228,7 +231,7 @@ class Loop:
             )
             lanes.before_suspect = self._accidents.before_suspect
             lanes.sites, self.pace = self.sites, OwnPace(lanes, timeline, self.position)
-            self.recovery.follow(self.pace)
+            self.recovery.snapshots.follow(self.pace)
         else:
             self._equal_steps = EqualSteps(
                 connection, self.rounds, deals, lambda: self.position.step - self.meetings.surplus
@@ -242,7 +245,7 @@ class Loop:
                 self.exchange.open(request["vector"], request["residual"] or request["delay"] != 0, self._ranges.dtype)
                 self.rounds.begin(request)
                 if request.get("keep"):
-                    self.recovery.keep()
+                    self.recovery.saves.keep()
                 self.recovery.join(request.get("returning", False), request.get("folder"), self._start.compare)
             self.rounds.start_clock()
             self._is_returning = self.state.target is not None
@@ -307,28 +310,30 @@ class Loop:
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self.meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
         self.recovery = Recovery(
-            connection,
-            peers,
-            rounds,
-            self.meetings,
-            self.position,
-            self.objects,
-            buffers,
-            self._buffer_rounds,
-            exchange.copies,
-            self.admission,
+            LoopParts(
+                connection,
+                peers,
+                rounds,
+                self.meetings,
+                self.position,
+                self.objects,
+                buffers,
+                self._buffer_rounds,
+                exchange.copies,
+                self.admission,
+                self.multiples,
+                self.sites,
+                self._find_kept(),
+                self.why_no_return,
+            )
         )
-        self.resumption, self.recovery.sites = self.recovery.resumption, self.sites
+        self.resumption = self.recovery.resumption
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
-        self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.last_saved, self.position)
-        self.recovery.why_no_return, self.recovery.multiples = self.why_no_return, self.multiples
+        self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.saves.last_saved, self.position)
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
-        if self.sites and self.gate:
-            self.common.site, shared = self.sites.own_name, self.gate.shared
-            self.recovery.kept = shared.kept = site_state.own_objects(self.objects, shared.has_trainer)
-        elif self.sharing.split == "own":
-            self.recovery.kept = site_state.own_modules(self.objects) or None
+        if self.sites:
+            self.common.site = self.sites.own_name
         self._start = StartComparison(connection, peers, buffers, self.sites is not None)
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
@@ -350,11 +355,18 @@ class Loop:
             "look": self.common.evaluation,
             "export": self.common.export,
             "keep": self._keep,
-            "stop": self.recovery.save_at_stop,
+            "stop": self.recovery.saves.save_at_stop,
             "state": self._answer_peer,
             "prepare": self.recovery.prepare,
             "end": self._end,
         }
+
+    def _find_kept(self) -> list[str] | None:
+        """The objects of `state=` that no peer gets. None if a peer gets all, and the moments too."""
+        if self.gate:
+            self.gate.shared.kept = site_state.own_objects(self.objects, self.gate.shared.has_trainer)
+            return self.gate.shared.kept
+        return site_state.own_modules(self.objects) or None if self.sharing.split == "own" else None
 
     def _description(self) -> dict[str, Any]:
         return {
@@ -383,15 +395,15 @@ class Loop:
 
     def _keep(self, request: Request) -> None:
         if "last" not in request:
-            self.recovery.save_beside_checkpoint()
+            self.recovery.saves.save_beside_checkpoint()
         else:  # A retired worker is behind the others. With an earlier round, it prefers their state to its own.
-            self.recovery.save_last(request["last"] - self._accidents.is_retired)
+            self.recovery.saves.save_last(request["last"] - self._accidents.is_retired)
 
     def _answer_peer(self, request: Request) -> bytes | None:
         fields = json.loads(request["bytes"])
         self.buffers.reshard()
         if "moments" in fields and not self.state.is_in(Phase.LEFT):
-            self.recovery.consolidate()
+            self.recovery.saves.consolidate()
         return self.peers.answer(fields)
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
@@ -428,7 +440,7 @@ class Loop:
     def _reported(self) -> None:
         if self.pace:
             self.pace.lanes.on_report()
-        self.recovery.save_periodically()
+        self.recovery.saves.save_periodically()
 
     def _merging(self) -> AbstractContextManager[None]:
         self.step_check.reset()
@@ -438,18 +450,18 @@ class Loop:
     def _merged(self, request: Request) -> None:
         if self.pace:
             self.pace.lanes.on_merge()
-        self.recovery.merged_step = self.position.step
+        self.recovery.snapshots.merged_step = self.position.step
         self._start.compare_update()
         self.first_steps.compare()
         self._buffer_rounds.load_for_round()
         if self.sites and not self.sites.absent:
-            self.recovery.norms.on_merge(self.position.step)
+            self.recovery.snapshots.norms.on_merge(self.position.step)
         if self.pace:
             self._rates.compare(self.position.step)
         if self._moments:
             self._moments.post()
         if request.get("keep"):
-            self.recovery.keep()
+            self.recovery.saves.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
             self.depart()
 
@@ -463,7 +475,7 @@ class Loop:
         self.meetings.depart()
         while rounds.owed and not self.ended:
             rounds.exchange_now()
-        self.recovery.save_if_quick()
+        self.recovery.saves.save_if_quick()
         while not self.ended:
             connection.tell({"departed": True})
             rounds.exchange_now()

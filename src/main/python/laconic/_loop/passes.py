@@ -110,7 +110,7 @@ class Passes:
                 generators.restore(rng_states)
             while True:
                 due = trains and loop.rounds.due
-                self._loop.recovery.rng_states = generators.states() if due else None
+                self._loop.recovery.snapshots.rng_states = generators.states() if due else None
                 places.before_batch = places.states(sources if due else ())
                 batch = load()
                 if batch is END:
@@ -122,10 +122,10 @@ class Passes:
                     self._check_places()
                 if not done:  # A loader draws a seed for new processes, but none for persistent ones.
                     self.seed_own(*address, "begun")
-                self._loop.recovery.before_batch()
+                self._loop.recovery.saves.before_batch()
                 if due and not self.is_read_by_next:
                     loop.rounds.exchange()
-                self._loop.recovery.rng_states, places.before_batch = None, {}
+                self._loop.recovery.snapshots.rng_states, places.before_batch = None, {}
                 # An epoch keeps its first batch, because the script may divide by their number.
                 if (due or trains and self.is_read_by_next) and done and self._catch_up(index):
                     done = loop.resumption.on_pass(index)[0]
@@ -161,7 +161,7 @@ class Passes:
                     )
                 )
         finally:
-            self._loop.recovery.rng_states, places.before_batch = None, {}
+            self._loop.recovery.snapshots.rng_states, places.before_batch = None, {}
             if dealt and loop.pace and not loop.ended:
                 loop.pace.close(dealt)
             self.open, facts["open"] = self.open - trains, False

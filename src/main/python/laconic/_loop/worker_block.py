@@ -391,7 +391,7 @@ class WorkerBlock(Block):
                 raise UsageError('run.freeze_norms needs data="own"')
             super().freeze_norms(at)
             assert self._norms
-            self._loop.recovery.norms.follow(self._norms)
+            self._loop.recovery.snapshots.norms.follow(self._norms)
 
     def _is_alone(self) -> bool:
         return not self._loop.peers.others

@@ -12,7 +12,7 @@ from collections import deque
 from typing import Callable
 
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
-from laconic._recovery.checkpoint import SavedState
+from laconic._recovery.saved_state import SavedState
 from laconic._recovery.soundness import Soundness
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds

@@ -2,7 +2,6 @@
 
 from __future__ import annotations
 
-import copy
 import glob
 import os
 import pickle
@@ -22,31 +21,12 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._recovery import live_state
-from laconic._script.position import Position
+from laconic._recovery.saved_state import WITHOUT_RANK, SavedState
 
 EVERY_SECONDS = 5
 QUICK_SECONDS = 1
 COST = 50
 """The pause between periodic saves is at least this many times as long as the last save took."""
-
-SavedState = dict[str, Any]
-"""The next `round`, the `position`, the `states` of objects, changed `buffers`, an optimizer's `groups` and `copies` of
-the weights, and the random generators' states as `drawn`. Beside a checkpoint `followers_drawn` has those of a group's
-other processes. `places` names the objects whose state has a place in the data. `multiples` is that of `run.every`, and
-`pace` that of `OwnPace`. `loaders` is that of `Admission`, and `settings` that of `OptimizerSettings`. A site also
-saves its `local` tensors, and its number as a `worker`. With a delay also the steps `taken` in that round, the
-fragments that are `unsent`, the `surplus` of `Meetings`, and beside a checkpoint the worker's own `model`.
-"""
-
-WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
-"""Replaces what only the worker that has saved a state can use."""
-
-
-def position_of(saved: SavedState) -> Position:
-    """Also reads the states of release 467f363, which counted finished passes and no steps."""
-    if "position" in saved:
-        return Position(**copy.deepcopy(saved["position"]))
-    return Position(passes=saved["passes"] + 1, batches={saved["passes"]: saved["batches"]})
 
 
 def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:

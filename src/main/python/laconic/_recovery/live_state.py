@@ -13,6 +13,7 @@ from typing import Any
 import torch
 
 from laconic import _device
+from laconic._recovery.saved_state import SavedState
 
 MOMENTS = "exp_avg", "exp_avg_sq", "max_exp_avg_sq", "momentum_buffer"
 
@@ -20,7 +21,7 @@ COPIED_MAX = 64 << 20
 """A state of up to so many bytes is quickly written, and quickly copied."""
 
 
-def detached(saved: dict[str, Any]) -> dict[str, Any] | None:
+def detached(saved: SavedState) -> SavedState | None:
     """A copy of a state that shares the optimizers' moments.
 
     None if these are small, or if the other tensors are large.
@@ -56,7 +57,8 @@ def detached(saved: dict[str, Any]) -> dict[str, Any] | None:
         _device.devices_of([*moments.values(), *others.values()])
     ):
         return None
-    return dict(Reader(io.BytesIO(rest.getvalue())).load())
+    copied: SavedState = Reader(io.BytesIO(rest.getvalue())).load()
+    return copied
 
 
 def _bytes(tensors: dict[int, torch.Tensor]) -> int:

@@ -8,10 +8,10 @@ of that pass.
 from __future__ import annotations
 
 from collections import deque
-from typing import Any, Callable
+from typing import Callable
 
 from laconic._pace.lanes import LEDGER
-from laconic._recovery.checkpoint import SavedState
+from laconic._recovery.saved_state import SavedState
 from laconic._script.schedulers import copied
 
 ENDS_MAX = 64
@@ -41,7 +41,7 @@ class PassEnds:
         self._forget_settled()
         if not self._ends or self._ends[0][1]["groups"] != now["groups"]:
             return now
-        then: dict[str, Any] = copied(self._ends[0][1], tensors=False)
+        then: SavedState = copied(self._ends[0][1], tensors=False)
         for name in now["groups"]:
             then["states"][name] = {**now["states"][name], "param_groups": then["states"][name]["param_groups"]}
         for lane, each in then["pace"]["lanes"].items():

@@ -13,7 +13,7 @@ from laconic._checks.script_checks import short_list
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._pace.own_pace import OwnPace
-from laconic._recovery.checkpoint import SavedState
+from laconic._recovery.saved_state import SavedState
 from laconic._rounds.connection import Connection
 from laconic._script import object_states
 from laconic._script.opacus_noise import OpacusNoise

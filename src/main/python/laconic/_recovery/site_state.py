@@ -4,12 +4,12 @@ and the schedules."""
 from __future__ import annotations
 
 from collections.abc import Container
-from typing import Any
+from typing import Any, cast
 
 import torch
 from torch.optim import Optimizer
 
-from laconic._recovery.checkpoint import SavedState
+from laconic._recovery.saved_state import SavedState
 from laconic._script.object_states import merged
 from laconic._script.saved_objects import SavedObjects
 
@@ -60,7 +60,7 @@ def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> Saved
     requires_grad = (peers if len(peers["requires_grad"]) == len(own["requires_grad"]) else own)["requires_grad"]
     return {
         **peers,
-        **{key: own.get(key, empty) for key, empty in KEPT.items()},
+        **cast(SavedState, {key: own.get(key, empty) for key, empty in KEPT.items()}),
         "states": states,
         "requires_grad": requires_grad,
     }
