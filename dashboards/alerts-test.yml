@@ -354,3 +354,35 @@ tests:
             exp_annotations:
               summary: Compressing takes longer than it saves.
               description: At w:9561 the bits that compression saves would take 50% of the time that it costs.
+
+  - name: a worker whose accidents recur, and a loss that stays bad
+    interval: 1m
+    input_series:
+      - { series: 'laconic_node_accidents_total{job="laconic", instance="s:9551", node="1", outcome="repaired"}', values: "0 0 2x20" }
+      - { series: 'laconic_node_accidents_total{job="laconic", instance="s:9551", node="1", outcome="set_aside"}', values: "0 0 0 0 1x18" }
+      - { series: 'laconic_script_loss_alarm{job="laconic", instance="s:9551"}', values: "0x5 1x15" }
+    alert_rule_test:
+      - { eval_time: 1m, alertname: LaconicAccident }
+      - eval_time: 3m
+        alertname: LaconicAccident
+        exp_alerts:
+          - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", outcome: repaired }
+            exp_annotations:
+              summary: A worker has had an accident.
+              description: An update of worker 1 in the run at s:9551 was not finite or far too large. The model is sound.
+      - { eval_time: 3m, alertname: LaconicWorkerSetAside }
+      - eval_time: 20m
+        alertname: LaconicWorkerSetAside
+        exp_alerts:
+          - exp_labels: { severity: critical, job: laconic, instance: "s:9551", node: "1", outcome: set_aside }
+            exp_annotations:
+              summary: A worker is set aside.
+              description: The run at s:9551 goes on without worker 1, whose accidents have recurred.
+      - { eval_time: 3m, alertname: LaconicRunGoneBad }
+      - eval_time: 8m
+        alertname: LaconicRunGoneBad
+        exp_alerts:
+          - exp_labels: { severity: critical, job: laconic, instance: "s:9551" }
+            exp_annotations:
+              summary: A run may have gone bad.
+              description: The training loss of the run at s:9551 is far higher than at first.

@@ -56,6 +56,24 @@ groups:
           summary: An unfinished run has no leader.
           description: No machine has led the run {{ $labels.cluster }} for ten minutes.
 
+      - alert: LaconicAccident
+        expr: increase(laconic_node_accidents_total{outcome="repaired"}[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: A worker has had an accident.
+          description: An update of worker {{ $labels.node }} in the run at {{ $labels.instance }} was not finite or far too large. The model is sound.
+      - alert: LaconicWorkerSetAside
+        expr: increase(laconic_node_accidents_total{outcome="set_aside"}[1h]) > 0
+        labels: { severity: critical }
+        annotations:
+          summary: A worker is set aside.
+          description: The run at {{ $labels.instance }} goes on without worker {{ $labels.node }}, whose accidents have recurred.
+      - alert: LaconicRunGoneBad
+        expr: laconic_script_loss_alarm == 1
+        labels: { severity: critical }
+        annotations:
+          summary: A run may have gone bad.
+          description: The training loss of the run at {{ $labels.instance }} is far higher than at first.
       - alert: LaconicGradientsDeclined
         expr: increase(laconic_incidents_total{kind="declined"}[10m]) > 0
         labels: { severity: warning }

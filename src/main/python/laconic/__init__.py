@@ -41,6 +41,7 @@ def sync(
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
     pace: Literal["common", "own"] = "common",
     scale_lr: bool = False,
+    screen: bool = True,
     data: Literal["common", "own"] = "common",
     site: str | None = None,
     weights: Literal["rows", "sites"] | float = "rows",
@@ -71,6 +72,8 @@ def sync(
         all workers take equally many steps, so the slowest sets the pace.
     scale_lr: multiplies the learning rate by the square root of the effective workers, and by at most 2. LoRA needs
         that to gain from more machines. Schedules and saved states keep the script's own rate.
+    screen: under the automatic settings, keeps an update from the model if it is far beyond the recent ones and the
+        other workers'. Write False if one worker alone changes its weights by hand.
     data: with "own", each worker is a site with rows of its own. An epoch has every row of every site once, and steps
         count as with `pace="own"`. Only such a script has the further arguments.
     site: this site's name, for messages and the table of sites.
@@ -80,7 +83,7 @@ def sync(
     share_moments: whether the sites share the second moments of Adam, as means of rows and columns.
     all_sites: with False, a run may end while a site is absent.
     """
-    _check_scale(scale_lr)
+    _check_flags(scale_lr=scale_lr, screen=screen)
     options = SiteOptions(site, weights, local, share_moments, all_sites).checked(data)
     own_pace = _is_own(pace) or options is not None
     if _is_worker():
@@ -91,7 +94,7 @@ def sync(
             raise UsageError(
                 "a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block"
             )
-        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr, options)
+        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr, options, screen)
         if connected:
             block = WorkerBlock(connected, optimizer, own_pace)
             if not own_pace:
@@ -142,9 +145,10 @@ def _is_own(pace: object) -> bool:
     return pace == "own"
 
 
-def _check_scale(scale_lr: object) -> None:
-    if not isinstance(scale_lr, bool):
-        raise UsageError(f"scale_lr is {scale_lr!r}: it must be True or False")
+def _check_flags(**flags: object) -> None:
+    for name, value in flags.items():
+        if not isinstance(value, bool):
+            raise UsageError(f"{name} is {value!r}: it must be True or False")
 
 
 def prepare(
@@ -152,6 +156,7 @@ def prepare(
     *,
     pace: Literal["common", "own"] = "common",
     scale_lr: bool = False,
+    screen: bool = True,
     data: Literal["common", "own"] = "common",
     site: str | None = None,
     weights: Literal["rows", "sites"] | float = "rows",
@@ -170,11 +175,11 @@ def prepare(
 
     pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A
         script with an `Accelerator` needs `sync` for that.
-    scale_lr: as for `sync`.
+    scale_lr, screen: as for `sync`.
     data, and the further arguments: as for `sync`, only for a `Trainer`. An evaluation during the training gives the
         mean of all sites' figures, weighted by their rows.
     """
-    _check_scale(scale_lr)
+    _check_flags(scale_lr=scale_lr, screen=screen)
     options = SiteOptions(site, weights, local, share_moments, all_sites).checked(data)
     kinds = {each.__module__ for each in type(trainer).__mro__ if each.__name__ in ("Trainer", "Accelerator")}
     lightning = kinds & {"lightning.pytorch.trainer.trainer", "pytorch_lightning.trainer.trainer"}
@@ -209,7 +214,7 @@ def prepare(
             adapter = (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer)
         else:
             adapter = AccelerateLoop(trainer)
-        adapter.scales_rate, adapter.site = scale_lr, options
+        adapter.scales_rate, adapter.screens, adapter.site = scale_lr, screen, options
     return trainer
 
 

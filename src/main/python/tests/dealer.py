@@ -22,6 +22,7 @@ class Dealer:
         self.done = []  # the numbers that are in the common model
         self.suspects, self.left_out = {}, []  # each suspect with the rank of its worker
         self.step_limit, self.steps = PASS, {}  # with equal steps: the first that must wait; by rank, the last request
+        self.sizes = {}  # by rank, what its screen has published
         self._finished, self._settled = set(), {}
         self._told = {}  # by lane, the highest settled number that any worker has told
         self._next, self._returned, self._limits, self._lock = {}, {}, {}, threading.Lock()
@@ -30,10 +31,17 @@ class Dealer:
         connection.connect(path)
         threading.Thread(target=self._serve, args=[connection, rank], daemon=True).start()
 
+    def _requests(self, lines, rank):
+        for request in map(json.loads, lines):
+            if "sizes" in request:
+                self.sizes[rank] = request["sizes"]
+            else:
+                yield request
+
     def _serve(self, connection, rank):
         drawn, received, merged = {}, {}, {}
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
-            for request in map(json.loads, lines):
+            for request in self._requests(lines, rank):
                 lane = request["lane"]
                 self._told[lane] = max(request.get("settled", 0), self._told.get(lane, 0))
                 if request["do"] == "draw":
@@ -108,7 +116,7 @@ class SiteDealer(Dealer):
     def _serve(self, connection, rank):
         shares, following = None, 0
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
-            for request in map(json.loads, lines):
+            for request in self._requests(lines, rank):
                 if request["do"] == "site":
                     shares = Shares(request["site"], request["counts"])
                 elif request["do"] == "close":
@@ -141,7 +149,7 @@ class Rota(Dealer):
     def _serve(self, connection, rank):
         received, following, settled = [], 0, 0
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
-            for request in map(json.loads, lines):
+            for request in self._requests(lines, rank):
                 if request["do"] == "draw":
                     settled = max(settled, request["settled"])
                     number = max(following, request["floor"], settled)

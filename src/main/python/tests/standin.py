@@ -51,6 +51,7 @@ class Worker:
     def __init__(self, run, rank, returning):
         self.run, self.rank, self.returning = run, rank, returning
         self.pending, self.call, self.answer = False, None, None
+        self.waited = 0  # for how many other calls its screen's call has waited; infinite for any other call
         self.slots = self.vector = b""  # the shared memory, once the script has described its model
         self.kept = []  # the rounds of the checkpoints beside which its state is on the disk
         self.base = None  # of a loop that merges: the next merge adds the common model minus this vector
@@ -407,15 +408,20 @@ class Run:
         return {worker.rank: worker.answer for worker in requests}
 
     def _serve(self, waiting):
-        """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last."""
-        for worker in sorted(waiting, key=lambda each: (b'"end"' in each.call[1], -each.rank)):
+        """The last worker first. Whether the others have ended is asked after a round's steps, so that comes last.
+
+        A screen asks again and again, so those calls come after all others, and take turns.
+        """
+        for worker in waiting:
+            worker.waited = worker.waited + 1 if worker.call[0].get("key") == "sizes" else math.inf
+        for worker in sorted(waiting, key=lambda each: (-each.waited, b'"end"' in each.call[1], -each.rank)):
             reply = (
                 self._pool(worker, *worker.call)
                 if worker.call[0]["ask"].endswith(" moments")
                 else self._reply(*worker.call)
             )
             if reply is not None:
-                worker.call = None
+                worker.call, worker.waited = None, 0
                 return worker.send({}, reply)
         assert not waiting, f"the workers wait for each other: {[worker.call for worker in waiting]}"
 
@@ -445,6 +451,8 @@ class Run:
             self._stops = True
             return b""
         key = call["key"]
+        if key == "sizes":
+            return json.dumps([self.dealer.sizes.get(rank) for rank in range(self.count)]).encode()
         if call["ask"] == "values":
             is_complete = call["round"] < 0 or all((rank, key) in self._values for rank in busy)
             return (

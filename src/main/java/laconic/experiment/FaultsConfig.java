@@ -12,7 +12,7 @@ import laconic.node.Fault;
 import laconic.node.Odds;
 
 /**
- * The experiment's section {@code faults}: the message faults, crashes, partitions and pauses to inject, in the simulator or on actors.
+ * The experiment's section {@code faults}: the message faults, crashes, partitions, pauses and spoiled updates to inject, in the simulator or on actors.
  * Times count from the run's start.
  *
  * @param odds the fault probabilities of each message
@@ -29,7 +29,22 @@ public record FaultsConfig(
         List<Slow> slow,
         List<Limit> limits,
         Disk disk,
-        long untilNanos) {
+        long untilNanos,
+        List<Spoil> spoils) {
+
+    /** Without spoiled updates. */
+    public FaultsConfig(
+            Odds odds,
+            int queue,
+            List<Crash> crashes,
+            List<Partition> partitions,
+            List<Pause> pauses,
+            List<Slow> slow,
+            List<Limit> limits,
+            Disk disk,
+            long untilNanos) {
+        this(odds, queue, crashes, partitions, pauses, slow, limits, disk, untilNanos, List.of());
+    }
 
     /** No faults. */
     public static final FaultsConfig NONE = new FaultsConfig(
@@ -60,6 +75,9 @@ public record FaultsConfig(
 
     /** A worker's process that pauses, and then handles all messages that arrived meanwhile. */
     public record Pause(int worker, long atNanos, long backNanos) {}
+
+    /** A training loop whose learning rate is multiplied by a factor until {@code backNanos} ({@link Long#MAX_VALUE} for ever). */
+    public record Spoil(int worker, double factor, long atNanos, long backNanos) {}
 
     /** Workers whose messages are all delayed by {@code delayNanos} &gt; 0. */
     public record Slow(List<Integer> workers, long delayNanos) {}
@@ -141,6 +159,14 @@ public record FaultsConfig(
             Kind.listOf(Settings.kind(List.of(NODE, FROM, PAUSE_END), "a pause")),
             List.of(),
             "processes that pause: { node = worker-3, at = 2s, back = 4s }");
+    private static final Key<String> SPOILED =
+            Key.required("node", NODE.kind(), "the worker whose updates are spoiled");
+    private static final Key<Double> FACTOR = Key.of("factor", Kind.above(0), 1000.0, "multiplies the learning rate");
+    private static final Key<List<Settings>> SPOIL = Key.of(
+            "spoil",
+            Kind.listOf(Settings.kind(List.of(SPOILED, FACTOR, FROM, WHOLE), "a spoiled worker")),
+            List.of(),
+            "training loops whose learning rate is multiplied: { node = worker-1, factor = 1000, at = 20s, back = 40s }");
     private static final Key<Long> LATE = Key.required("delay", Kind.duration(), "delay of each message");
     private static final Key<List<Settings>> SLOW = Key.of(
             "slow",
@@ -165,7 +191,8 @@ public record FaultsConfig(
             Key.optional("until", Kind.duration(), "end of message faults, apart from partitions; by default never");
 
     static final List<Key<?>> KEYS = List.of(
-            LOSS, DUPLICATE, REORDER, CORRUPT, DELAY, QUEUE, CRASH, PARTITION, PAUSE, SLOW, BANDWIDTH, DISK, UNTIL);
+            LOSS, DUPLICATE, REORDER, CORRUPT, DELAY, QUEUE, CRASH, PARTITION, PAUSE, SPOIL, SLOW, BANDWIDTH, DISK,
+            UNTIL);
 
     static FaultsConfig of(Settings s, int workers) {
         List<Crash> crashes =
@@ -182,8 +209,16 @@ public record FaultsConfig(
                 s.get(BANDWIDTH).stream().map(each -> limit(each, workers)).toList();
         Disk disk = new Disk(s.get(DISK).get(DISK_LATENCY), s.get(DISK).get(TORN));
         int queue = s.get(QUEUE).intValue();
+        List<Spoil> spoils =
+                s.get(SPOIL).stream().map(each -> spoil(each, workers)).toList();
         return new FaultsConfig(
-                odds, queue, crashes, partitions, pauses, slow, limits, disk, s.getOr(UNTIL, Long.MAX_VALUE));
+                odds, queue, crashes, partitions, pauses, slow, limits, disk, s.getOr(UNTIL, Long.MAX_VALUE), spoils);
+    }
+
+    private static Spoil spoil(Settings s, int workers) {
+        checkBack(s, FROM, WHOLE);
+        int worker = number(s.get(SPOILED), s.place(SPOILED), workers);
+        return new Spoil(worker, s.get(FACTOR), s.get(FROM), s.getOr(WHOLE, Long.MAX_VALUE));
     }
 
     private static Crash crash(Settings s, int workers) {
@@ -249,6 +284,11 @@ public record FaultsConfig(
                         + span(each.atNanos, each.backNanos),
                 parts);
         list(PAUSE, pauses, each -> node(each.worker) + span(each.atNanos, each.backNanos), parts);
+        list(
+                SPOIL,
+                spoils,
+                each -> node(each.worker) + ", " + assignment(FACTOR, each.factor) + span(each.atNanos, each.backNanos),
+                parts);
         list(SLOW, slow, each -> names(each.workers) + ", " + assignment(LATE, each.delayNanos), parts);
         list(
                 BANDWIDTH,
@@ -293,12 +333,13 @@ public record FaultsConfig(
         return ", " + assignment(AT, at) + (back < Long.MAX_VALUE ? ", " + assignment(BACK, back) : "");
     }
 
-    /** The crashes, partitions and pauses, by their start. */
+    /** The crashes, partitions, pauses and spoiled workers, by their start. */
     public List<Fault> timed() {
         List<Fault> all = new ArrayList<>();
         crashes.forEach(it -> all.add(new Fault(Fault.Kind.CRASH, List.of(it.worker), it.atNanos, it.backNanos)));
         partitions.forEach(it -> all.add(new Fault(Fault.Kind.PARTITION, it.workers, it.atNanos, it.backNanos)));
         pauses.forEach(it -> all.add(new Fault(Fault.Kind.PAUSE, List.of(it.worker), it.atNanos, it.backNanos)));
+        spoils.forEach(it -> all.add(new Fault(Fault.Kind.SPOIL, List.of(it.worker), it.atNanos, it.backNanos)));
         all.sort(Comparator.comparingLong(Fault::atNanos));
         return all;
     }
@@ -315,8 +356,17 @@ public record FaultsConfig(
                 && crashes.isEmpty()
                 && partitions.isEmpty()
                 && pauses.isEmpty()
+                && spoils.isEmpty()
                 && slow.isEmpty()
                 && limits.isEmpty();
+    }
+
+    /** The factor of a worker's learning rate at a time; 1 without a fault. */
+    public double spoiling(int worker, long nanos) {
+        return spoils.stream()
+                .filter(each -> each.worker == worker && each.atNanos <= nanos && nanos < each.backNanos)
+                .mapToDouble(Spoil::factor)
+                .reduce(1, (product, factor) -> product * factor);
     }
 
     /** The delay of a worker's messages. */

@@ -146,6 +146,12 @@ public enum Metric {
             "Share of the time in which a training loop's messages are under way; absent in gossip",
             Metric.NODE),
     NODE_STEPS("node.steps", "", "Optimizer steps that a training loop has reported", Metric.NODE),
+    NODE_ACCIDENTS(
+            "node.accidents",
+            "",
+            "Updates of a training loop that were kept from the model, because they were not finite or far too large",
+            Metric.NODE,
+            "outcome = repaired, set_aside"),
     NODE_TRAFFIC(
             "node.traffic",
             "bytes",
@@ -173,6 +179,7 @@ public enum Metric {
             "Optimizer steps of the training loop that is furthest behind; with pace=\"own\", of the run"),
     SCRIPT_EPOCH("script.epoch", "", "Epochs that this loop has done"),
     SCRIPT_LOSS("script.loss", "", "Mean training loss that the loops have logged last"),
+    SCRIPT_LOSS_ALARM("script.loss.alarm", "", "1 while that loss is far higher than at first, else 0"),
     SCRIPT_LEFT("script.left", "seconds", "Time until the loops end; absent if the script does not say its length"),
     SCRIPT_SAMPLES("script.samples.per.second", "", "Samples that all loops together train on"),
     SCRIPT_TOKENS("script.tokens.per.second", "", "Tokens that all loops together train on");

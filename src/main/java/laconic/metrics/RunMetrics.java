@@ -19,6 +19,7 @@ import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 
 /** Updates Prometheus meters from the reports of runs. Thread-safe. */
 public final class RunMetrics implements Consumer<Report> {
@@ -97,6 +98,7 @@ public final class RunMetrics implements Consumer<Report> {
     private volatile double compressionRatio = Double.NaN;
     private volatile long incarnation;
     private volatile boolean active;
+    private volatile boolean hasLossAlarm;
     private long followed;
     private double denseBits;
     private long joins;
@@ -150,6 +152,7 @@ public final class RunMetrics implements Consumer<Report> {
         Metric.SCRIPT_DONE.gauge(registry, () -> loops.position(Field.DONE));
         Metric.SCRIPT_EPOCH.gauge(registry, () -> loops.position(Field.EPOCH));
         Metric.SCRIPT_LOSS.gauge(registry, () -> loops.mean(Field.TRAIN_LOSS));
+        Metric.SCRIPT_LOSS_ALARM.gauge(registry, () -> hasLossAlarm ? 1 : 0);
         Metric.SCRIPT_LEFT.gauge(registry, () -> active ? recent.secondsLeft() : Double.NaN);
         Metric.SCRIPT_SAMPLES.gauge(registry, () -> loops.sum(Field.SAMPLES_PER_S));
         Metric.SCRIPT_TOKENS.gauge(registry, () -> loops.sum(Field.TOKENS_PER_S));
@@ -207,6 +210,7 @@ public final class RunMetrics implements Consumer<Report> {
         participants = 0;
         responders = 0;
         lost = 0;
+        hasLossAlarm = false;
         responseRate = Double.NaN;
         compressionRatio = Double.NaN;
         incarnation = 0;
@@ -224,6 +228,8 @@ public final class RunMetrics implements Consumer<Report> {
             if (nodes.size() < nodesMax) {
                 Metric.NODE_RESPONSES.counter(registry, node.responses, AtomicLong::get, number);
                 Metric.NODE_BEHIND.gauge(registry, () -> newestRound - node.answered, number);
+                accidents(nodes.size(), false); // Prometheus sees no increase in a counter's first value.
+                accidents(nodes.size(), true);
             }
             nodes.add(node);
         }
@@ -241,7 +247,21 @@ public final class RunMetrics implements Consumer<Report> {
             progress(report);
         } else if (report instanceof Report.Finished finished) {
             finished(finished);
+        } else if (report instanceof Report.Script script) {
+            event(script);
         }
+    }
+
+    private void event(Report.Script report) {
+        if (report.event() instanceof RunEvent.Accident accident && report.worker() < nodesMax) {
+            accidents(report.worker(), accident.isSetAside()).increment();
+        } else if (report.event() instanceof RunEvent.LossAlarm alarm) {
+            hasLossAlarm = alarm.isOn();
+        }
+    }
+
+    private Counter accidents(int node, boolean isSetAside) {
+        return Metric.NODE_ACCIDENTS.counter(registry, Integer.toString(node), isSetAside ? "set_aside" : "repaired");
     }
 
     private void progress(Report report) {

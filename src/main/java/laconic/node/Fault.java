@@ -16,7 +16,8 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
     public enum Kind {
         CRASH("back"),
         PARTITION("whole_again"),
-        PAUSE("goes_on");
+        PAUSE("goes_on"),
+        SPOIL("sound_again");
 
         private final String end;
 
@@ -31,6 +32,11 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
 
         public String end() {
             return end;
+        }
+
+        /** Whether a worker's node injects such a fault into itself. Other faults hit a machine's links. */
+        public boolean isInNode() {
+            return this == PAUSE || this == SPOIL;
         }
     }
 
@@ -52,8 +58,8 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
 
     /** Such as "a crash of worker 3 from 20 s to 40 s". */
     public String description() {
-        return "a " + kind.start() + " of " + names(workers) + " from " + time(atNanos)
-                + (heals() ? " to " + time(backNanos) : " on");
+        return (kind == Kind.SPOIL ? "spoiled updates" : "a " + kind.start()) + " of " + names(workers) + " from "
+                + time(atNanos) + (heals() ? " to " + time(backNanos) : " on");
     }
 
     @Override

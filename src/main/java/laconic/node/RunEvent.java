@@ -9,6 +9,8 @@ public sealed interface RunEvent
                 RunEvent.Exit,
                 RunEvent.Refused,
                 RunEvent.Untrained,
+                RunEvent.Accident,
+                RunEvent.LossAlarm,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
@@ -35,6 +37,12 @@ public sealed interface RunEvent
 
     /** The dealers' numbers that the final model lacks, over the whole run. */
     record Untrained(long lost, long leftOut) implements RunEvent {}
+
+    /** A worker's state was not finite, or its update was far too large. A warning has the words. */
+    record Accident(boolean isSetAside) implements RunEvent {}
+
+    /** The training loss has become far higher than at first, or has fallen again. A warning has the words. */
+    record LossAlarm(boolean isOn) implements RunEvent {}
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent

@@ -7,9 +7,9 @@ import java.util.Collection;
  *
  * @param asked by the script; 0 if not known, as when it has left a loop over epochs early
  * @param reached the script's last step
- * @param lost those of its steps that were not finite, and that nobody has taken again
+ * @param lost those of its steps that were in an accident, and that nobody has taken again
  * @param numbersInStep how many of a dealer's numbers make a step
- * @param isRetired whether the worker gets no more steps, because its weights were not finite too often
+ * @param isRetired whether the worker gets no more steps, because it has had too many accidents
  */
 public record Tally(long asked, long reached, double lost, double numbersInStep, boolean isRetired)
         implements RunEvent {

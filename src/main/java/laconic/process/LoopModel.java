@@ -59,6 +59,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         processes.loop(worker).turnRounds = (int) fields.get("fragments");
         fields.put("delay", plan.delay());
         fields.put("gossip", plan.gossips());
+        fields.put("screen", plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0);
         if (checkpointed) {
             checkpointed = false;
             fields.put("keep", true);

@@ -104,6 +104,8 @@ final class PublishedState {
                     fields.get("kept").longValue(), fields.get("kept_step").longValue()));
         } else if (fields.has("tally")) {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
+        } else if (fields.has("accident")) {
+            notices.add(new RunEvent.Accident(fields.get("is_set_aside").booleanValue()));
         } else if (fields.has("site_note")) {
             site = JSON.convertValue(fields.get("site_note"), SiteNote.class);
         } else if (fields.has("early")) {

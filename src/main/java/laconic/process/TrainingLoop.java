@@ -313,7 +313,10 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
-        if (request instanceof LoopRequest.Value it) {
+        if (request instanceof LoopRequest.Value it && it.key().equals(DealChannel.SIZES)) {
+            DealChannel deals = process.deals();
+            return CompletableFuture.completedFuture(deals == null ? null : deals.sizes());
+        } else if (request instanceof LoopRequest.Value it) {
             return published.value(it.key(), it.round());
         } else if (request instanceof Buffers it) {
             return it.which() == Buffers.Which.WHOLE
@@ -406,6 +409,12 @@ public final class TrainingLoop implements Loop {
     public void onReachable(int workers) {
         // For scale_lr, workers that take equally many steps all count fully.
         process.fields.put("effective", Double.isNaN(effectiveWorkers) ? workers : effectiveWorkers);
+        process.fields.put("reachable", workers);
+    }
+
+    @Override
+    public void onTick(long nanos) {
+        process.fields.put("spoil", settings.spoiling().applyAsDouble(nanos));
     }
 
     @Override

@@ -30,8 +30,8 @@ record StepCount(long asked, long trained, List<String> causes) {
                 isEarly ? 0 : tally.asked() - tally.reached(),
                 "never taken, because the scripts have ended at step " + tally.reached());
         add(causes, late, "lost when all workers had left their loop");
-        add(causes, bad, "left out for a NaN or an infinity");
-        add(causes, spoiled, "not finite");
+        add(causes, bad, "left out for a NaN, an infinity or far too large a change");
+        add(causes, spoiled, "not finite or far too large");
         return new StepCount(
                 tally.asked(),
                 Math.max(0, Math.round(tally.reached() * rowsTrained.orElse(1)) - late - bad - spoiled),

@@ -137,7 +137,8 @@ final class NodeBuilder {
                 method instanceof ServerMethod server ? server.firstRound() : 0,
                 trial.durability().keeps() && trial.keepsEnd(),
                 trial.hasLoopCheckpoints(),
-                trial.storage().folder().get());
+                trial.storage().folder().get(),
+                nanos -> experiment.faults().spoiling(number, nanos));
         return new LoopNode(
                 node, plan(), number, process, returning, slices != null, (whole, calls) -> script.processes()
                         .loop(number)

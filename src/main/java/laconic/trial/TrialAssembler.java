@@ -129,6 +129,10 @@ final class TrialAssembler {
         if (experiment.hasScript() && !loop) {
             LocalConfig.checkServed(experiment.settings());
         }
+        if (!loop && !experiment.faults().spoils().isEmpty()) {
+            throw place(experiment, ExperimentKeys.FAULTS)
+                    .refuse("has spoil, which needs a script with laconic.sync or laconic.prepare");
+        }
         Part<MethodMaker> how = experiment.method();
         RoundSettings automatic = made.script() == null
                 ? LocalConfig.rounds(experiment).changing(experiment.seed())

@@ -38,6 +38,11 @@ class DealChannel:
             while self._deferred and not with_next:
                 self._gate.write_line(self._connection, self._deferred.pop(0))
 
+    def publish_sizes(self, sizes: Fields | None) -> None:
+        """For the other workers' screens. The JVM reads the main channel only while it waits for a report."""
+        with self._lock, suppress(OSError):
+            self._gate.write_line(self._connection, {"do": "sizes", "sizes": sizes})
+
     def ask(self, do: str, lane: int, **fields: Any) -> dict[str, Any]:
         """The reply; empty if the JVM is gone."""
         with self._lock:

@@ -66,6 +66,7 @@ class Buffers:
         self.moved: set[str] = set()  # the tensors that this process has changed
         self.share: Callable[[], float] | None = None  # with `data="own"`, this site's weight in pooled statistics
         self.has_frozen_statistics = False
+        self.withholds_statistics = False  # in a worker that is set aside, whose statistics grow stale
         self._model, self._exchanged = model, list(exchanged)
         self._shapes = {p.shape for p in self._exchanged}
         self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
@@ -218,7 +219,7 @@ class Buffers:
             else:
                 entries[name] = packing.mean(name, values) if averaged else packing.copy(name, values, worker)
 
-        for name in names:
+        for name in [each for each in names if not (self.withholds_statistics and each.endswith(STATISTICS))]:
             downloads.add(sharded.local(self[name]).detach(), partial(add, name, self._is_averaged(name)))
 
     def load_entries(self, entries: Mapping[str, packing.Entry]) -> None:

@@ -22,6 +22,7 @@ import torch
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import host_pass, sharded
+from laconic._exchange.motion import Motion
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
 
@@ -49,6 +50,7 @@ class Exchange:
     def __init__(self, trained: TrainedParameters, common: Common) -> None:
         self.trained, self.common = trained, common
         self.copies = WeightCopies(trained)
+        self.motion = Motion(trained)
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
         self.is_finite = True  # of all that this process has written for the last report
@@ -127,7 +129,8 @@ class Exchange:
             and (changed := self._on_host(spans))
             and _are_apart(spans, reported)
         ):
-            self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector.numpy(), changed, read), True
+            with self.motion.paused():
+                self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector.numpy(), changed, read), True
         else:
             self._merge(spans, self.vector)
 
@@ -148,7 +151,7 @@ class Exchange:
 
     def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
         self.trained.reshard()
-        with self.copies.following(spans):
+        with self.motion.paused(), self.copies.following(spans):
             self.trained.on_holders(lambda: self._add(spans, vector))
             self._share(spans)
 
@@ -166,8 +169,9 @@ class Exchange:
 
     def load(self, observer: OnPiece | None = None) -> None:
         """Puts the common model into the parameters, as for an evaluation. Training cannot go on from there."""
-        self._take(self._copy, observer)
-        self._share(self.trained.whole)
+        with self.motion.paused():
+            self._take(self._copy, observer)
+            self._share(self.trained.whole)
 
     def restart(self, keep_residual: bool = False, observer: OnPiece | None = None) -> None:
         """Makes the training go on from the common model.
@@ -177,9 +181,11 @@ class Exchange:
         residual = sharded.on_disk([([self.trained.size], self.vector.dtype)])[0] if keep_residual else None
         if residual is not None:
             self._report(self.trained.whole, residual, _device.Downloads())
+        else:
+            self.motion.stop()
         self._residual = residual
         self._rounding_errors.clear()
-        with self.copies.following(self.trained.whole):
+        with self.motion.paused(), self.copies.following(self.trained.whole):
             self._take(self._begin_at, observer)
             self._share(self.trained.whole)
 
@@ -253,10 +259,11 @@ class Exchange:
             yield
             self.trained.reshard()
             file.seek(0)
-            for tensor in self.trained.tensors():
-                own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
-                file.readinto(_bytes(own))
-                tensor.copy_(own.view(tensor.shape))
+            with self.motion.paused():
+                for tensor in self.trained.tensors():
+                    own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
+                    file.readinto(_bytes(own))
+                    tensor.copy_(own.view(tensor.shape))
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint. With a sharded model all processes call it."""
@@ -273,6 +280,7 @@ class Exchange:
 
     def restore(self, saved: dict[str, Any]) -> None:
         self.trained.reshard()
+        self.motion.stop()
         self._rounding_errors = {}
         for index, (p, tensor, value) in enumerate(
             zip(self.trained.parameters, self.trained.tensors(), saved["parameters"])

@@ -16,6 +16,7 @@ import torch
 
 from laconic import _device
 from laconic._exchange import model_file, sharded
+from laconic._exchange.packing import STATISTICS
 from laconic.errors import UsageError
 
 Place = tuple[str, dict[str, Any], str]
@@ -98,17 +99,17 @@ class LocalTensors:
                 container[key].copy_(original)
 
     @torch.no_grad()
-    def heal(self, saved: Mapping[str, torch.Tensor]) -> None:
-        """Gives a tensor that is not finite its saved values, or else its initial ones."""
+    def heal(self, saved: Mapping[str, torch.Tensor], all_trained: bool) -> None:
+        """Gives a tensor that is not finite its saved values, or else its initial ones.
+
+        all_trained: whether to do that for all that a step changes.
+        """
         for name, tensor in self.tensors().items():
-            for earlier in saved.get(name), self._initial.get(name):
-                if (
-                    earlier is not None
-                    and earlier.shape == tensor.shape
-                    and not _is_finite(tensor)
-                    and _is_finite(earlier)
-                ):
-                    tensor.copy_(earlier)
+            if all_trained and (tensor.requires_grad or name.endswith(STATISTICS)) or not _is_finite(tensor):
+                for earlier in saved.get(name), self._initial.get(name):
+                    if earlier is not None and earlier.shape == tensor.shape and _is_finite(earlier):
+                        tensor.copy_(earlier)
+                        break
 
 
 def _places_of(model: torch.nn.Module) -> Iterator[Place]:

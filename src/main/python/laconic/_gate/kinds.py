@@ -128,6 +128,12 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
+            "three [sizes](screening.md#what-is-measured), each a single number: of the updates,"
+            " of Adam's second moments, and of batch norm's variances",
+            "in each round, unless `screen=False`",
+            {"field sizes": one_of(NONE, record({"step": NUMBER, "largest": FIGURES, "peaks": FIGURES}))},
+        ),
+        Kind(
             "the position, timings, counts of steps and tokens, and the names of Laconic's requests",
             "throughout",
             {
@@ -193,6 +199,7 @@ def _state(shared: Shared) -> Shape:
             **numbers("site", "site_steps", "worker", "newest_first", "frozen_norms", "averaging"),
             **dict.fromkeys(["position", "pace", "multiples", "groups"], COUNTERS),
             "sites": list_of(SITE),
+            "peaks": FIGURES,
             "loaders": LOADERS,
             "requires_grad": NUMBERS,
             "settings": dict_of(one_of(SETTINGS, list_of(SETTINGS))),

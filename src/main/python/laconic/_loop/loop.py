@@ -53,6 +53,8 @@ from laconic._recovery import moments, site_state
 from laconic._recovery.accidents import Accidents
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.recovery import Recovery
+from laconic._recovery.screen import Screen
+from laconic._recovery.sizes import NAMES, Gauge, Yardstick
 from laconic._recovery.soundness import Soundness
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.common_model import CommonModel, Evaluate, Weights
@@ -80,6 +82,7 @@ def connect(
     own_pace: bool = False,
     scale_lr: bool = False,
     site: SiteOptions | None = None,
+    screen: bool = False,
 ) -> Loop | None:
     """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
@@ -87,7 +90,7 @@ def connect(
     if channel is None:
         return None
     current = Loop(channel, model, objects, evaluate, interface)
-    current.scales_rate = scale_lr
+    current.scales_rate, current.screens = scale_lr, screen
     if site:
         current.take_own_data(site)
     elif own_pace:
@@ -136,7 +139,7 @@ class Loop:
         self.sites: Sites | None = None  # with `data="own"`
         self.gate: SiteGate | None = None  # likewise
         self._moments: CommonMoments | None = None  # if several sites share them
-        self.scales_rate = False  # set it before `start`
+        self.scales_rate = self.screens = False  # set these before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(
             partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn
@@ -218,6 +221,7 @@ class Loop:
             if self.sharing.workers > 1 and not group.current.process
             else None
         )
+        self._screen.channel = deals
         if self.sharing.dealt_to:
             of_sites = (
                 SiteSchedules(connection, self.peers, self.sites, self.status, self._exchanged_ids)
@@ -301,6 +305,7 @@ class Loop:
             self._collect,
             self._heals,
             self._reported,
+            lambda waits: self._screen.publish_if_late(waits),
             self._merging,
             self._merged,
             self._exchanged,
@@ -309,6 +314,7 @@ class Loop:
         self._buffer_rounds = BufferRounds(connection, rounds, buffers, exchange.copies, self._evaluate is not None)
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self.meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
+        yardsticks = {name: Yardstick() for name in NAMES}
         self.recovery = Recovery(
             LoopParts(
                 connection,
@@ -322,6 +328,7 @@ class Loop:
                 exchange.copies,
                 self.admission,
                 self.multiples,
+                yardsticks,
                 self.sites,
                 self._find_kept(),
                 self.why_no_return,
@@ -329,7 +336,13 @@ class Loop:
         )
         self.resumption = self.recovery.resumption
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
-        self._accidents = Accidents(connection, rounds, self._soundness, self.recovery.saves.last_saved, self.position)
+        second = SecondMoments(self.trained, exchange.copies.masters)
+        gauge = Gauge(exchange.motion, self.objects, buffers, second.places)
+        self._screen = Screen(connection, peers, rounds, exchange, gauge, yardsticks, self.position)
+        self._screen.is_wanted = self.screens
+        self._accidents = Accidents(
+            connection, rounds, self._soundness, self._screen, self.recovery.saves.last_saved, self.position
+        )
         self.common = CommonModel(connection, rounds, exchange, self.model, buffers, self._evaluate)
         self.common.final_weights = lambda: self._final_weights() if self._final_weights else None
         if self.sites:
@@ -338,7 +351,6 @@ class Loop:
         self._checks = ScriptChecks(connection, self.objects, buffers, self.interface)
         self._merge_check, self.step_check = MergeCheck(self.trained), StepCheck(self.trained)
         self._rate_scale = RateScale(connection, [*self.trained.parameters, *exchange.copies.masters.values()])
-        second = SecondMoments(self.trained, exchange.copies.masters)
         self._exchanged_ids, self._rates = (
             second.places,
             RateComparison(connection, peers, self.sites, self.objects, second.places),
@@ -407,8 +419,9 @@ class Loop:
         return self.peers.answer(fields)
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
-        if self._moments:
-            self._moments.take()
+        self._screen.collect(downloads)
+        if self._moments and self._moments.take():
+            self._screen.on_common_moments(downloads)
         self._start.publish_update(self.exchange)
         self._soundness.look_at_moments(downloads)
         numbers = self.status.collect(self.logged, self.position.step, self.trained, downloads)
@@ -435,7 +448,8 @@ class Loop:
         if not self.pace:
             self._equal_steps.wait()
         if self._accidents.is_retired and not self.ended:
-            self.leave(f"the weights were not finite again at step {self.position.step}")
+            self.buffers.withholds_statistics = self._screen.withdraw()
+            self.leave(f"it was set aside after another accident at step {self.position.step}")
 
     def _reported(self) -> None:
         if self.pace:
@@ -459,7 +473,7 @@ class Loop:
         if self.pace:
             self._rates.compare(self.position.step)
         if self._moments:
-            self._moments.post()
+            self._moments.post(self._screen.looks_sound)
         if request.get("keep"):
             self.recovery.saves.keep()
         if request.get("depart") and not self.state.is_in(Phase.DEPARTING):
@@ -494,6 +508,7 @@ class Loop:
             self.buffers.following -= self.buffers.stepped
             self._checks.check_optimizer(optimizer, [*self.trained.parameters, *self.exchange.copies.masters.values()])
         self.exchange.copies.before_step(optimizer)
+        self._screen.before_step()
         with self.reporting_errors():
             self._merge_check.before_step(optimizer)
         if self.interface != "laconic.sync":  # That block may still move the schedules.
@@ -501,8 +516,8 @@ class Loop:
 
     def scale_rate(self, optimizer: Optimizer) -> None:
         """Call it last before an optimizer's step."""
-        if self.scales_rate:
-            self._rate_scale.apply(optimizer, self.position.step)
+        if self.scales_rate or self.connection.spoiling != 1:
+            self._rate_scale.apply(optimizer, self.position.step, self.scales_rate)
 
     def _after_optimizer(self, optimizer: Optimizer, *_: Any) -> None:
         self._rate_scale.restore(optimizer)
@@ -529,6 +544,7 @@ class Loop:
             self.position.step += 1
         if self._moments:
             self._moments.count_step()
+        self._screen.count_step()
         self.position.unfinished, self.admission.is_returning = None, False
         self.channel.progress()
         if self._accidents.has_step_spoiled():
@@ -583,6 +599,7 @@ class Loop:
             if self.pace:
                 self._rates.compare(self.position.step, is_last=True)
             self.meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
+        self.exchange.motion.stop()
         self.common.restore_final()
         self.first_steps.close()
         for hook in self._hooks:

@@ -7,6 +7,7 @@ when a round opens, and takes the sites' mean when a round closes. `MomentPool.j
 from __future__ import annotations
 
 import math
+from typing import Callable
 
 import numpy as np
 import torch
@@ -70,7 +71,8 @@ class CommonMoments:
             for remark in dict.fromkeys(map(_remark, self._optimizers())):
                 self._connection.tell({"remark": remark})
 
-    def post(self) -> None:
+    def post(self, are_sound: Callable[[], bool]) -> None:
+        """are_sound: whether the steps since the last report may be shared."""
         shares, round, steps = self._sites.shares, self._connection.round, self._steps - self._posted_step
         if (
             not shares
@@ -81,7 +83,7 @@ class CommonMoments:
             return
         adams = list(filter(is_adam, self._optimizers()))
         memories = [1 / (1 - float(settings["betas"][1])) for each in adams for settings in each.param_groups]
-        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)):
+        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)) or not are_sound():
             return
         self._posted_step, self._posted_round = self._steps, round
         factors = np.sum(group.current.all_gather(self._moments.own(adams).numpy()), axis=0)
@@ -95,16 +97,20 @@ class CommonMoments:
             )
             self._share = max(SHARE_MIN, weights[shares.site] / sum(weights))
 
-    def take(self) -> None:
-        """With fixed settings it waits for an answer that is a round late, so that the run repeats."""
-        if self._share:
-            reply = self._connection.call({"ask": "common moments", "wait": self._rounds.delay != AUTO})
-            if len(reply) == 1 + self._moments.size:
-                self._moments.replace(
-                    filter(is_adam, self._optimizers()), torch.from_numpy(decoded(reply)), self._share
-                )
-            if reply != PENDING:
-                self._share = None
+    def take(self) -> bool:
+        """Returns whether the moments were replaced.
+
+        With fixed settings it waits for an answer that is a round late, so that the run repeats.
+        """
+        if not self._share:
+            return False
+        reply = self._connection.call({"ask": "common moments", "wait": self._rounds.delay != AUTO})
+        has_come = len(reply) == 1 + self._moments.size
+        if has_come:
+            self._moments.replace(filter(is_adam, self._optimizers()), torch.from_numpy(decoded(reply)), self._share)
+        if reply != PENDING:
+            self._share = None
+        return has_come
 
 
 def encoded(factors: np.ndarray) -> bytes:

@@ -1,5 +1,7 @@
-"""Implements `scale_lr=True`: multiplies the learning rate during each optimizer step, so that schedules and saved
-states never see it."""
+"""Multiplies the learning rate during each optimizer step, so that schedules and saved states never see it.
+
+That serves `scale_lr=True`, and the injected fault `spoil`.
+"""
 
 from __future__ import annotations
 
@@ -28,22 +30,26 @@ class RateScale:
         self._rates: list[tuple[dict[str, Any], Any, Any]] = []
         self._printed, self._unlike_steps = 0.0, 0
 
-    def apply(self, optimizer: Optimizer, step: int) -> None:
-        """Call it last before a step. An optimizer that steps inside another one has its rate from that one."""
+    def apply(self, optimizer: Optimizer, step: int, follows_workers: bool) -> None:
+        """Call it last before a step. An optimizer that steps inside another one has its rate from that one.
+
+        follows_workers: the script's `scale_lr`.
+        """
         groups = optimizer.param_groups
         if self._stepping or not any(id(p) in self._trained for each in groups for p in each["params"]):
             return
         if any(each.get("lr") is None for each in groups):
+            cause = "scale_lr=True" if follows_workers else "faults.spoil"
             self._connection.fail(
-                UsageError(
-                    f"scale_lr=True needs a learning rate, and {type(optimizer).__name__} has none: leave it out"
-                )
+                UsageError(f"{cause} needs a learning rate, and {type(optimizer).__name__} has none: leave it out")
             )
-        factor = min(FACTOR_MAX, math.sqrt(self._connection.effective_workers))
-        self._stepping, self._rates = optimizer, [(each, each["lr"], each["lr"] * factor) for each in groups]
+        factor = min(FACTOR_MAX, math.sqrt(self._connection.effective_workers)) if follows_workers else 1
+        total = factor * self._connection.spoiling
+        self._stepping, self._rates = optimizer, [(each, each["lr"], each["lr"] * total) for each in groups]
         for each, _, scaled in self._rates:
             each["lr"] = scaled
-        self._tell(factor, step)
+        if follows_workers:
+            self._tell(factor, step)
 
     def restore(self, optimizer: Optimizer) -> None:
         """Call it first after a step.

@@ -1,5 +1,5 @@
-"""Decides what becomes of a worker whose state is not finite, of its lost steps, and of the batch that has caused the
-accident.
+"""Decides what becomes of a worker that has had an accident, of its lost steps, and of the batch that has caused it.
+In an accident the worker's state is not finite, or the `Screen` finds its update far too large.
 
 A report finds an accident some steps late, so the dealer gives all unsent batches to another worker as **suspects**.
 That worker looks at its whole state before and after each of them. A suspect that spoils it, too, is left out, and
@@ -13,6 +13,7 @@ from typing import Callable
 
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
 from laconic._recovery.saved_state import SavedState
+from laconic._recovery.screen import Screen
 from laconic._recovery.soundness import Soundness
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds
@@ -34,16 +35,12 @@ class Accidents:
         connection: Connection,
         rounds: Rounds,
         soundness: Soundness,
+        screen: Screen,
         last_saved: Callable[[], SavedState],
         position: Position,
     ) -> None:
-        self._connection, self._rounds, self._soundness, self._last_saved, self._position = (
-            connection,
-            rounds,
-            soundness,
-            last_saved,
-            position,
-        )
+        self._connection, self._rounds, self._soundness, self._screen = connection, rounds, soundness, screen
+        self._last_saved, self._position = last_saved, position
         self.lanes: Lanes | None = None  # with `pace="own"`
         self.lost_steps = 0  # those that nobody takes again
         self._turn: deque[int] = deque()  # the steps of each round in the last turn
@@ -51,6 +48,7 @@ class Accidents:
         self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
         self._sound_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
         self._was_spoiled = False  # before the open step
+        self._is_finite = True  # as of the last look at the whole state
         self._is_given_up, self._step = False, 0
 
     @property
@@ -67,7 +65,11 @@ class Accidents:
 
     def before_suspect(self) -> None:
         """A suspect is not to blame for a state that an earlier step has spoiled."""
-        self._was_spoiled = not self._soundness.is_all_sound()
+        self._was_spoiled = not self._looks_sound()
+
+    def _looks_sound(self) -> bool:
+        self._is_finite = self._soundness.is_all_sound()
+        return self._is_finite and self._screen.looks_sound()
 
     def has_step_spoiled(self) -> bool:
         """Call it after each step.
@@ -76,7 +78,7 @@ class Accidents:
         """
         if lanes := self._dealer:
             batches, was_spoiled, self._was_spoiled = lanes.take_step(), self._was_spoiled, False
-            if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._soundness.is_all_sound():
+            if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._looks_sound():
                 self._culprits = set() if was_spoiled else batches
             elif self._position.step > self._step:  # Each accident has the same sound steps dealt again.
                 self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
@@ -89,32 +91,46 @@ class Accidents:
         self._turn.append(taken)
         while len(self._turn) > self._rounds.fragments:
             self._turn.popleft()
-        if culprits is None and self._soundness.is_report_sound():
+        is_finite, self._is_finite = self._is_finite and self._soundness.is_report_sound(), True
+        is_repeated = self._screen.is_in_accident
+        excess = self._screen.judge() if is_finite else None
+        if is_finite and not excess:
             self._sound_steps += taken
+            if self._screen.is_on and self._connection.round % self._rounds.fragments == 0:
+                self._soundness.keep_statistics()
             return False
         if self._sound_steps >= FORGOTTEN_AFTER:
             self._accidents.clear()
-        steps, self._sound_steps = sum(self._turn), 0
+        steps, self._sound_steps, worker = sum(self._turn), 0, self._connection.sharing.worker
         self._turn.clear()
         if not lanes:
             self.lost_steps += steps
-            self._count(set(), f"its last {steps} steps are lost")
+            self._count(set(), excess, f"its last {steps} steps are lost")
         elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
             self._blames -= 1
             lanes.give_back_all(set(), left_out=bad)
             self._connection.warn(
-                f"The run leaves out {', '.join(map(_name, sorted(bad)))}, which has twice given a NaN or an infinity."
+                f"The run leaves out {', '.join(map(_name, sorted(bad)))}, which has twice given "
+                + (f"far too large a change, last in worker {worker}." if excess else "a NaN or an infinity.")
             )
         else:
             suspects = culprits or lanes.unsent()
             lanes.give_back_all(suspects, left_out=set())
-            self._count(suspects, "its last steps are dealt again")
-        if heals := lanes is not None or not self._is_given_up:
+            self._count(suspects, excess, "its last steps are dealt again")
+        self._connection.tell({"accident": True, "is_set_aside": self._is_given_up})
+        if excess:  # A save between two reports may have spoiled moments, too.
+            self._soundness.heal(self._last_saved(), is_finite=True, trusts_saved=not is_repeated)
+        elif lanes is not None or not self._is_given_up:
             self._soundness.heal(self._last_saved())
-        return heals
+        else:
+            return False
+        return True
 
-    def _count(self, suspects: set[Dealt], fate: str) -> None:
-        """An earlier accident counts once its suspects are settled, and none of them is left out."""
+    def _count(self, suspects: set[Dealt], excess: str | None, fate: str) -> None:
+        """An earlier accident counts once its suspects are settled, and none of them is left out.
+
+        excess: the words of `Screen.judge`; None for a state that is not finite.
+        """
         lanes, was_given_up = self.lanes, self._is_given_up
         earlier = [each for each in self._accidents[-BLAMES_MAX:] if not (lanes and each & lanes.left_out)]
         counted = 1 + sum(not lanes or all(number < lanes[lane].settled for lane, number in each) for each in earlier)
@@ -122,17 +138,16 @@ class Accidents:
             [*earlier, suspects],
             counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX,
         )
-        found = (
-            f"Worker {self._connection.sharing.worker} has a NaN or an infinity in its weights or moments at step "
-            f"{self._position.step}"
-        )
+        what = excess or "a NaN or an infinity in its weights or moments"
+        found = f"Worker {self._connection.sharing.worker} has {what} at step {self._position.step}"
         if not self._is_given_up:
             self._connection.warn(f"{found}. It has returned to the common model and to sound moments, and {fate}.")
         elif not was_given_up:
-            fate = "It gets no more steps" if self._dealer else "Its updates are left out from now on"
+            left_out = "Such updates are" if excess else "Its updates are"
+            fate = "It is set aside, and gets no more steps" if self._dealer else f"{left_out} left out from now on"
             self._connection.warn(
                 f"{found}, after {len(earlier)} such accidents. {fate}: look at its data, its GPU, "
-                "and the learning rate."
+                "and the learning rate." + (" If such a change is meant, write screen=False." if excess else "")
             )
 
 

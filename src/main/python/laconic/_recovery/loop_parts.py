@@ -10,6 +10,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._pace.multiples import Multiples
 from laconic._pace.sites import Sites
+from laconic._recovery.sizes import Yardstick
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
@@ -32,6 +33,7 @@ class LoopParts:
     copies: WeightCopies
     admitted: admission.Admission
     multiples: Multiples
+    yardsticks: dict[str, Yardstick]
     sites: Sites | None  # with `data="own"`
     kept: list[str] | None  # if not None, these objects and all moments stay with this worker
     why_no_return: str | None  # for a script that cannot continue at a later step

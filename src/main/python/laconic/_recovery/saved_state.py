@@ -29,6 +29,7 @@ class SavedState(TypedDict, total=False):
     taken: int  # with a delay, the steps in that round
     unsent: int  # with a delay, the fragments that are still to be sent
     fragments: int
+    peaks: dict[str, float]  # of the screen's yardsticks
     surplus: int  # of `Meetings`
     averaging: bool  # whether a meeting waits for the mean of the models
 

@@ -26,6 +26,7 @@ class Snapshots:
         self._rounds, self._meetings, self._buffer_rounds = parts.rounds, parts.meetings, parts.buffer_rounds
         self._objects, self._buffers, self._copies = parts.objects, parts.buffers, parts.copies
         self._admitted, self._multiples = parts.admitted, parts.multiples
+        self._yardsticks = parts.yardsticks
         self._sites, self._kept = parts.sites, parts.kept
         self._pass_ends = PassEnds()
         self.resumption = Resumption(parts.connection, parts.position, parts.objects, parts.buffers, parts.copies)
@@ -57,6 +58,7 @@ class Snapshots:
             "position": asdict(self._position),
             "loaders": self._admitted.saved(),
             "multiples": self._multiples.told,
+            "peaks": {name: each.peak for name, each in self._yardsticks.items()},
             "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
             "settings": self.resumption.settings.saved(),
             "noise": self.resumption.noise.saved(),
@@ -151,6 +153,8 @@ class Snapshots:
         )
         self._objects.newest_first = saved.get("newest_first", False)
         self._multiples.restore(saved.get("multiples", {}))
+        for name, peak in saved.get("peaks", {}).items():
+            self._yardsticks[name].peak = max(peak, self._yardsticks[name].peak)
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.local.restore(saved.get("local", {}))
         self._buffers.local.at_best = saved.get("local_at_best") or self._buffers.local.at_best

@@ -1,4 +1,4 @@
-"""Finds a NaN or an infinity in a worker's weights and moments, and gives the worker a sound state again."""
+"""Finds a NaN or an infinity in a worker's weights and moments, and gives a worker a sound state after an accident."""
 
 from __future__ import annotations
 
@@ -21,6 +21,9 @@ from laconic._script.saved_objects import SavedObjects
 NESTED_MOMENTS = "__bnb_optimizer_quant_state__"
 """The key under which bitsandbytes saves a parameter's moments."""
 
+AVERAGE_OVER_WEIGHTS = 2
+"""An entry of an EMA is spoiled if it exceeds its parameter's largest entry by this factor."""
+
 
 class Soundness:
     def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
@@ -30,6 +33,7 @@ class Soundness:
         self._eager = {name for name, each in objects.optimizers.items() if each.state}
         self._maxima: list[float] = []
         self._looks = 0
+        self._statistics: dict[str, torch.Tensor] = {}
 
     def look_at_moments(self, downloads: _device.Downloads) -> None:
         """Each report takes another parameter.
@@ -50,6 +54,11 @@ class Soundness:
             )
         )
 
+    def keep_statistics(self) -> None:
+        """Copies batch norm's statistics, which the screen has just found sound."""
+        names = [name for name in self._buffers.changed if name.endswith(STATISTICS)]
+        self._statistics = {name: each.clone() for name, each in self._buffers.values(names).items()}
+
     def is_all_sound(self) -> bool:
         """Looks at all weights and moments."""
         trained = self._exchange.trained
@@ -66,37 +75,51 @@ class Soundness:
         )
 
     @torch.no_grad()
-    def heal(self, saved: Mapping[str, Any]) -> None:
-        """Loads the common model, and replaces all else that is not finite. saved: this worker's last saved state;
-        empty for none."""
+    def heal(self, saved: Mapping[str, Any], is_finite: bool = False, trusts_saved: bool = True) -> None:
+        """Loads the common model, and replaces all else that is spoiled.
+
+        saved: this worker's last saved state; empty for none.
+        is_finite: whether no NaN shows which values are spoiled. Then all that the steps have changed is replaced.
+        trusts_saved: with False, the moments begin anew.
+        """
         self._exchange.restart()
         for name, optimizer in self._objects.optimizers.items():
-            self._heal_moments(optimizer, saved.get("states", {}).get(name, {}).get("state", {}), name in self._eager)
+            moments = saved.get("states", {}).get(name, {}).get("state", {}) if trusts_saved else {}
+            self._heal_moments(optimizer, moments, name in self._eager, is_finite)
         self._exchange.copies.reset()
-        self._buffers.local.heal(saved.get("local", {}))
+        self._buffers.local.heal(saved.get("local", {}), is_finite)
         for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
-            mean.copy_(torch.where(mean.isfinite(), mean, p.to(mean)))
+            is_sound = (
+                mean.abs() <= AVERAGE_OVER_WEIGHTS * p.abs().max().to(mean.device) if is_finite else mean.isfinite()
+            )
+            mean.copy_(torch.where(is_sound, mean, p.to(mean)))
+        self._heal_buffers({**saved.get("buffers", {}), **self._statistics}, is_finite)
+
+    def _heal_buffers(self, saved: Mapping[str, torch.Tensor], is_finite: bool) -> None:
         for name, tensor in self._buffers.values(self._buffers.changed).items():
-            earlier = saved.get("buffers", {}).get(name)
-            if not tensor.is_floating_point() or _are_finite([tensor]):
+            earlier = saved.get(name)
+            is_suspect = is_finite and (name.endswith(STATISTICS) or id(self._buffers[name]) in self._buffers.stepped)
+            if not tensor.is_floating_point() or not is_suspect and _are_finite([tensor]):
                 continue
             if earlier is not None and earlier.shape == tensor.shape and _are_finite([earlier]):
                 tensor.copy_(earlier)
             elif name.endswith(STATISTICS):
                 tensor.fill_(name.endswith("var"))
 
-    def _heal_moments(self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool) -> None:
+    def _heal_moments(
+        self, optimizer: Optimizer, saved: Mapping[int, Any], is_eager: bool, are_all_spoiled: bool
+    ) -> None:
         """A parameter gets its saved moments.
 
         Without sound ones it begins anew, so that Adam corrects their bias again.
         """
-        inner = getattr(optimizer, "optim", optimizer)  # of a ZeroRedundancyOptimizer
+        inner = _inner(optimizer)
         for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
             if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
             earlier.update(earlier.pop(NESTED_MOMENTS, {}))
-            is_sound = _are_finite(_moments(state))
+            is_sound = not state or not are_all_spoiled and _are_finite(_moments(state))
             if all(group.current.all_gather(is_sound)) if sharded.is_sharded(p) else is_sound:
                 continue
             if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
@@ -111,6 +134,11 @@ class Soundness:
                     each.zero_()
             else:
                 del inner.state[p]
+
+
+def _inner(optimizer: Any) -> Any:
+    """A ZeroRedundancyOptimizer has an optimizer for this process's parameters."""
+    return getattr(optimizer, "optim", optimizer)
 
 
 def _moments(state: Any) -> list[torch.Tensor]:

@@ -155,7 +155,7 @@ class BufferRounds:
         offsets = self._copies.offsets() if occasion == "end" and self._averages_copies else ()
         return b"".join(
             [
-                *(entries[name] for name in names),
+                *(entries[name] for name in names if name in entries),
                 *(packing.mean(name, _device.to_host(offset)) for name, offset in offsets),
             ]
         )

@@ -38,6 +38,8 @@ class Connection:
         self.state = WorkerState()
         self.sampled = False  # whether only some workers take part in each round
         self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
+        self.reachable_workers = 1
+        self.spoiling = 1.0  # the factor by which an injected fault multiplies the learning rate
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
         self._warned: set[str] = set()
@@ -86,6 +88,8 @@ class Connection:
                 self.sharing = self.sharing._replace(worker=request["worker"])
                 self.round, self.first_round, self._request = request["round"], request.get("first", 0), request
                 self.effective_workers = request.get("effective", self.sharing.workers)
+                self.reachable_workers = request.get("reachable", self.sharing.workers)
+                self.spoiling = request.get("spoil", 1.0)
                 if request.get("stop"):
                     self.state.on_stop_request()
         return None if self.ended else self._request

@@ -66,8 +66,11 @@ class Peers:
 
     def of_others(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """Publishes a value, and returns those that other workers have for the key now."""
-        connection = self._connection
         self.publish(key, value)
+        return self.others_values(key, wait)
+
+    def others_values(self, key: str, wait: bool) -> list[Any]:
+        connection = self._connection
         values = json.loads(
             connection.call({"ask": "values", "key": key, "round": connection.round if wait else NO_ROUND}) or b"[]"
         )

@@ -53,8 +53,10 @@ class Events(NamedTuple):
     After the downloads, the returned function gives the logged numbers and the progress.
     """
     heals: Callable[[], bool]
-    """Returns whether the last report was not finite, and the worker has a sound state again."""
+    """Returns whether the last report was not finite or far too large, and the worker has a sound state again."""
     reported: Callable[[], None]
+    unanswered: Callable[[bool], None]
+    """The loop has steps, and looks for the last report's answer. Gets whether the loop will wait for that answer."""
     merging: Callable[[], AbstractContextManager[None]]
     merged: Callable[[Request], None]
     exchanged: Callable[[], None]
@@ -124,6 +126,11 @@ class Rounds:
         self._has_common = False
 
     @property
+    def screens(self) -> bool:
+        """Whether the run's settings allow the screening of updates."""
+        return bool(self._request.get("screen"))
+
+    @property
     def due(self) -> bool:
         """Whether `exchange` has something to do."""
         return self.taken >= self.steps or self.ahead and self.taken >= self.delay
@@ -191,6 +198,7 @@ class Rounds:
         Its parameters then count as a change of the common ones.
         """
         self.taken, self.unsent, self._has_common = 0, 0, True
+        self._exchange.motion.stop()
 
     def undo_changes(self) -> None:
         """Undoes what the script has done to the parameters since `take_common`."""
@@ -265,6 +273,8 @@ class Rounds:
         if self.ahead and wait and self.taken and not self._connection.channel.has_line():
             with self._timer.counting("trained"):  # A GPU works on while this process waits for the link.
                 _device.synchronize(self._exchange.trained.devices())
+        if self.ahead and self.taken:
+            self._events.unanswered(wait)
         if request := self._connection.next_round(wait) if self.ahead else None:
             with self._events.merging():
                 self._open(request, request["merge"], may_report=may_report)

@@ -47,7 +47,7 @@ class TrainerLoop:
     resumes = True
     """Whether a new process of the script can go on from a saved position."""
 
-    has_own_pace = scales_rate = False
+    has_own_pace = scales_rate = screens = False
     site: SiteOptions | None = None
 
     def __init__(self, trainer: Any) -> None:
@@ -109,7 +109,14 @@ class TrainerLoop:
                     f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync"
                 )
             self._loop = loops.connect(
-                self.model(), {"trainer": self}, None, INTERFACE, self.has_own_pace, self.scales_rate, self.site
+                self.model(),
+                {"trainer": self},
+                None,
+                INTERFACE,
+                self.has_own_pace,
+                self.scales_rate,
+                self.site,
+                self.screens,
             )
             assert self._loop
         return self._loop

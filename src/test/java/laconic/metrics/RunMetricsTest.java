@@ -16,6 +16,7 @@ import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.Stop;
 import org.junit.jupiter.api.Test;
 
@@ -183,6 +184,21 @@ class RunMetricsTest {
         assertThat(value("laconic_node_steps_total{node=\"1\"}")).isEqualTo(16);
         assertThat(value("laconic_node_memory_bytes{node=\"1\"}")).isEqualTo(900_000);
         assertThat(value("laconic_script_turn_steps")).isEqualTo(12);
+    }
+
+    @Test
+    void accidentsAreCountedFromZeroForEachWorker() {
+        String setAside = "laconic_node_accidents_total{node=\"2\",outcome=\"set_aside\"}";
+        metrics.begins(RunOutline.unknown(4, false));
+        assertThat(value(setAside)).isZero();
+
+        metrics.accept(new Report.Script(2, 0, new RunEvent.Accident(false)));
+        metrics.accept(new Report.Script(2, 0, new RunEvent.Accident(true)));
+        metrics.accept(new Report.Script(4, 0, new RunEvent.LossAlarm(true)));
+
+        assertThat(value(setAside)).isOne();
+        assertThat(value(setAside.replace("set_aside", "repaired"))).isOne();
+        assertThat(value("laconic_script_loss_alarm")).isOne();
     }
 
     @Test

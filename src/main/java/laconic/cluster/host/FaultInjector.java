@@ -122,7 +122,7 @@ final class FaultInjector {
             return fault;
         }
         Set<String> named = fault.workers().stream().map(hosts::apply).collect(Collectors.toSet());
-        if (fault.kind() == Fault.Kind.PAUSE) {
+        if (fault.kind().isInNode()) {
             named.forEach(station -> first.inject(station, fault));
             return fault;
         }

@@ -310,7 +310,7 @@ public final class WorkerStation extends Station {
             LOG.warn("the first machine has sent an unknown fault", e);
             return;
         }
-        if (fault.kind() != Fault.Kind.PAUSE) { // A node pauses itself.
+        if (!fault.kind().isInNode()) {
             beforeFault.run();
             outage().begin(fault.backNanos() - fault.atNanos());
         }

@@ -251,7 +251,8 @@ public final class LoopHub extends NodeWrapper {
                 finished.isDeserted() && board.tally() != null && board.tally().isRetired();
         end = areAllRetired
                 ? finished.with(
-                        Report.Outcome.DIVERGED, "the weights of every worker were not finite three times or more")
+                        Report.Outcome.DIVERGED,
+                        "the weights of every worker were not finite, or far too large, three times or more")
                 : finished;
         if (lowTurnoutRounds > 0 && !board.deals()) {
             warn(

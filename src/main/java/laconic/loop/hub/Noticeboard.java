@@ -23,6 +23,7 @@ final class Noticeboard {
 
     private final int workers;
     private final WaitWatch waits;
+    private final LossWatch losses;
     private final TimeMeter meter;
     private final Calibration calibration;
     private final Consumer<RunEvent> events;
@@ -50,6 +51,7 @@ final class Noticeboard {
         this.calibration = calibration;
         this.events = events;
         waits = new WaitWatch(events);
+        losses = new LossWatch(events);
     }
 
     Board answer(int worker, Note note, long nanos) {
@@ -132,6 +134,7 @@ final class Noticeboard {
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
         }
         mixing.onReport(progress, meter.turns());
+        losses.onReport(progress);
         if (!progress.lines().isEmpty()) {
             events.accept(progress);
         }

@@ -59,6 +59,9 @@ public interface Loop {
 
     void onReachable(int workers);
 
+    /** Comes twice a second, with the run's time. */
+    default void onTick(long nanos) {}
+
     boolean hasTrained();
 
     /** Whether the script has reported its last steps after a notice to leave, and {@link #onLeft} has not come. */

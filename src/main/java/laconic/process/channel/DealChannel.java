@@ -34,9 +34,13 @@ import laconic.loop.worker.Loop;
  * receive {lane, number, the loop's position}, merged {lane, count}, undo {lane, count, suspects, bad}, close {lane, floor}, leave {lane}
  * site {lane, site, counts, meets, finished}, as {@link Hand.Site}
  * step {lane, floor, stride, asks} → as draw, if it asks; for equal steps, see {@link Hand.Stride}
+ * sizes {sizes}, without a lane: what the other workers' screens may read, see {@code screen.py}
  * </pre>
  */
 public final class DealChannel implements Loop.Hands, Closeable {
+
+    /** The key under which other workers ask for {@link #sizes}. */
+    public static final String SIZES = "sizes";
 
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -53,6 +57,7 @@ public final class DealChannel implements Loop.Hands, Closeable {
     private final Map<Integer, Hand> hands = new TreeMap<>();
     private volatile Runnable wake = () -> {};
     private volatile JsonNode position = JSON.nullNode();
+    private volatile JsonNode sizes = JSON.nullNode();
     private volatile boolean isOpen = true;
 
     public DealChannel(Path socket) throws IOException {
@@ -83,6 +88,10 @@ public final class DealChannel implements Loop.Hands, Closeable {
     }
 
     private synchronized String handle(JsonNode request) throws InterruptedException {
+        if (request.has(SIZES)) {
+            sizes = request.get(SIZES);
+            return null;
+        }
         Hand hand = hands.computeIfAbsent(
                 request.get("lane").intValue(),
                 lane -> new Hand(
@@ -197,6 +206,12 @@ public final class DealChannel implements Loop.Hands, Closeable {
     /** The script's last line with its position. */
     public JsonNode position() {
         return position;
+    }
+
+    /** The script's last sizes as JSON; null for none. */
+    public byte[] sizes() {
+        JsonNode last = sizes;
+        return last.isNull() ? null : last.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     /** The task runs whenever the script makes a note due. */

@@ -28,7 +28,7 @@ public record IncidentMark(double round, double timeS, String kind, int node) {
 
     private static final double NANOS = 1e9;
     private static final String HEADER = "round,time_s,kind,node\n";
-    private static final List<String> BEGINNINGS = List.of("crash", "partition", "pause");
+    private static final List<String> BEGINNINGS = List.of("crash", "partition", "pause", "spoil");
 
     /** An incident's mark; null for routine incidents, which would hide the others. */
     public static IncidentMark of(Report.Incident incident) {

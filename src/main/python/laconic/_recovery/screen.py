@@ -1,0 +1,224 @@
+"""Screens a worker's updates before they leave it, with a server and in gossip.
+
+A size is **suspicious** if it is far beyond this worker's recent ones. That may be the script's wish, as after
+unfreezing a layer. So the worker holds its report back, and asks the others as **witnesses**. If half of them have such
+a size at that step, the report goes out. Else it is an accident.
+
+The witnesses' sizes lie in their JVMs, so no script waits for another script's answer.
+"""
+
+from __future__ import annotations
+
+import time
+from typing import Any, Callable
+
+from laconic import _device
+from laconic._channel import group
+from laconic._channel.deal_channel import DealChannel
+from laconic._exchange.exchange import Exchange
+from laconic._recovery.sizes import MOMENTS, NAMES, STATISTICS, UPDATE, Gauge, Size, Sizes, Yardstick
+from laconic._rounds.connection import Connection
+from laconic._rounds.peers import Peers
+from laconic._rounds.rounds import Rounds
+from laconic._script.position import Position
+
+OVER_RECENT, OVER_RECENT_AT_START = 10, 50
+"""A size may be so many times the recent one. In a warm-up the sizes grow quickly."""
+
+OVER_PEAK = 4
+"""A size may also be so many times the highest lasting one of the run, as after a warm restart."""
+
+PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
+"""A worker waits so long for witnesses that have not reached its step."""
+
+POLL_SECONDS, LATE_SECONDS = 0.1, 0.5
+"""A waiting worker asks so often. Its wait holds up the round, so a witness then publishes its sizes so often."""
+
+WORDS = {UPDATE: "an update", MOMENTS: "gradients", STATISTICS: "inputs of batch norm"}
+
+Witness = dict[str, Any]
+"""A worker's highest `step`, and by name its `largest` recent sizes and its `peaks`."""
+
+
+class Screen:
+    """All processes of a worker make the same calls, and get the same verdicts."""
+
+    def __init__(
+        self,
+        connection: Connection,
+        peers: Peers,
+        rounds: Rounds,
+        exchange: Exchange,
+        gauge: Gauge,
+        yardsticks: dict[str, Yardstick],
+        position: Position,
+    ) -> None:
+        self._connection, self._peers, self._rounds, self._exchange = connection, peers, rounds, exchange
+        self._gauge, self._position = gauge, position
+        self.is_wanted = False  # by the script
+        self.channel: DealChannel | None = None  # None in a group's followers
+        self._yardsticks = yardsticks
+        self._read: Callable[[], Sizes] | None = None  # the sizes of the report that is being made
+        self._read_shared: Callable[[], Size] | None = None
+        self._step = self._steps = self._published_steps = 0  # the highest; those since the last report
+        self._rounds_in_turn = 0
+        self._published_at = 0.0
+        self._has_asked = self._is_compared = False
+        self.is_in_accident = False  # from an accident until the next sound report
+
+    @property
+    def is_on(self) -> bool:
+        return self.is_wanted and self._rounds.screens
+
+    def before_step(self) -> None:
+        if self.is_on:
+            self._exchange.motion.begin()
+
+    def count_step(self) -> None:
+        self._steps, self._step = self._steps + 1, max(self._step, self._position.step)
+
+    def collect(self, downloads: _device.Downloads) -> None:
+        """Begins to measure a report. A change without a step is measured with the next step."""
+        self._read = self._read_shared = None
+        if self.is_on and self._steps:
+            self._read, self._steps = self._gauge.read(self._steps, downloads, restarts=True), 0
+
+    def on_common_moments(self, downloads: _device.Downloads) -> None:
+        """The other sites' moments have replaced those that `collect` has read."""
+        if self.is_on:
+            self._read_shared = self._gauge.read_moments(downloads)
+
+    def looks_sound(self) -> bool:
+        """Whether the steps since the last report raise no suspicion. It waits for a GPU."""
+        return not (self.is_on and self._steps and self._is_doubtful(self._of_worker(self._look)))
+
+    def publish_if_late(self, waits: bool) -> None:
+        """Call it while the round's answer is missing. waits: whether the loop is about to wait for that answer."""
+        is_due = waits or time.monotonic() - self._published_at > LATE_SECONDS
+        if self.is_on and is_due and self._steps > self._published_steps and self.channel:
+            self._publish(self._look())
+
+    def judge(self) -> str | None:
+        """Call it after the report's downloads. Returns the words for an accident; None for a sound report."""
+        read, self._read = self._read, None
+        excess = self._judge(self._of_worker(read)) if read else None
+        if self._read_shared and not excess:
+            shared = max(each.whole for each in self._exchange.trained.on_holders(self._read_shared))
+            self._yardsticks[MOMENTS].add(shared)
+            self._yardsticks[MOMENTS].vouch(shared)
+        self._rounds_in_turn += 1
+        if self._rounds_in_turn >= self._rounds.fragments:
+            self._rounds_in_turn = 0
+            for each in self._yardsticks.values():
+                each.end_turn()
+        return excess
+
+    def withdraw(self) -> bool:
+        """This worker is no witness any more. Returns whether another one is left."""
+        if self.is_on and self.channel:
+            self.channel.publish_sizes(None)
+        return self.is_on and bool(self._witnesses())
+
+    def _witnesses(self) -> list[Witness]:
+        return [each for each in self._peers.others_values("sizes", wait=False) if each["largest"][UPDATE]]
+
+    def _look(self) -> Sizes:
+        downloads = _device.Downloads()
+        read = self._gauge.read(self._steps, downloads)
+        downloads.wait()
+        return read()
+
+    def _of_worker(self, read: Callable[[], Sizes]) -> Sizes:
+        shards = self._exchange.trained.on_holders(read)
+        largest = {name: max(each.by_name[name] for each in shards) for name in NAMES}
+        return Sizes(largest, any(each.has_exploded for each in shards))
+
+    def _judge(self, sizes: Sizes) -> str | None:
+        self._publish(sizes)
+        # A process's own history means nothing until another worker has confirmed it.
+        suspicious = self._suspicious(sizes) if self._is_compared else [n for n in NAMES if sizes.by_name[n].trimmed]
+        excess = self._explosion(sizes) or (self._ask_witnesses(sizes, suspicious) if suspicious else None)
+        self.is_in_accident = excess is not None
+        if excess:
+            self._publish(None)
+            return excess
+        for name, size in sizes.by_name.items():
+            self._yardsticks[name].add(size.whole)
+            if name in suspicious:
+                self._yardsticks[name].vouch(size.whole)
+        return None
+
+    def _is_doubtful(self, sizes: Sizes) -> bool:
+        return bool(self._suspicious(sizes) or self._explosion(sizes))
+
+    def _suspicious(self, sizes: Sizes) -> list[str]:
+        return [
+            name
+            for name, each in self._yardsticks.items()
+            if sizes.by_name[name].trimmed > self._limit(name, each.usual, each.peak)
+        ]
+
+    def _limit(self, name: str, recent: float, peak: float) -> float:
+        factor = OVER_RECENT if self._is_established(name) else OVER_RECENT_AT_START
+        return max(factor * recent, OVER_PEAK * peak)
+
+    def _is_established(self, name: str) -> bool:
+        return self._is_compared and self._yardsticks[name].is_established
+
+    def _explosion(self, sizes: Sizes) -> str | None:
+        """No witness can excuse an explosion, so a mistake in all scripts leaves the common model sound, too."""
+        yardstick, size = self._yardsticks[UPDATE], sizes.by_name[UPDATE].trimmed
+        is_beyond = yardstick.is_established and size > self._limit(UPDATE, yardstick.recent, yardstick.peak)
+        return _words(UPDATE, size / yardstick.recent, "its recent ones") if sizes.has_exploded and is_beyond else None
+
+    def _ask_witnesses(self, sizes: Sizes, names: list[str]) -> str | None:
+        is_established = any(map(self._is_established, names))
+        patience = PATIENCE_SECONDS if is_established else PATIENCE_AT_START_SECONDS
+        if self.is_in_accident or self._has_asked and not self._is_compared:  # The witnesses have had their time.
+            patience = 0
+        deadline, self._has_asked = time.monotonic() + patience, True
+        while True:
+            witnesses = self._witnesses()
+            against = [each for each in witnesses if self._exceeded(sizes, names, each)]
+            certain = [each for each in against if each["step"] >= self._step]
+            expected = max(len(witnesses), self._connection.reachable_workers - 1)
+            is_decided = 2 * (len(witnesses) - len(against)) >= expected or 2 * len(certain) > expected
+            if is_decided or self._connection.ended or group.current.from_leader(lambda: time.monotonic() > deadline):
+                break
+            time.sleep(POLL_SECONDS)
+        # In a warm-up, an earlier step may have had a far lower rate.
+        counted = against if is_established or self.is_in_accident else certain
+        if len(counted) > len(witnesses) - len(against):
+            name = self._exceeded(sizes, names, counted[0])[0]
+            others = max(each["largest"][name] for each in counted)
+            return _words(name, sizes.by_name[name].trimmed / others, "the other workers'")
+        self._is_compared |= len(witnesses) > len(against)
+        return None
+
+    def _exceeded(self, sizes: Sizes, names: list[str], witness: Witness) -> list[str]:
+        """A witness says nothing of a size that it lacks."""
+        return [
+            name
+            for name in names
+            if witness["largest"][name]
+            and sizes.by_name[name].trimmed > self._limit(name, witness["largest"][name], witness["peaks"][name])
+        ]
+
+    def _own(self, sizes: Sizes | None) -> Witness:
+        return {
+            "step": self._step,
+            "largest": {
+                name: max(each.largest, sizes.by_name[name].whole if sizes else 0)
+                for name, each in self._yardsticks.items()
+            },
+            "peaks": {name: each.peak for name, each in self._yardsticks.items()},
+        }
+
+    def _publish(self, sizes: Sizes | None) -> None:
+        if self.channel:
+            self.channel.publish_sizes(self._own(sizes))
+        self._published_at, self._published_steps = time.monotonic(), self._steps
+
+
+def _words(name: str, ratio: float, compared: str) -> str:
+    return f"{WORDS[name]} {float(f'{ratio:.2g}'):g} times as large as {compared}"

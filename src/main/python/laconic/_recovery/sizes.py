@@ -1,0 +1,160 @@
+"""Measures the sizes by which a worker's updates are screened, and remembers which sizes are usual."""
+
+from __future__ import annotations
+
+import math
+from collections import deque
+from collections.abc import Container, Sequence
+from statistics import median_high
+from typing import Callable, NamedTuple, TypeVar
+
+import numpy as np
+import torch
+
+from laconic import _device
+from laconic._exchange import motion, sharded
+from laconic._exchange.buffers import Buffers
+from laconic._exchange.motion import Motion
+from laconic._exchange.packing import VARIANCE
+from laconic._script.saved_objects import SavedObjects
+
+T = TypeVar("T")
+
+UPDATE, MOMENTS, STATISTICS = NAMES = "update", "moments", "statistics"
+"""The sizes: of the script's change to its weights in a step, of the gradients that Adam remembers, and of the inputs
+that batch norm remembers. Adam and batch norm hide wrong inputs from the update, but both sizes reach other workers."""
+
+SECOND_MOMENTS = "exp_avg_sq", "square_avg", "sum"
+
+TENSORS, ENTRIES = 8, 64
+"""Wrong inputs reach most layers. So only so many tensors of moments or statistics are read, with so many entries."""
+
+TRIMMED, TRIMMED_OF = 4, 64
+"""A suspected size leaves out so many of the largest entries, but at most one in so many.
+
+A rare row of an embedding is in the sample only now and then.
+"""
+
+GROWTH_WITH_STEPS = 0.75
+"""The way of k steps grows as √k if they are unrelated, and as k if they are equal."""
+
+EXPLOSION = 0.25
+"""Weights have exploded if they have moved by this share of their size, and outwards. Pruning moves them inwards."""
+
+TURNS, TURNS_MIN = 8, 4
+"""The recent sizes are those of so many turns. A yardstick is established with so many."""
+
+
+class Size(NamedTuple):
+    """A root mean square."""
+
+    whole: float
+    trimmed: float
+
+
+class Sizes(NamedTuple):
+    by_name: dict[str, Size]
+    has_exploded: bool
+
+
+class Gauge:
+    """Reads the sizes of this process's tensors."""
+
+    def __init__(self, moved: Motion, objects: SavedObjects, buffers: Buffers, exchanged: Container[int]) -> None:
+        """exchanged: the ids of the tensors whose moments count."""
+        self._motion, self._objects, self._buffers, self._exchanged = moved, objects, buffers, exchanged
+
+    def read(self, steps: int, downloads: _device.Downloads, restarts: bool = False) -> Callable[[], Sizes]:
+        """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`."""
+        origin, now = (motion.download(each, downloads) for each in self._motion.look(restarts))
+        moments = self.read_moments(downloads)
+        names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
+        variances = _sampled([self._buffers[name] for name in _spread(names)], downloads)
+
+        def sizes() -> Sizes:
+            before, after = _joined(origin), _joined(now)
+            with np.errstate(all="ignore"):
+                squares = np.square(after - before)
+                change, weights, growth = squares.sum(), before @ before, after @ after - before @ before
+            update = _size(squares / max(1, steps) ** (2 * GROWTH_WITH_STEPS))
+            has_exploded = bool(change > EXPLOSION**2 * weights and growth > change / 2)
+            return Sizes({UPDATE: update, MOMENTS: moments(), STATISTICS: _size(_joined(variances))}, has_exploded)
+
+        return sizes
+
+    def read_moments(self, downloads: _device.Downloads) -> Callable[[], Size]:
+        states = [
+            state
+            for optimizer in self._objects.optimizers.values()
+            for p, state in getattr(optimizer, "optim", optimizer).state.items()  # as of a ZeroRedundancyOptimizer
+            if id(p) in self._exchanged
+        ]
+        arrays = _sampled(
+            [state[key] for state in _spread(states) for key in SECOND_MOMENTS if key in state], downloads
+        )
+        return lambda: _size(_joined(arrays))
+
+
+class Yardstick:
+    """The history of one size."""
+
+    def __init__(self) -> None:
+        self.peak = 0.0  # the highest that `recent` has been
+        self._turns: deque[float] = deque(maxlen=TURNS)  # the largest size in each
+        self._in_turn = 0.0
+        self._vouched, self._vouched_turns = 0.0, 0
+
+    @property
+    def is_established(self) -> bool:
+        return len(self._turns) >= TURNS_MIN
+
+    @property
+    def recent(self) -> float:
+        return median_high(self._turns) if self._turns else self._in_turn
+
+    @property
+    def largest(self) -> float:
+        return max([*self._turns, self._in_turn])
+
+    @property
+    def usual(self) -> float:
+        """The recent size, or a larger one for which other workers have vouched."""
+        return max(self.recent, self._vouched if self._vouched_turns else 0)
+
+    def add(self, size: float) -> None:
+        self._in_turn = max(self._in_turn, size)
+
+    def vouch(self, size: float) -> None:
+        """A size counts as usual until the median can have followed it."""
+        self._vouched, self._vouched_turns = size, TURNS // 2 + 1
+
+    def end_turn(self) -> None:
+        if self._in_turn:
+            self._turns.append(self._in_turn)
+            self._in_turn, self._vouched_turns = 0.0, max(0, self._vouched_turns - 1)
+        if self.is_established:
+            self.peak = max(self.peak, self.recent)
+
+
+def _spread(items: Sequence[T]) -> Sequence[T]:
+    return items[:: math.ceil(len(items) / TENSORS) or 1]
+
+
+def _sampled(tensors: Sequence[object], downloads: _device.Downloads) -> list[np.ndarray]:
+    own = [sharded.local(each).detach() for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
+    views = [motion.sample_view(each, ENTRIES) for each in own if _device.is_plain(each) and each.is_floating_point()]
+    return motion.download(motion.joined(views), downloads)
+
+
+def _joined(arrays: Sequence[np.ndarray]) -> np.ndarray:
+    return np.concatenate(arrays, dtype=np.float64) if arrays else np.zeros(0)
+
+
+def _size(squares: np.ndarray) -> Size:
+    """Zero for values that are not finite. `Soundness` finds those."""
+    total = float(squares.sum())
+    if not 0 < total < math.inf:
+        return Size(0, 0)
+    kept = len(squares) - min(TRIMMED, len(squares) // TRIMMED_OF)
+    rest = float(np.partition(squares, kept - 1)[:kept].sum())
+    return Size(math.sqrt(total / len(squares)), math.sqrt(max(0, rest) / len(squares)))

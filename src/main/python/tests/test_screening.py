@@ -1,0 +1,166 @@
+"""Tests that an update that is far too large stays out of the common model, and that an honest one gets in."""
+
+from itertools import chain
+
+import numpy as np
+import pytest
+from dealer import SiteDealer
+
+STEPS = 120
+
+SCRIPT = """
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    laconic._recovery.screen.PATIENCE_SECONDS = {patience}
+    laconic._recovery.screen.PATIENCE_AT_START_SECONDS = 60
+    torch.manual_seed(1)
+    labels = torch.arange(600) % 3
+    rows = torch.randn(600, 8) + 3 * torch.eye(8)[labels]
+    model = nn.Sequential(nn.Linear(8, 32), {norm}, nn.ReLU(), nn.Linear(32, 3))
+    optimizer = torch.optim.{optimizer}
+    with laconic.sync(model, optimizer, {options}) as run:
+        for own, step in enumerate(run.steps({steps})):
+            inputs, batch = rows.clone(), torch.randint(600, [16], generator=torch.Generator().manual_seed(step))
+            {change}
+            nn.functional.cross_entropy(model(inputs[batch]), labels[batch]).backward()
+            toy.step(optimizer)
+    toy.record(loss=nn.functional.cross_entropy(model.eval()(rows), labels).item())
+"""
+
+SGD, ADAM = "SGD(model.parameters(), 0.03, 0.5)", "Adam(model.parameters(), 0.01)"
+GOOD_LOSS = 0.25
+"""Chance is 1.1. The classes' distance allows 0.09."""
+
+RATE = "optimizer.param_groups[0]['lr']"
+
+
+@pytest.fixture
+def trained(new_run):
+    def train(change="", optimizer=SGD, options='pace="own"', norm="nn.Identity()", workers=2, fields=(), **settings):
+        """The stand-in's witnesses stop two steps after a report. So only a change in all workers waits for them."""
+        patience = settings.pop("patience", 0)
+        script = SCRIPT.format(
+            patience=patience, change=change, optimizer=optimizer, options=options, norm=norm, steps=STEPS
+        )
+        run = new_run(script, workers=workers, delay=-1, fragments=2, **settings)
+        run.start().train(400, **{"screen": True, **dict(fields)}).finish()
+        assert not run.errors
+        return run
+
+    return train
+
+
+def retired(run):
+    return [rank for rank, each in sorted(run.tallies.items()) if each["isRetired"]]
+
+
+def alarms(run):
+    return [each for each in run.warnings if "as large as" in each]
+
+
+def loss(run):
+    return run.values("loss")[0][0]
+
+
+@pytest.mark.parametrize(
+    ("change", "optimizer", "norm", "words"),
+    [
+        (f"if run.rank and step > 50: {RATE} = 10", ADAM, "nn.Identity()", "an update"),
+        ("if run.rank and step > 50: inputs *= 1000", SGD, "nn.Identity()", "an update"),
+        ("if run.rank and step > 50: inputs *= 1000", ADAM, "nn.Identity()", "gradients"),
+        ("if run.rank and step > 50: inputs *= 1000", SGD, "nn.BatchNorm1d(32)", "inputs of batch norm"),
+    ],
+    ids=["rate", "unit", "unit behind Adam", "unit behind batch norm"],
+)
+def test_a_worker_with_a_lasting_accident_is_named_and_set_aside(trained, change, optimizer, norm, words):
+    run = trained(change, optimizer, norm=norm)
+    assert run.warnings[0].startswith(f"Worker 1 has {words} ") and "It is set aside" in str(run.warnings)
+    assert retired(run) == [1] and sorted(run.dealer.done) == [*range(STEPS)]
+    assert loss(run) < GOOD_LOSS
+
+
+def test_a_site_that_is_wrong_from_its_start_is_set_aside(trained):
+    run = trained("if run.rank == 0: inputs *= 1000", SGD, 'data="own"', dealer=SiteDealer())
+    assert run.warnings[0].startswith("Worker 0 has an update ") and retired(run) == [0]
+    assert np.abs(run.x).max() < 2
+
+
+def test_the_option_lets_such_an_update_pass(trained):
+    run = trained(f"if run.rank and step > 50: {RATE} = 10", ADAM, 'pace="own", screen=False')
+    assert not alarms(run) and np.abs(run.x).max() > 10
+
+
+def test_fixed_settings_let_it_pass_too(trained):
+    run = trained(f"if run.rank and step > 50: {RATE} = 10", ADAM, fields={"screen": False})
+    assert not alarms(run) and np.abs(run.x).max() > 10
+
+
+def test_a_single_accident_costs_no_step(trained):
+    run = trained("if run.rank == 2 and own == 20: model[0].weight.data.add_(50)", ADAM, workers=3)
+    assert [each.startswith("Worker 2 ") and each.endswith("are dealt again.") for each in run.warnings] == [True]
+    assert not retired(run) and sorted(run.dealer.done) == [*range(STEPS)]
+    assert loss(run) < GOOD_LOSS
+
+
+def test_a_batch_that_spoils_two_workers_is_left_out(trained):
+    run = trained("if step == 70: inputs *= 1e5")
+    assert run.warnings[-1].startswith("The run leaves out the batch of step 70, which has twice given far too large")
+    assert not retired(run) and sorted(run.dealer.done) == sorted({*range(STEPS)} - {70})
+    assert loss(run) < GOOD_LOSS
+
+
+def test_an_explosion_in_all_workers_leaves_the_model_sound(trained):
+    run = trained(f"if step > 80: {RATE} = 10", ADAM)
+    assert retired(run) == [0, 1]
+    assert np.abs(run.x).max() < 2 and loss(run) < GOOD_LOSS
+
+
+def test_without_a_dealer_each_such_update_is_left_out(trained):
+    run = trained(f"if run.rank and step > 50: {RATE} = 10", ADAM, 'pace="common"')
+    assert "Such updates are left out from now on" in str(run.warnings)
+    assert loss(run) < GOOD_LOSS
+
+
+def test_a_site_with_wrong_units_shares_no_moments(trained):
+    run = trained("if run.rank and step > 50: inputs *= 1000", ADAM, 'data="own"', dealer=SiteDealer())
+    assert retired(run) == [1]
+    assert max(factors.max() for *_, factors in run.posts) < 1
+
+
+def test_the_injected_fault_multiplies_the_rate_of_the_step_only(trained):
+    run = trained(f"toy.record(rate={RATE})", ADAM, 'pace="own", screen=False', fields={"spoil": 1000})
+    assert set(chain(*run.values("rate"))) == {0.01} and np.abs(run.x).max() > 10
+
+
+PRUNING = "if own == 40: run.average(); [p.data.mul_(p.abs() > p.abs().median()) for p in model.parameters()]"
+
+
+@pytest.mark.parametrize(
+    ("change", "optimizer"),
+    [
+        (f"{RATE} = 0.01 * min(1, step / 20)", ADAM),
+        (f"{RATE} = 0.01 if step % 60 < 20 else 1e-6", ADAM),
+        (f"{RATE} = 1e-5 if own < 30 else 0.01", ADAM),
+        (PRUNING, "SGD(model.parameters(), 0.001)"),
+    ],
+    ids=["warm-up", "warm restart", "a higher rate than ever", "pruning"],
+)
+def test_what_all_workers_do_raises_no_alarm(trained, change, optimizer):
+    assert alarms(trained(change, optimizer, patience=60)) == []
+
+
+SPARSE = """
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    torch.manual_seed(1)
+    model = nn.Embedding(4000, 8)
+    optimizer = torch.optim.SGD(model.parameters(), 0.5)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for step in run.steps(200):
+            model(torch.tensor([0, step * 19 if step % 25 == 0 else 1])).square().sum().backward()
+            toy.step(optimizer)
+"""
+
+
+def test_a_rare_row_of_an_embedding_raises_no_alarm(new_run):
+    run = new_run(SPARSE, delay=-1, fragments=2)
+    run.range = 32_000
+    assert run.start().train(screen=True).finish().warnings == [] and run.codes == {0: 0, 1: 0}

@@ -1,0 +1,44 @@
+package laconic.loop.hub;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.node.RunEvent;
+import org.junit.jupiter.api.Test;
+
+/** Tests the warning of a run that has gone bad. */
+class LossWatchTest {
+
+    private final List<RunEvent> events = new ArrayList<>();
+    private final LossWatch watch = new LossWatch(events::add);
+
+    private void report(double... losses) {
+        for (double loss : losses) {
+            watch.onReport(new LoopProgress(List.of(new LoopProgress.Line()
+                    .set(Field.WORKER, 0)
+                    .set(Field.STEP, 400)
+                    .set(Field.WINDOW_S, 5)
+                    .set(Field.TRAIN_LOSS, loss))));
+        }
+    }
+
+    @Test
+    void aLastingLossFarAboveTheFirstGivesOneWarningAndARecoveryEndsTheAlarm() {
+        report(1.8, 0.22, 40, Double.NaN, 43.9, 45);
+        assertThat(events).hasSize(2).endsWith(new RunEvent.LossAlarm(true));
+        assertThat(events.get(0).text()).contains("is 43.9 at step 400", "1.80 at first", "0.220 at best");
+
+        report(0.5);
+        assertThat(events).hasSize(4).endsWith(new RunEvent.LossAlarm(false));
+    }
+
+    @Test
+    void aSpikeARestartOrALossAroundZeroGivesNone() {
+        report(1.8, 0.2, 9, 0.2, 1.5, 1.5, 1.5);
+        report(-0.1, 30, 30);
+        assertThat(events).isEmpty();
+    }
+}
