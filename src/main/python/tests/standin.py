@@ -101,6 +101,7 @@ class Worker:
                 self._copy(fields["copy"], fields["range"])
             elif "kept" in fields:
                 self.kept.append(fields["kept"])
+                self.kept_step = fields["kept_step"]
             else:
                 self.run.on_progress(self.rank, fields, data)
 
@@ -342,6 +343,13 @@ class Run:
         self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
         return self
 
+    def grow(self, count):
+        """Gives a stopped run further workers, as `--continue` does."""
+        self.count = self.begin["workers"] = count
+        self.statuses = {rank: self.statuses.get(rank, []) for rank in range(count)}
+        self.speeds = [1] * count
+        return self
+
     def await_kept(self, round):
         for worker in self.workers.values():
             worker.receive(until=lambda worker=worker: round in worker.kept)
@@ -452,7 +460,7 @@ class Run:
                 if is_complete
                 else None
             )
-        which = (key, call["round"]) if key == "waiting" else key  # the only key that is gathered anew in each round
+        which = (key, call["round"]) if key in ("waiting", "arrival") else key  # These are gathered anew in each round.
         if which not in self._replies and (call["round"] < 0 or all((rank, key) in self._values for rank in busy)):
             self._replies[which] = json.dumps([self._values.get((rank, key)) for rank in range(self.count)]).encode()
         return self._replies.get(which)

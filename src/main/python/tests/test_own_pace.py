@@ -216,6 +216,14 @@ def test_a_stop_saves_the_state_unless_the_script_has_left_the_pass_of_the_model
     assert [each.kept for each in run.workers.values()] == [kept] * 2
 
 
+def test_a_run_goes_on_from_the_step_that_its_stop_has_announced(new_run):
+    run = new_run(epochs("DataLoader([0] * 100)", steps=100).replace("run.average()", "pass")).start().train(6)
+    run.request("stop", round=5)
+    announced, run.rounds = run.workers[0].kept_step, run.rounds[:5]
+    run.kill()
+    assert f"The run goes on from step {announced}, in round 5." in run.start().train(1).understood
+
+
 def test_a_step_that_a_break_leaves_untaken_is_not_counted(finished):
     text = """
     model = toy.network()

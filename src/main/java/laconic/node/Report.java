@@ -221,6 +221,12 @@ public sealed interface Report {
             return new Finished(other, why, ranges, absent, knownDigest, Cause.OTHER);
         }
 
+        /** This end with the workers' names in its reason. A run directory's reader parses the reason of a run without a failure. */
+        public Finished named(WorkerNames names) {
+            boolean isParsed = outcome == Outcome.STOPPED && cause != Cause.EARLY;
+            return isParsed ? this : new Finished(outcome, names.in(reason), ranges, absent, knownDigest, cause);
+        }
+
         /** This end, for scripts that have left before their last step. */
         public Finished endedEarly(String why) {
             return new Finished(outcome, StoredText.EARLY + " (" + why + ")", ranges, absent, knownDigest, Cause.EARLY);

@@ -1,5 +1,6 @@
 package laconic.node;
 
+import java.util.List;
 import java.util.Locale;
 
 /** What a {@link Report.Script} tells of a run. A server's log stores these records by their names, so a changed record needs a new name. */
@@ -9,11 +10,13 @@ public sealed interface RunEvent
                 RunEvent.Exit,
                 RunEvent.Refused,
                 RunEvent.Untrained,
+                RunEvent.Awaited,
                 RunEvent.News,
                 RunEvent.Trouble,
                 LoopProgress,
                 Validation,
                 SiteTable,
+                WorkerNames,
                 Tally {
 
     /** The words for the user. Only code that prints or stores them calls this. */
@@ -35,6 +38,9 @@ public sealed interface RunEvent
 
     /** The dealers' numbers that the final model lacks, over the whole run. */
     record Untrained(long lost, long leftOut) implements RunEvent {}
+
+    /** The sites or workers for which the others wait, while nobody takes a step. Empty once the run goes on. */
+    record Awaited(List<String> names) implements RunEvent {}
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent

@@ -42,6 +42,8 @@ public final class ModelProcesses implements AutoCloseable {
     private final TreeSet<Integer> workers = new TreeSet<>();
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
     private volatile RoundSettings automatic;
+    private volatile String machineName;
+    private volatile boolean isContinued;
     private volatile Backend kind;
     /** Tests whether a vector is the run's initial model; null if the first process has that model. */
     private volatile Predicate<StoredVector> isStart;
@@ -81,6 +83,25 @@ public final class ModelProcesses implements AutoCloseable {
     /** Gives the run its automatic settings; null for none. Call it before any request. */
     public void setAutomatic(RoundSettings settings) {
         automatic = settings;
+    }
+
+    /** Names this machine in the run's messages. Call it before any request. */
+    public void setMachineName(String name) {
+        machineName = name;
+    }
+
+    /** Null if all workers run in this process. */
+    String machineName() {
+        return machineName;
+    }
+
+    /** The command has {@code --continue}, so the run's sites may have changed. Call it before any request. */
+    public void markContinued() {
+        isContinued = true;
+    }
+
+    boolean isContinued() {
+        return isContinued;
     }
 
     /** Null if the experiment fixes the settings. */

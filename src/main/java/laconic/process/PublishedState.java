@@ -23,6 +23,7 @@ import laconic.loop.worker.LoopCheckpoints;
 import laconic.node.RunEvent;
 import laconic.node.Tally;
 import laconic.node.Validation;
+import laconic.node.WorkerNames;
 import laconic.process.channel.JsonChannel;
 
 /** Thread-safe store of the values, buffers, timings and user notices that a training loop has published. It outlives the process. */
@@ -57,6 +58,7 @@ final class PublishedState {
 
     private volatile String earlyEnd;
     private volatile Tally tally;
+    private volatile String siteName;
     volatile SiteNote site;
     volatile Runnable onDeparted = () -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
@@ -77,8 +79,10 @@ final class PublishedState {
         return figures;
     }
 
-    Note.Status status() {
-        return new Note.Status(checkpoints.newest().round(), earlyEnd, tally);
+    /** @param machine null for none */
+    Note.Status status(String machine) {
+        WorkerNames.Name name = machine == null && siteName == null ? null : new WorkerNames.Name(machine, siteName);
+        return new Note.Status(checkpoints.newest().round(), earlyEnd, tally, name);
     }
 
     /** Records a progress line of the loop. */
@@ -106,6 +110,8 @@ final class PublishedState {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
         } else if (fields.has("site_note")) {
             site = JSON.convertValue(fields.get("site_note"), SiteNote.class);
+        } else if (fields.has("site_name")) {
+            siteName = fields.get("site_name").textValue();
         } else if (fields.has("early")) {
             earlyEnd = fields.get("early").textValue();
         } else if (fields.has("understood")) {

@@ -46,7 +46,7 @@ final class StopCheckpoint {
     /** A sentence on what the last request has kept so far; empty for nothing. */
     String ofRequest() {
         CompletableFuture<?> begun = checkpoints.begun();
-        return checkpoints.isPinned() ? PINNED : begun != null && begun.isDone() ? written() : "";
+        return begun != null && begun.isDone() ? written() : checkpoints.isPinned() ? PINNED : "";
     }
 
     /** Completes when the script may be ended. Later calls of {@link #write} write nothing. */
@@ -56,14 +56,14 @@ final class StopCheckpoint {
     }
 
     private String writeNow(Node node, long timeoutNanos) {
-        if (checkpoints.isPinned()) {
-            return PINNED;
-        }
         CompletableFuture<LoopCheckpoints.Kept> begun = checkpoints.begun();
         long age = System.nanoTime() - requestedNanos;
         // An old request is of an earlier stop, during which the first machine was killed.
         if (begun != null && age < 2 * timeoutNanos && within(timeoutNanos - age, begun) != null) {
             return written();
+        }
+        if (checkpoints.isPinned()) {
+            return PINNED;
         }
         try {
             long round = node.keepNewestModel();

@@ -58,6 +58,9 @@ public final class TrainingLoop implements Loop {
     /** One parameter's residual at 100 Mbit/s, or its checkpoint with Adam's moments at 40 MB/s. */
     private static final long STOP_NANOS_PER_PARAMETER = 320;
 
+    /** A field of the first request for steps of a command with {@code --continue}. */
+    private static final String CONTINUES = "continues";
+
     final ModelProcess script;
     final LoopProcess process;
     final WholeModels models;
@@ -119,6 +122,9 @@ public final class TrainingLoop implements Loop {
         script.isRestarted |= of.returning();
         process.fields.putAll(Map.of("sampled", of.sampled(), "first", of.firstRound()));
         process.fields.compute("folder", (key, before) -> Objects.toString(of.folder(), null));
+        if (machine.isContinued() && !hasTrained()) {
+            process.fields.put(CONTINUES, true);
+        }
         if (machine.automatic() instanceof EarlierChoice earlier && folder() != null) {
             try {
                 earlier.adopt(Files.readAllBytes(folder().resolve("worker-" + worker + ".choice")));
@@ -258,8 +264,8 @@ public final class TrainingLoop implements Loop {
         }
         published.away = false;
         long now = System.nanoTime();
-        if (isCatchingUp.getAndSet(false) || isReturning() && !hasTrained()) {
-            returnNotice.set("this machine has the model, and worker " + worker + " takes part in the rounds");
+        if (isReturning() && !hasTrained()) {
+            isCatchingUp.set(true);
         }
         roundNanos = hasTrained() ? now - askedNanos : QUICK_ROUND_NANOS;
         askedNanos = now;
@@ -269,8 +275,17 @@ public final class TrainingLoop implements Loop {
         }
         models.onRound(steps.round(), x);
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
-        answer.thenRun(() -> reportedNanos = System.nanoTime());
+        answer.thenAccept(this::onReport);
         return models.afterCopy(answer, x);
+    }
+
+    /** The script has reported a round without an error. A script that starts later must find the sites as they are now. */
+    private void onReport(Map<String, Double> measured) {
+        reportedNanos = System.nanoTime();
+        process.fields.remove(CONTINUES);
+        if (isCatchingUp.getAndSet(false) && !measured.containsKey(ChannelSession.LEFT)) {
+            returnNotice.set("this machine has the model, and worker " + worker + " takes part in the rounds");
+        }
     }
 
     /** Records the last round's times. The arrival of the next model ends that round's exchange. */
@@ -349,7 +364,7 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public Note.Status status() {
-        return published.status();
+        return published.status(machine.machineName());
     }
 
     @Override

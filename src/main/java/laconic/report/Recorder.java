@@ -24,6 +24,7 @@ import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.node.WorkerNames;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.InvalidRunException;
 import laconic.report.directory.MeanModel;
@@ -241,10 +242,10 @@ public final class Recorder implements Consumer<Report> {
                     mark(each);
                 }
                 if (printed.event() instanceof RunEvent.News news) {
-                    log((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + news.text());
+                    log((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + names().in(news));
                 }
             } else if (report instanceof Report.Finished end) {
-                finished = end;
+                finished = end.named(names());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -352,6 +353,11 @@ public final class Recorder implements Consumer<Report> {
         return models.best();
     }
 
+    /** The newest that the hub has reported. */
+    public synchronized WorkerNames names() {
+        return script.names();
+    }
+
     public synchronized SiteSummary sites() {
         return script.sites();
     }
@@ -432,7 +438,7 @@ public final class Recorder implements Consumer<Report> {
         }
         summary.put("rows_trained", setbacks.rowsTrained());
         summary.put(RunReport.FAULTS, faultCosts());
-        summary.put("suffered", setbacks.suffered());
+        summary.put("suffered", setbacks.suffered().stream().map(names()::in).toList());
         summary.put("warnings", warnings);
         SummaryJson.write(directory.resolve("summary.json"), summary);
         RunReport.write(
@@ -493,12 +499,14 @@ public final class Recorder implements Consumer<Report> {
         if (declined > 0 && !why.contains(lastDeclined.detail())) {
             warnings.add(Warning.declined(trial, declined, lastDeclined));
         }
-        warnings.addAll(script.warnings());
+        List<Warning> named = script.warnings();
+        warnings.addAll(named);
         if (last != null && modelRound() > last.round()) {
             warnings.add(new Warning("model.safetensors has the model after round " + modelRound()
                     + ". The last evaluation is of round " + last.round() + "."));
         }
         warnOfLosses();
+        warnings.replaceAll(each -> named.contains(each) ? each : new Warning(names().in(each.text()), each.nodes()));
         for (Warning warning : warnings) {
             log("warning: " + warning.text());
         }

@@ -5,10 +5,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Collection;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.LoopProgress;
@@ -18,12 +18,14 @@ import laconic.node.SiteTable;
 import laconic.node.StoredText;
 import laconic.node.Tally;
 import laconic.node.Validation;
+import laconic.node.WorkerNames;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SiteSummary;
 import laconic.report.directory.SummaryJson;
 import laconic.report.directory.ValidationCsv;
 import laconic.report.directory.Warning;
+import laconic.report.page.RunReport;
 import laconic.trial.Trial;
 
 /** Records a run's training scripts in the run directory: their output, progress, validation loss, detected setup, warnings and exit code. */
@@ -36,7 +38,11 @@ final class ScriptRecord {
 
     private final Path directory;
     private final Trial trial;
-    private final Set<RunEvent.Trouble> warnings = new LinkedHashSet<>();
+
+    /** Each with its text, which has the workers' names of its time. */
+    private final Map<RunEvent.Trouble, String> warnings = new LinkedHashMap<>();
+
+    private WorkerNames names = WorkerNames.NONE;
     final ValidationCsv validations;
     private String understood;
     private String pace;
@@ -52,7 +58,8 @@ final class ScriptRecord {
         this.trial = trial;
         validations = new ValidationCsv(directory);
         if (Files.exists(directory.resolve(WARNINGS))) {
-            Files.readAllLines(directory.resolve(WARNINGS)).forEach(line -> warnings.add(StoredText.warning(line)));
+            Files.readAllLines(directory.resolve(WARNINGS))
+                    .forEach(line -> warnings.put(StoredText.warning(line), line));
         }
         Path summary = directory.resolve("summary.json"); // left by an interruption
         if (trial.experiment().hasLoop() && !trial.runsScripts() && Files.exists(summary)) {
@@ -66,6 +73,8 @@ final class ScriptRecord {
             validations.add(report.worker(), validation);
         } else if (event instanceof SiteTable table) {
             sites = SiteSummary.of(table);
+        } else if (event instanceof WorkerNames now) {
+            names = now;
         } else if (event instanceof Tally ofAll) {
             tally = ofAll;
         } else if (event instanceof RunEvent.Untrained counted) {
@@ -74,13 +83,13 @@ final class ScriptRecord {
             String name = RunDirectory.SCRIPT_OUTPUT;
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
         } else if (event instanceof RunEvent.Refused) {
-            refusal = event.text();
+            refusal = names.in(event);
         } else if (event instanceof RunEvent.PaceSetter) {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
             understood = event.text();
         } else if (event instanceof RunEvent.Warning && warnings.size() < WARNINGS_MAX) {
-            add(new RunEvent.Warning(event.text().replaceAll("\\R", " ")));
+            add(new RunEvent.Warning(names.in(event).replaceAll("\\R", " ")));
         } else if (event instanceof RunEvent.Trouble setback && !(event instanceof RunEvent.Warning)) {
             add(setback);
         } else if (event instanceof RunEvent.Chosen chosen) {
@@ -101,14 +110,14 @@ final class ScriptRecord {
     }
 
     private void add(RunEvent.Trouble warning) throws IOException {
-        if (warnings.add(warning)) {
+        if (warnings.putIfAbsent(warning, names.in(warning)) == null) {
             append(WARNINGS, warning.text() + "\n");
         }
     }
 
     /** The run's own warnings, also those from before the run was resumed. */
     Collection<RunEvent.Trouble> troubles() {
-        return warnings;
+        return warnings.keySet();
     }
 
     private void append(String name, String text) throws IOException {
@@ -118,6 +127,10 @@ final class ScriptRecord {
     /** Null unless the scripts have ended the run. */
     Tally tally() {
         return tally;
+    }
+
+    WorkerNames names() {
+        return names;
     }
 
     SiteSummary sites() {
@@ -139,7 +152,7 @@ final class ScriptRecord {
 
     /** Laconic's own warnings, and those that Python has printed. */
     List<Warning> warnings() throws IOException {
-        Stream<Warning> own = warnings.stream().map(each -> new Warning(each.text()));
+        Stream<Warning> own = warnings.values().stream().map(Warning::new);
         return Stream.concat(own, Warning.ofScript(directory).stream()).toList();
     }
 
@@ -152,6 +165,10 @@ final class ScriptRecord {
                     IntStream.range(0, trial.n())
                             .mapToObj(worker -> Math.round(1000 * shares.getOrDefault(worker, 0.0)) / 1000.0)
                             .toList());
+        }
+        List<String> named = IntStream.range(0, trial.n()).mapToObj(names::of).toList();
+        if (named.stream().anyMatch(Objects::nonNull)) {
+            summary.put(RunReport.WORKER_NAMES, named);
         }
         summary.put(SiteSummary.FIELD, sites.entries());
         validations.addTo(summary);

@@ -29,7 +29,7 @@ record StepCount(long asked, long trained, List<String> causes) {
                 causes,
                 isEarly ? 0 : tally.asked() - tally.reached(),
                 "never taken, because the scripts have ended at step " + tally.reached());
-        add(causes, late, "lost when all workers had left their loop");
+        add(causes, late, "lost when all workers had left their epoch or loop");
         add(causes, bad, "left out for a NaN or an infinity");
         add(causes, spoiled, "not finite");
         return new StepCount(

@@ -25,9 +25,12 @@ class Shares(NamedTuple):
 
         Batch j of n has the time (j + ½) / n, and the lower site wins a tie.
         """
-        mine = self.counts[self.site]
+        return self.earlier(own, self.counts[self.site])
+
+    def earlier(self, own: int, of: int) -> int:
+        """How many numbers come before that batch, if this site has so many batches."""
         return sum(
-            ((2 * own + 1) * each + mine - (site >= self.site)) // (2 * mine) for site, each in enumerate(self.counts)
+            ((2 * own + 1) * each + of - (site >= self.site)) // (2 * of) for site, each in enumerate(self.counts)
         )
 
     def before(self, number: int) -> int:

@@ -93,7 +93,13 @@ def kinds(shared: Shared) -> list[Kind]:
         Kind(
             "the site's name, weight and batch size, and its numbers of rows and batches",
             "at the start",
-            {"value sites": SITE, "value site": one_of(NONE, tuple_of(NUMBER)), "value loaders": LOADERS},
+            {
+                "field site_name": NAME,
+                "value sites": SITE,
+                "value site": one_of(NONE, tuple_of(NUMBER)),
+                "value arrival": record({"entry": SITE, "roster": one_of(NONE, list_of(SITE))}, others=NUMBER),
+                "value loaders": LOADERS,
+            },
         ),
         Kind(
             "the names, types and shapes of shared tensors, and hashes of the shared buffers and frozen parameters",
@@ -159,7 +165,10 @@ def kinds(shared: Shared) -> list[Kind]:
         Kind(
             "the numbers in schedulers' states, a Trainer's counters, and the [common part of callbacks](#callbacks)",
             "when another site returns, and at an evaluation",
-            {"answer moments": _state(shared), "meeting decisions": tuple_of(NUMBER, _trainer(NOTHING))},
+            {
+                **dict.fromkeys(["answer moments", "answer older"], _state(shared)),
+                "meeting decisions": tuple_of(NUMBER, _trainer(NOTHING)),
+            },
         ),
         Kind(
             "the step of a Trainer's best checkpoint. Its shared parameters and buffers, if another site has lost them",

@@ -41,6 +41,7 @@ from laconic._pace.averages import Averages
 from laconic._pace.common_moments import CommonMoments
 from laconic._pace.equal_steps import EqualSteps
 from laconic._pace.lanes import Lanes
+from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
 from laconic._pace.rate_comparison import RateComparison
@@ -137,6 +138,8 @@ class Loop:
         self.gate: SiteGate | None = None  # likewise
         self._moments: CommonMoments | None = None  # if several sites share them
         self.scales_rate = False  # set it before `start`
+        self.has_fixed_steps = False  # whether a trainer has `max_steps`
+        self.on_longer_epochs: Callable[[LongerEpochs], None] = lambda _: None  # moves a trainer's own counters
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
         self.admission = Admission(
             partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn
@@ -180,11 +183,25 @@ class Loop:
         shared = Shared(self.model, self.objects, has_trainer=self.interface == "laconic.prepare")
         self.gate = self.channel.gate = SiteGate(shared)
         # From now on the JVM keeps the script's output and errors at this site.
-        self.connection.tell({"own_data": True})
+        self.connection.tell({"own_data": True, **({"site_name": site.site} if site.site else {})})
+        self.connection.site = site.site
         if self.sharing.split not in ("shuffled", "own"):
             self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
         self.sites = Sites(site, self.connection, self.peers)
+        self.sites.on_longer_epochs = self._lengthen_epochs
         self.connection.sharing = self.sharing._replace(split="own", dealt_to=int(self.sharing.workers > 1))
+
+    def _lengthen_epochs(self, before: list[int], now: list[int]) -> str:
+        assert self.pace
+        step, epochs = self.position.step, LongerEpochs(before, now, self.has_fixed_steps)
+        epochs.move(self.pace)
+        self.multiples.leap(step, self.position.step)
+        self.on_longer_epochs(epochs)
+        return f"An epoch now has {epochs.length} steps, not {epochs.former_length}." + (
+            f" So step {step} becomes step {self.position.step}, at the same place of its epoch."
+            if step < self.position.step
+            else ""
+        )
 
     def start(self, ends: bool, caller: FrameType | None) -> None:
         """Describes the model to the JVM, and opens the first round.
@@ -593,9 +610,10 @@ class Loop:
         if self._asked is not None:
             numbers = self.pace.timeline.batches_in_step if self.pace else 1
             lost = self._accidents.lost_steps / (1 if self.pace else self.sharing.workers)
+            leapt = self.pace.timeline.leapt if self.pace else 0
             tally = {
-                "asked": self._asked,
-                "reached": self.status.last_step or self.position.step,
+                "asked": max(0, self._asked - leapt),
+                "reached": (self.status.last_step or self.position.step) - leapt,
                 "lost": lost,
                 "numbersInStep": numbers,
             }

@@ -15,6 +15,7 @@ from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, OVER, WAIT, DealChannel
 from laconic._data.pooled import Shares
 from laconic._pace.sites import Sites
+from laconic._pace.standstill import Standstill
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds
 from laconic.errors import UsageError
@@ -141,7 +142,7 @@ class Lanes:
             raise UsageError(
                 'with pace="own" and several processes, read run.shard(…) in the training\'s thread, not in another one'
             )
-        first, since = self[lane].current * PASS, time.monotonic()
+        first, since, standstill = self[lane].current * PASS, time.monotonic(), Standstill()
         self._open(lane)
         self._floors.setdefault(lane, first + floor)
         with self._rounds.waiting(self.is_training_thread):
@@ -161,9 +162,16 @@ class Lanes:
                 if self._connection.channel.disconnected:
                     self._connection.interrupted()
                 if (reply["is_late"] or self.sites) and self.is_training_thread and self.may_exchange:
-                    self._rounds.idle()
+                    self._idle(standstill, (reply.get("undrawn"), self[lane].settled))
         self.found[lane] = 0
         return None
+
+    def _idle(self, standstill: Standstill, dealing: object) -> None:
+        connection, rounds = self._connection, self._rounds
+        if group.current.from_leader(lambda: standstill.allows_round(dealing, connection.round, rounds.fragments)):
+            rounds.idle()
+        else:
+            rounds.merge(wait=False)
 
     def _ask(self, do: str, lane: int, since: float, **fields: Any) -> dict[str, Any]:
         def asked() -> dict[str, Any]:

@@ -54,6 +54,12 @@ class Multiples:
     def restore(self, told: dict[int, int]) -> None:
         self.told, self._inherited, self._calls, self.last = dict(told), dict(told), {}, None
 
+    def leap(self, before: int, now: int) -> None:
+        """The position has left out the steps between these two. The script hears of none of their multiples."""
+        self.restore(
+            {interval: told + (now // interval - before // interval) * interval for interval, told in self.told.items()}
+        )
+
     def skip_to(self, multiple: int) -> None:
         """The last true call has met workers that were at this multiple.
 

@@ -36,7 +36,7 @@ class Schedules:
     def __init__(self, objects: SavedObjects, warn: Callable[[str], None], sites: SiteSchedules | None = None) -> None:
         self._objects, self._warn, self._sites = objects, warn, sites
         self._followed: WeakKeyDictionary[Any, _Followed] = WeakKeyDictionary()
-        self._restored: dict[str, Counter] = {}  # by name, until the script has made their schedulers
+        self.restored: dict[str, Counter] = {}  # by name, until the script has made their schedulers
         self._snapshots: deque[schedulers.Snapshot] = deque(maxlen=SNAPSHOTS)
         self.has_new = False  # whether the script has made a scheduler since the last search
         schedulers.on_creation(self._on_creation)
@@ -94,7 +94,7 @@ class Schedules:
         return is_handed
 
     def stretched(self) -> list[str]:
-        return [name for name, each in self._restored.items() if each.is_stretched]
+        return [name for name, each in self.restored.items() if each.is_stretched]
 
     def tell(self, clock: Clock) -> None:
         for scheduler, each in self._followed.items():
@@ -226,14 +226,14 @@ class Schedules:
         }
 
     def restore(self, counters: dict[str, Counter]) -> None:
-        self._restored = counters
+        self.restored = counters
 
     def on_loaded(self, clock: Clock | None) -> None:
         """The schedulers have loaded their saved states."""
         self._snapshots.clear()
         self._followed.clear()
         for name, scheduler in self._named().items():
-            counter = self._restored.get(name) or Counter(schedulers.count(scheduler))
+            counter = self.restored.get(name) or Counter(schedulers.count(scheduler))
             if clock and not counter.rhythm(clock).follows:
                 counter.set(clock, 0, schedulers.count(scheduler))
             self._followed[scheduler] = _Followed(counter, _counts(scheduler), is_loaded=True)

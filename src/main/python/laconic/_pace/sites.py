@@ -2,23 +2,16 @@
 
 from __future__ import annotations
 
-from typing import Any
+from typing import Callable
 
 from laconic._data.pooled import Pooled, Shares
 from laconic._data.shard import Shard, length
 from laconic._data.site_options import SiteOptions
+from laconic._pace import roster
+from laconic._pace.roster import Arrival, Entry, Roster
 from laconic._rounds.connection import Connection
 from laconic._rounds.peers import Peers
 from laconic.errors import UsageError
-
-STATED_SHARE = 1000
-"""The share of the heaviest site, if stated weights differ and no loader has a length."""
-
-Entry = dict[str, Any]
-"""All that a site tells of its data: its `name`, `rows`, `steps` in a pass, `batch_size`, and `weights`.
-
-An unknown value is None.
-"""
 
 
 class Sites:
@@ -29,7 +22,7 @@ class Sites:
 
     def __init__(self, options: SiteOptions, connection: Connection, peers: Peers) -> None:
         self.options, self._connection, self._peers = options, connection, peers
-        self.roster: list[Entry] = []
+        self.roster: Roster = []
         self.index: int | None = None  # until `shares` is known, that of this machine's saved state
         self.shares: Shares | None = None
         self.steps = 0  # this site's, for a run without a dealer
@@ -37,16 +30,25 @@ class Sites:
         self.absent: list[int] = []  # the sites that the dealer skips now
         # a site that has left its block, and the dealer's number after its last one
         self.finished: tuple[int, int] | None = None
+        self.on_longer_epochs: Callable[[list[int], list[int]], str] = lambda *_: ""
+        """Gets each site's former and present steps in a pass. Returns a sentence on the new position."""
 
     def name(self, index: int) -> str:
-        return str(self.roster[index]["name"] or f"site {index}")
+        return roster.name_in(self.roster, index)
 
     def own_name(self) -> str:
         return self.options.site or f"site {self._connection.sharing.worker if self.index is None else self.index}"
 
+    @property
+    def is_new(self) -> bool:
+        """Whether the saved roster lacks this site. Without a name: whether that roster has room for a further site."""
+        if self.options.site:
+            return bool(self.roster) and all(each["name"] != self.options.site for each in self.roster)
+        return self.index is None and 0 < len(self.roster) < self._connection.sharing.workers
+
     def share(self) -> int:
         """This site's steps in a pass; 1 while the site is not known."""
-        return _counts(self.roster)[self.index] if self.roster and self.index is not None else 1
+        return roster.counts(self.roster)[self.index] if self.roster and self.index is not None else 1
 
     @property
     def weight(self) -> float:
@@ -77,9 +79,7 @@ class Sites:
     def pooled(self, own: Shard, together: int) -> Pooled:
         batches, size = own.count(), own.batch_size()
         if batches == 0:
-            raise UsageError(
-                "this site's loader has no batch: look at its rows, and at the batch size where drop_last is set"
-            )
+            raise UsageError("the loader has no batch: look at its rows, and at the batch size where drop_last is set")
         if type(getattr(own.inner, "batch_sampler", None)).__name__ == "BatchSplittingSampler":
             raise UsageError(
                 'data="own" needs the exact length of a loader, and BatchMemoryManager only estimates it: '
@@ -99,9 +99,13 @@ class Sites:
             "weights": self.options.weights,
         }
         if not self.shares:
-            self.roster = self.roster or self._gathered(mine)
+            if self.roster:
+                self._follow_changes(mine)
+            else:
+                self.roster = self._gathered(mine)
+            self._publish_arrival(mine, self.roster)
             self.index = self._place_of(mine)
-            self.shares = Shares(self.index, _counts(self.roster))
+            self.shares = Shares(self.index, roster.counts(self.roster))
             self._peers.publish("site", [self.index])
             self.tell()
         elif steps != self.roster[self.shares.site]["steps"]:
@@ -111,62 +115,54 @@ class Sites:
             )
         return self.shares
 
-    def _gathered(self, mine: Entry) -> list[Entry]:
-        roster: list[Entry] = self._peers.gather("sites", mine)
-        if not roster or not all(roster):
-            raise UsageError(
-                f'data="own" needs all {self._connection.sharing.workers} sites at its first step: '
-                "give --members their number"
-            )
-        names = [each["name"] for each in roster if each["name"]]
-        if len(set(names)) < len(names):
-            raise UsageError(f"two sites have the name {max(names, key=names.count)}: give each its own")
-        if (
-            len({(each["weights"] if isinstance(each["weights"], str) else "", not each["steps"]) for each in roster})
-            > 1
-        ):
-            raise UsageError(
-                "the sites differ in their kind of weights, or only some of their loaders have a length: "
-                "make them alike"
-            )
-        sizes = sorted({each["batch_size"] for each in roster} - {None})
-        if mine["weights"] == "rows" and mine["steps"] and len(sizes) > 1:
-            raise UsageError(
-                f"the sites' steps have {sizes[0]} to {sizes[-1]} rows, so their rows would weigh unequally: "
-                "give all one batch size"
-            )
-        return roster
+    def _gathered(self, mine: Entry) -> Roster:
+        found: Roster = self._peers.gather("sites", mine)
+        if found and all(found):
+            return roster.checked(found)
+        needs = f'data="own" needs all {self._connection.sharing.workers} sites at its first step'
+        started = self._peers.gathered("start", wait=False)
+        if late := [worker for worker, (entry, start) in enumerate(zip(found, started)) if start and not entry]:
+            raise UsageError(f"{needs}, but the script of worker {late[0]} has not come that far")
+        raise UsageError(f"{needs}: give --members their number")
+
+    def _publish_arrival(self, mine: Entry, chosen: Roster | None) -> None:
+        """chosen: the roster with which this site trains; None while the site has not decided."""
+        arrival = {"entry": mine, "index": self.index, "continues": self._connection.is_continued, "roster": chosen}
+        self._peers.publish("arrival", arrival)
+
+    def _follow_changes(self, mine: Entry) -> None:
+        """With `--continue` the sites that come first renew the roster together. A later site takes their roster."""
+        self._publish_arrival(mine, None)
+        sharing, before = self._connection.sharing, self.roster
+        found = {worker: each for worker, each in enumerate(self._peers.gathered("arrival", brief=True)) if each}
+        if chosen := next((each["roster"] for each in found.values() if each["roster"]), None):
+            self.roster = chosen
+        elif any(each["continues"] for each in found.values()):
+            arrivals = {worker: Arrival(each["entry"], each["index"]) for worker, each in found.items()}
+            self.roster, places = roster.renewed(before, arrivals, sharing.workers)
+            self.index = places.get(sharing.worker, self.index)
+        if self.roster != before:
+            counts = roster.counts(before), roster.counts(self.roster)
+            position = self.on_longer_epochs(*counts) if before[0]["steps"] and counts[0] != counts[1] else ""
+            if not chosen and sharing.worker == min(found):
+                said = f"The sites have changed: {roster.changes(before, self.roster)}. {position}"
+                self._connection.tell({"remark": said.strip()})
 
     def _place_of(self, mine: Entry) -> int:
         fitting = [index for index, each in enumerate(self.roster) if each == mine]
         if not fitting:
-            known = "; ".join(map(_described, self.roster))
+            known = "; ".join(map(roster.described, self.roster))
             raise UsageError(
-                f"this machine ({_described(mine)}) is none of the run's sites ({known}): set that back, "
-                "or begin a new run"
+                f"the site ({roster.described(mine)}) is none of the run's sites ({known}): set that back; "
+                "for a new site or more rows, stop the run, and type --continue on the first machine, "
+                "with the number of all sites in --members"
             )
         if self.index is not None and self.index not in fitting:
             raise UsageError(
-                "this site has found another site's saved state: give each site its name with site=, "
+                "the site has found another site's saved state: give each site its name with site=, "
                 "or its own LACONIC_STATE"
             )
         taken = self._peers.of_others("site", None, wait=False) if len(fitting) > 1 else []
         return min(
             fitting, key=lambda each: ([each] in taken, each != self.index, each != self._connection.sharing.worker)
         )
-
-
-def _described(entry: Entry) -> str:
-    return ", ".join(f"{key} {value}" for key, value in entry.items() if value not in (None, "rows"))
-
-
-def _counts(roster: list[Entry]) -> list[int]:
-    if roster[0]["weights"] == "rows":
-        return [each["steps"] or 1 for each in roster]
-    weights = [1 if each["weights"] == "sites" else each["weights"] for each in roster]
-    unit = (
-        max(each["steps"] / weight for each, weight in zip(roster, weights))
-        if roster[0]["steps"]
-        else STATED_SHARE / max(weights)
-    )
-    return [max(1, round(unit * each)) for each in weights]

@@ -30,6 +30,7 @@ class Timeline:
         self.first: int | None = None  # the position at the beginning of that pass, if each of its numbers is a step
         self.before = 0  # the position before the batch in hand
         self.has_stepped = False  # whether the optimizer has taken a step with that batch
+        self.leapt = 0  # the steps that the position has left out, because the epochs have become longer
         self._steps = Counter()
         self._late_steps = 0  # since the pass has ended
         self._is_in_event = False  # whether `run.every` has been true for that batch
@@ -146,6 +147,17 @@ class Timeline:
     def _reach(self, step: int) -> None:
         self._position.step = max(self._position.step, step)
 
+    @property
+    def counters(self) -> list[Counter]:
+        """Of the position, and of the schedules in the saved state."""
+        return [self._steps, *self.schedules.restored.values()]
+
+    def leap(self, step: int) -> None:
+        """Moves the position over steps that nobody takes."""
+        self.leapt += max(0, step - self._position.step)
+        self._reach(step)
+        self.before = self._position.step
+
     def step_at(self, index: int) -> int:
         """The position before a batch of the pass."""
         assert self.clock
@@ -227,7 +239,13 @@ class Timeline:
     def saved(self) -> dict[str, Any]:
         self.update()
         clock = self.clock and asdict(self.clock)
-        return {"clock": clock, "first": self.first, "steps": asdict(self._steps), "schedules": self.schedules.saved()}
+        return {
+            "clock": clock,
+            "first": self.first,
+            "leapt": self.leapt,
+            "steps": asdict(self._steps),
+            "schedules": self.schedules.saved(),
+        }
 
     def restore(self, saved: dict[str, Any]) -> None:
         saved = copy.deepcopy(saved)
@@ -236,7 +254,7 @@ class Timeline:
             saved["first"],
             Counter.restored(saved["steps"]),
         )
-        self.before, self.has_stepped = self._position.step, False
+        self.before, self.has_stepped, self.leapt = self._position.step, False, saved.get("leapt", 0)
         if self.clock:  # The script's accumulation begins anew.
             self.clock.batches = self.clock.cycle_began = 0
         self._events.clear()

@@ -40,7 +40,8 @@ class PeerStates:
         Else it would begin at step 0, and others might follow it.
         """
         saved = self.older or self._resumption.restored
-        return {**saved, **WITHOUT_RANK} if saved and self._connection.sharing.split != "own" else None
+        may_travel = self._sites or self._connection.sharing.split != "own"  # A site has a gate.
+        return {**saved, **WITHOUT_RANK} if saved and may_travel else None
 
     def moments_for_peer(self, request: bytes) -> bytes:
         """Answers in the side channel's thread.

@@ -154,15 +154,6 @@ class Recovery:
             self._sites.index, self._sites.steps = own.get("site"), own.get("site_steps") or 0
         if self.salt and own:
             own = {**own, **WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
-        if (
-            (self._kept or self._buffers.local.patterns)
-            and not own
-            and round > connection.first_round
-            and (returning or not connection.sampled)
-        ):
-            connection.warn(
-                f"Worker {worker} has no saved state, so its local tensors and its own part of state= begin anew."
-            )
         exact = (
             round == connection.first_round
             or bool(own and own["round"] == round)
@@ -191,6 +182,8 @@ class Recovery:
                 if own
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
+        if not own and round > connection.first_round and (returning or not connection.sampled):
+            self._warn_of_own_part()
         if worker == 0 and self._state.target and not self._read:
             connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
         self._state.on_restored()
@@ -202,6 +195,14 @@ class Recovery:
         self.snapshots.load_buffers()
         self.saves.save_kept()
         self._meetings.publish(connection.round)
+
+    def _warn_of_own_part(self) -> None:
+        """A new site has nothing to lose."""
+        if (self._kept or self._buffers.local.patterns) and not (self._sites and self._sites.is_new):
+            self._connection.warn(
+                f"Worker {self._connection.sharing.worker} has no saved state, "
+                "so its local tensors and its own part of state= begin anew."
+            )
 
     def catch_up(self, is_ahead: Callable[[Position], bool]) -> bool:
         """If this worker has missed rounds, takes the state of a worker that is ahead.
@@ -277,6 +278,8 @@ class Recovery:
     def _announce(self, round: int, peer: int, whose: str) -> None:
         """A worker that was prepared without any state of its own is a late machine, which is no reason for a
         warning."""
+        if self._sites and self._sites.is_new:  # The sites announce or refuse a new one at their first loop.
+            return
         worker = self._connection.sharing.worker
         place = (
             f"in round {round} at step {self._position.step}, as worker {peer} does, "

@@ -11,7 +11,7 @@ from laconic._channel import group
 from laconic._data import generators
 from laconic._recovery.checkpoint import StateFiles
 from laconic._recovery.loop_parts import LoopParts
-from laconic._recovery.saved_state import SavedState
+from laconic._recovery.saved_state import SavedState, position_of
 from laconic._recovery.snapshots import Snapshots
 from laconic._rounds.connection import Request
 from laconic._rounds.worker_state import Phase
@@ -67,9 +67,8 @@ class Saves:
                 "model": model and {**model, **waiting},
                 "followers_drawn": drawn[1:],
             }
-            self.files.save_beside_checkpoint(
-                {**self._snapshots.saved(), **own}, None if with_model else self._telling_kept(self._connection.round)
-            )
+            saved: SavedState = {**self._snapshots.saved(), **own}
+            self.files.save_beside_checkpoint(saved, None if with_model else self._telling_kept(saved))
             self._save_again = own if self._position.unfinished == "epoch" else None
 
     def save_last(self, round: int) -> None:
@@ -102,15 +101,16 @@ class Saves:
             if self._snapshots.pace:
                 self._snapshots.pace.lanes.unsettle()
             saved: SavedState = {**self._snapshots.saved(), "round": round, "model": None, "taken": 0, "unsent": 0}
-            self.files.save_beside_checkpoint(saved, partial(self._connection.tell, {"kept": round, "kept_step": step}))
+            self.files.save_beside_checkpoint(saved, self._telling_kept(saved))
         self.files.wait()
 
     def last_saved(self) -> SavedState:
         """This worker's newest saved state; empty if it has none."""
         return self.files.newest(self._connection.round, self._peers.devices) or {}
 
-    def _telling_kept(self, round: int) -> Callable[[], None]:
-        return partial(self._connection.tell, {"kept": round, "kept_step": self._position.step})
+    def _telling_kept(self, saved: SavedState) -> Callable[[], None]:
+        """The step is that from which a continued run goes on."""
+        return partial(self._connection.tell, {"kept": saved["round"], "kept_step": position_of(saved).step})
 
     def keep(self) -> None:
         """The JVM has written a checkpoint of the open round's common model."""
@@ -127,10 +127,8 @@ class Saves:
         if not self._state.target:
             self.save_beside_checkpoint(with_model=False)
         elif self._snapshots.is_saver:
-            self.files.save_beside_checkpoint(
-                {**self._resumption.restored, "round": self._kept_round, "model": None},
-                self._telling_kept(self._kept_round),
-            )
+            saved: SavedState = {**self._resumption.restored, "round": self._kept_round, "model": None}
+            self.files.save_beside_checkpoint(saved, self._telling_kept(saved))
         if self._state.target or not self._state.missed:
             self._kept_round = None
 

@@ -37,6 +37,8 @@ class Connection:
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.state = WorkerState()
         self.sampled = False  # whether only some workers take part in each round
+        self.is_continued = False  # whether this script belongs to the start of a command with `--continue`
+        self.site: str | None = None  # the name of this script's site
         self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
         self._request: Request | None = None  # the request for steps, until the loop has replied
         self._handling = False  # whether any other request is being handled
@@ -81,6 +83,7 @@ class Connection:
                 self.channel.send(LEFT)
             else:
                 self.sampled = request.get("sampled", False)
+                self.is_continued |= request.get("continues", False)
                 if self.state.joined and not self.sampled and request["round"] > self.round:
                     self.state.on_missed_rounds()
                 self.sharing = self.sharing._replace(worker=request["worker"])
@@ -112,7 +115,7 @@ class Connection:
             self.channel.disconnected = True  # in a follower too, so that no process tries to leave the run
             raise SystemExit(0)
         raise SystemExit(
-            1 if self.state.failed else "laconic: the run was interrupted or has failed, so this script ends here"
+            1 if self.state.failed else "laconic: this script has lost its connection to the run, and ends here"
         )
 
     def _handle(self, request: Request) -> None:
@@ -166,6 +169,8 @@ class Connection:
         is_refusal, text = isinstance(error, UsageError), describe_error(error)
         if self.channel.gate.withholds_errors and not is_refusal:
             text = WITHHELD.format(type(error).__name__)
+        if self.site and is_refusal and not has_started:  # Later the hub adds the name.
+            text = f"{self.site}: {text}"
         if not has_started or not self.channel.is_child:
             self.channel.send({"error": text, **({"refused": True} if is_refusal else {})})
             self.state.on("end")

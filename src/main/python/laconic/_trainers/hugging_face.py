@@ -18,6 +18,7 @@ from laconic._channel import group
 from laconic._data.shard import length
 from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
+from laconic._pace.longer_epochs import LongerEpochs
 from laconic._script.script_model import SHARDED
 from laconic._trainers import versions
 from laconic._trainers.best_checkpoint import BestCheckpoint
@@ -38,6 +39,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._loss: torch.Tensor | None = None
         self._epoch = self._steps_per_epoch = self._first_step = 0
         self._epoch_began = 0  # the step; only a stream's epochs need it
+        self._state_file = ""  # from which a restarted trainer resumes
         self._tokens = 0  # the trainer's count after the last step
         self._targets, self._run_loss = TargetCounts(), RunLoss()
         events = {
@@ -169,11 +171,24 @@ class HuggingFaceLoop(TrainerLoop):
         with self.in_run(checkpoint, objects), tempfile.TemporaryDirectory() as folder:
             if not self.restored or not self.restored["state"]["global_step"]:
                 return train(None, *more, **named)
-            with open(os.path.join(folder, "trainer_state.json"), "w") as file:
-                json.dump(self.restored["state"], file)
+            self._state_file = os.path.join(folder, "trainer_state.json")
+            self._write_state(self.restored["state"])
             trainer._load_from_checkpoint = lambda *_, **__: None
             trainer.args.ignore_data_skip = True  # The shard skips these batches.
             return train(folder, *more, **named)
+
+    def _write_state(self, state: dict[str, Any]) -> None:
+        with open(self._state_file, "w") as file:
+            json.dump(state, file)
+
+    def has_fixed_steps(self) -> bool:
+        return bool(self.trainer.args.max_steps > 0)
+
+    def follow_longer_epochs(self, epochs: LongerEpochs) -> None:
+        """The trainer reads its state after it has asked for the loader."""
+        if self.restored and self._state_file:
+            step = epochs.step(self.restored["state"]["global_step"])
+            self._write_state({**self.restored["state"], "global_step": step, "epoch": step / epochs.length})
 
     def _check(self) -> None:
         trainer = self.trainer

@@ -14,7 +14,9 @@ from dataclasses import asdict, dataclass
 from typing import Any
 
 from laconic._data.sized_iterable import SizedIterable
+from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import Pass
+from laconic._script import schedulers
 from laconic._script.source import awaits_global_step
 from laconic._trainers.lightning_loop import LightningLoop, set_count
 from laconic._trainers.lightning_schedules import ManualSchedules
@@ -69,6 +71,26 @@ class LightningPaceLoop(LightningLoop):
         self._passed, self._logged = Passed(**state["passed"]), state["passed"]["steps"]
         self._metrics.set_monitored(state["monitored"])
         self._set_counters(self._passed.batches)
+
+    def has_fixed_steps(self) -> bool:
+        return bool(self.trainer.max_steps >= 0)
+
+    def follow_longer_epochs(self, epochs: LongerEpochs) -> None:
+        trainer, passed, accumulation = self.trainer, self._passed, self.trainer.accumulate_grad_batches
+        if trainer.limit_train_batches != 1 or isinstance(trainer.limit_train_batches, int):
+            self.refuse("with limit_train_batches the sites cannot change: set them back, or begin a new run")
+        before, (epoch, number) = passed.steps, epochs.place(passed.epoch, passed.steps - passed.began)
+        passed.epoch, passed.began, passed.batches = epoch, epoch * epochs.length, number * accumulation
+        passed.steps = self._logged = passed.began + number
+        passed.total, passed.is_last = passed.steps * accumulation, passed.is_last and number == epochs.length
+        for progress in trainer.fit_loop.epoch_progress.total, trainer.fit_loop.epoch_progress.current:
+            set_count(progress, epoch)
+        self._next = epoch, passed.batches
+        self._set_counters(passed.batches)
+        for each in trainer.lr_scheduler_configs:
+            counter = self.pace.timeline.schedules.counter_of(each.scheduler)
+            if counter and counter.is_placed and each.interval == "step":  # The timeline moves the other schedules.
+                schedulers.advance(each.scheduler, schedulers.count(each.scheduler) * passed.steps // max(1, before))
 
     def description(self) -> tuple[str, str]:
         names = ", ".join(type(each).__name__ for each in self._periodic)

@@ -28,6 +28,7 @@ from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import OwnPace, Pass
 from laconic._rounds.worker_state import Phase
 from laconic.errors import UsageError
@@ -84,6 +85,13 @@ class TrainerLoop:
         """The length that the trainer gets for a loader of which this worker has so many batches."""
         return batches
 
+    def has_fixed_steps(self) -> bool:
+        """Whether the script has given the trainer `max_steps`."""
+        return False
+
+    def follow_longer_epochs(self, epochs: LongerEpochs) -> None:
+        """The sites of a continued run have changed. The trainer is about to learn the new length of its loader."""
+
     def stops_early(self) -> bool:
         """Whether a callback has ended the training."""
         raise NotImplementedError
@@ -136,6 +144,7 @@ class TrainerLoop:
         if loop.started:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
         loop.objects.named.update(objects)
+        loop.has_fixed_steps, loop.on_longer_epochs = self.has_fixed_steps(), self.follow_longer_epochs
         loop.start(True, None)
         loop.recovery.needs_restart = self.resumes
         if checkpoint and not self.restored and not loop.ended:

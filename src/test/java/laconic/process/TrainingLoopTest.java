@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import laconic.loop.message.LoopRequest;
 import laconic.loop.message.ScriptExit;
+import laconic.node.FetchProgress;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -97,6 +98,8 @@ class TrainingLoopTest {
             assertThat(late.abort("").join()).isEqualTo(new ScriptExit(0, ""));
             assertThat(directory.resolve("printed-1")).isEmptyFile();
 
+            first.onFetch(new FetchProgress(1, 1, 1, false));
+            first.takeReturnNotice();
             departure = first.depart();
             for (ProcessHandle script : PythonScripts.running(directory)) {
                 script.destroyForcibly();
@@ -105,6 +108,7 @@ class TrainingLoopTest {
             CompletableFuture<?> unanswered = steps(0, 2);
             departure.join();
             assertThat(unanswered).isNotDone();
+            assertThat(first.takeReturnNotice()).as("of a dead script").isNull();
         }
         assertThat(PythonScripts.running(directory)).isEmpty();
     }

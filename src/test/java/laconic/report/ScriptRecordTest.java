@@ -5,14 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.StoredText;
 import laconic.node.Validation;
+import laconic.node.WorkerNames;
 import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
 import laconic.report.page.Comparison;
@@ -64,6 +68,25 @@ class ScriptRecordTest {
         assertThat(file("report.html"))
                 .contains(">Laconic has chosen &lt;1/10&gt; for $1</p>")
                 .doesNotContain("chosen all");
+    }
+
+    @Test
+    void aWarningHasTheNameThatItsWorkerHadAtThatTime() throws IOException {
+        Recorder recorder = new Recorder(directory, trial);
+        recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
+        Stream.of(
+                        new WorkerNames(Map.of(1, new WorkerNames.Name("b", "Lima"))),
+                        new RunEvent.Warning("Worker 1 is set aside."),
+                        new RunEvent.SliceLost(0, 1, 0, 9, 8),
+                        new WorkerNames(Map.of(1, new WorkerNames.Name("c", "Pune"))))
+                .forEach(event -> recorder.accept(new Report.Script(2, 7, event)));
+        recorder.accept(new Report.Finished(Report.Outcome.FAILED, "worker 1: no batch", new double[0]));
+        recorder.close("failed");
+
+        for (String name : List.of("summary.json", "report.html", "log.txt")) {
+            assertThat(file(name)).contains("Lima is set aside.", "was lost with Lima.", "Pune: no batch");
+        }
+        assertThat(RunDirectory.read(directory).summary()).containsEntry("worker_names", Arrays.asList(null, "Pune"));
     }
 
     private static Report validated(int worker, long step, double loss) {

@@ -324,7 +324,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public Note.Status status() {
         Tally tally = finalModel != null ? new Tally(job.steps, job.steps, 0, 1, false) : null;
-        return new Note.Status(checkpoints.newest().round(), null, tally);
+        return new Note.Status(checkpoints.newest().round(), null, tally, null);
     }
 
     @Override

@@ -158,6 +158,7 @@ public sealed class ClusterProgram implements Program.Assembler permits JoinServ
      */
     void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         trial.planMemory(nodes.isEmpty(), nodes);
+        trial.processes().ifPresent(each -> each.setMachineName(MachineIdentity.defaultName()));
     }
 
     private static SortedMap<String, String> contract(Trial trial, String text) {

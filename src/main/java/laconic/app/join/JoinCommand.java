@@ -97,7 +97,8 @@ public final class JoinCommand extends Subcommand {
             names = "--continue",
             description =
                     "With --invite: this machine becomes the first, and continues a run from its checkpoint. That trains a finished run longer,"
-                            + " or replaces a lost first machine. In the second case the run waits for one machine less.")
+                            + " or replaces a lost first machine. In the second case the run waits for one machine less."
+                            + " With data=\"own\" the run also takes a site with more rows, and with more --members a new site.")
     private boolean takesOver;
 
     @Option(
@@ -141,7 +142,7 @@ public final class JoinCommand extends Subcommand {
             if (!place.invitation.isTyped()) {
                 notices.accept(place.invitation.understood() + " --members " + members + " --name " + place.name());
             }
-            return joinWith(place.invitation.read(), JoinSetup.of(withFaults(members), false, notices));
+            return joinWith(place.invitation.read(), JoinSetup.of(withFaults(members), place.name(), false, notices));
         }
         return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
     }
@@ -210,7 +211,7 @@ public final class JoinCommand extends Subcommand {
     private int joinByAddress(JoinTraining asked) throws Exception {
         ExperimentOptions.refusingCrashes(asked.read()); // Each machine validates its own input.
         JoinMembers members = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
-        JoinSetup setup = JoinSetup.of(asked, false, notices);
+        JoinSetup setup = JoinSetup.of(asked, place.name(), false, notices);
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
@@ -233,7 +234,7 @@ public final class JoinCommand extends Subcommand {
                     "the run in " + meant.resumed().path() + " has begun " + (trains() ? "with" : "without")
                             + " --no-training; continue it in the same way, or begin another with --new");
         }
-        JoinSetup setup = JoinSetup.of(meant.asked(), takesOver, notices);
+        JoinSetup setup = JoinSetup.of(meant.asked(), place.name(), takesOver, notices);
         refuseOwnCrash(setup);
         setup.check().onToken();
         try (JoinState state = open(meant)) {
@@ -285,13 +286,13 @@ public final class JoinCommand extends Subcommand {
     /** @param guessed the command with any number of members, so that bad input is refused before a wait */
     private int joinWith(Token token, JoinTraining guessed) throws Exception {
         if (token.hasElection()) {
-            return Machine.join(this, JoinSetup.of(guessed, false, notices), token, Optional.empty());
+            return Machine.join(this, JoinSetup.of(guessed, place.name(), false, notices), token, Optional.empty());
         }
         guessed.read();
         try (SingleStart once = new SingleStart(state(), token, place.name(), guessed, notices);
                 WorkerStation station = WorkerStation.open(
                         token, place.listen, JoinMembers.ofEnvironment().joinTimeout(), notices)) {
-            JoinSetup setup = JoinSetup.agreed(station, typedMembers(), this::withFaults, notices);
+            JoinSetup setup = JoinSetup.agreed(station, typedMembers(), this::withFaults, place.name(), notices);
             var setting = new JoinWorkers.Setting(false, Map.of(), (complete, workers) -> once.admit(complete));
             Worker worker = new Worker(setup, new JoinMembers(station, metricsAddress), setting, token.address());
             once.refusal().thenAccept(worker::dismiss);

@@ -8,7 +8,9 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 import laconic.cluster.host.PlannedReturn;
 import laconic.cluster.rules.Seating;
+import laconic.loop.hub.LoopHub;
 import laconic.node.Node;
+import laconic.node.NodeWrapper;
 import laconic.node.Report;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
@@ -24,6 +26,7 @@ final class JoinServer extends ClusterProgram {
 
     private volatile List<String> firstMembers;
     private volatile boolean hasCheckpoint;
+    private volatile Optional<LoopHub> loops = Optional.empty();
 
     JoinServer(Leader.Parts parts, PlannedReturn lastStop, Optional<ServingMachines> machines) {
         super(false, parts.members().isPersistent(), null, parts.members().station());
@@ -37,6 +40,11 @@ final class JoinServer extends ClusterProgram {
     /** Whether a worker has reported a checkpoint to this server. */
     boolean hasCheckpoint() {
         return hasCheckpoint;
+    }
+
+    /** As {@link LoopHub#expectStop}. */
+    void expectStop() {
+        loops.ifPresent(LoopHub::expectStop);
     }
 
     /** Assigns the first workers to these members. */
@@ -75,6 +83,7 @@ final class JoinServer extends ClusterProgram {
 
     @Override
     public void onHub(Node hub) {
+        loops = Optional.ofNullable(NodeWrapper.find(hub, LoopHub.class));
         parts.scripts().onHub(hub);
         remainingMembers().ifPresent(members -> hub.giveUpAbsent());
     }

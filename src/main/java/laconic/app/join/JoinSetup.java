@@ -17,17 +17,23 @@ import laconic.store.RunRecord;
 /**
  * A command's training, checked on this machine. Every role begins with it.
  *
+ * @param machine its name, for the run's messages
  * @param continues whether the command has {@code --continue}
  */
 record JoinSetup(
-        JoinTraining asked, Experiment experiment, TrainingCheck check, boolean continues, Consumer<String> notices) {
+        JoinTraining asked,
+        Experiment experiment,
+        TrainingCheck check,
+        String machine,
+        boolean continues,
+        Consumer<String> notices) {
 
     /** @throws BadInputException before any port opens */
-    static JoinSetup of(JoinTraining asked, boolean continues, Consumer<String> notices) {
+    static JoinSetup of(JoinTraining asked, String machine, boolean continues, Consumer<String> notices) {
         Experiment experiment = asked.read();
         TrainingCheck check =
                 new TrainingCheck(asked.members(), experiment, allowed(experiment), asked.allowDifferent(), notices);
-        return new JoinSetup(asked, experiment, check, continues, notices);
+        return new JoinSetup(asked, experiment, check, machine, continues, notices);
     }
 
     /**
@@ -40,6 +46,7 @@ record JoinSetup(
             WorkerStation station,
             MemberRange typed,
             Function<MemberRange, JoinTraining> command,
+            String machine,
             Consumer<String> notices) {
         try {
             TrainingDescription first = TrainingDescription.parse(station.terms());
@@ -47,7 +54,8 @@ record JoinSetup(
                 throw new BadInputException("--members " + typed + " differs from the first machine's "
                         + first.members() + (station.hasElection() ? "; give that" : "; leave it out"));
             }
-            JoinSetup setup = of(withSettingsOf(first, command.apply(first.members()), notices), false, notices);
+            JoinSetup setup =
+                    of(withSettingsOf(first, command.apply(first.members()), notices), machine, false, notices);
             setup.check.require(first);
             return setup;
         } catch (BadInputException e) {

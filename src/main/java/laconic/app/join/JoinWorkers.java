@@ -91,6 +91,8 @@ final class JoinWorkers extends ClusterProgram {
     void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
         setting.admission.accept(trial.experiment(), nodes);
         planMemory(trial, nodes);
+        trial.processes().ifPresent(each -> each.setMachineName(setup.machine()));
+        trial.processes().filter(each -> setup.continues()).ifPresent(ModelProcesses::markContinued);
         boolean isSliced = trial.slices() != null;
         Optional<KeptRun> run = Optional.ofNullable(
                         isSliced || trial.experiment().hasLoop() ? folder.get() : null)

@@ -19,6 +19,9 @@ record KeptRun(Path folder) {
 
     private static final int NAME_DIGITS = 8;
 
+    /** The end of the sentence with which a machine refuses a former first machine. */
+    static final String OF_FORMER_FIRST = "; --new on the first machine begins another run";
+
     /** The newest first. */
     static List<KeptRun> all(WorkerFolders folders) throws IOException {
         return folders.kept().stream().map(KeptRun::new).toList();
@@ -47,7 +50,7 @@ record KeptRun(Path folder) {
     /** Records that this machine takes part. Refuses a former first machine, which would mix its checkpoint with a later one. */
     void begin(RunRecord.Command command, String experiment, String first) {
         if (record().hasLeft(first) && WorkerFolders.hasTraining(folder)) {
-            throw new BadInputException(whereItWent() + "; --new on the first machine begins another run");
+            throw new BadInputException(whereItWent() + OF_FORMER_FIRST);
         }
         record().describe(command, experiment);
         record().begin(first);

@@ -59,6 +59,7 @@ final class Leader {
     private final Consumer<String> notices;
     private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.SERVING);
     private final CompletableFuture<ClusterMember> server = new CompletableFuture<>();
+    private final CompletableFuture<JoinServer> serving = new CompletableFuture<>();
     private final CompletableFuture<Training> training = new CompletableFuture<>();
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private volatile CompletableFuture<Void> lastScrape = CompletableFuture.completedFuture(null);
@@ -84,6 +85,7 @@ final class Leader {
                 parts,
                 new PlannedReturn(before.returnsAfter()),
                 parts.network.seating(record.folder().resolve("machines")));
+        serving.complete(program);
         ClusterMember hub = ClusterMember.start(parts.members.server(state.server()), Version.text(), program);
         server.complete(hub);
         Control.Dismiss end = ended(ExitCodes.UNFINISHED, "");
@@ -93,7 +95,7 @@ final class Leader {
             dismiss(hub, end, state.isResumed() || program.hasCheckpoint());
         }
         if (phase.get() == Phase.ENDING) {
-            conclude(end.exitCode());
+            conclude(end);
         }
         return end.exitCode();
     }
@@ -141,7 +143,7 @@ final class Leader {
     private int resume(Training run, ClusterSubmission.Client client) throws Exception {
         long session = ClusterRun.of(state.folder()).session();
         int code = run.resumeOnCluster(
-                round -> ClusterSubmission.resume(parts.members.seed(), client, session, round, notices));
+                round -> ClusterSubmission.resume(parts.members.seed(), client, session, round, noticesOf(run)));
         if (run.wasRefused()) {
             record.enter(before);
         }
@@ -158,7 +160,11 @@ final class Leader {
         return run.onCluster(
                 cluster,
                 trial -> ClusterSubmission.submit(
-                        cluster, client, members.min(), trial.experiment().text(), isTied, notices));
+                        cluster, client, members.min(), trial.experiment().text(), isTied, noticesOf(run)));
+    }
+
+    private Consumer<String> noticesOf(Training run) {
+        return notice -> notices.accept(run.named(notice));
     }
 
     /** @param listens when the server began to listen */
@@ -200,11 +206,11 @@ final class Leader {
         hub.await();
     }
 
-    private void conclude(int code) throws IOException {
+    private void conclude(Control.Dismiss end) throws IOException {
         if (state.canContinue()) {
-            boolean mayBeScript = parts.setup.experiment().hasScript() && code != ExitCodes.UNFINISHED;
-            notices.accept("the run's state stays; " + RunFolder.JOIN_HINT
-                    + (mayBeScript ? ", also with a corrected script" : ""));
+            boolean mayBeScript = parts.setup.experiment().hasScript() && end.exitCode() != ExitCodes.UNFINISHED;
+            String hint = "; " + RunFolder.JOIN_HINT + (mayBeScript ? ", also with a corrected script" : "");
+            notices.accept("the run's state stays" + (end.reason().contains(KeptRun.OF_FORMER_FIRST) ? "" : hint));
         } else {
             ClusterRun.delete(state.folder());
             parts.scripts.onFinished(new RunLogs(state.server()));
@@ -228,6 +234,7 @@ final class Leader {
             return "the run was ending already";
         }
         try {
+            serving.thenAccept(JoinServer::expectStop);
             Optional<Training> running = Optional.ofNullable(training.getNow(null));
             running.ifPresent(Training::expectInterruption);
             Control.Dismiss why = checkpoint();

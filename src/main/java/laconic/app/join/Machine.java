@@ -199,7 +199,8 @@ final class Machine {
             }
         });
         try {
-            setup = JoinSetup.agreed(station, command.typedMembers(), command::withFaults, notices);
+            setup = JoinSetup.agreed(
+                    station, command.typedMembers(), command::withFaults, command.place.name(), notices);
             if (!command.trains()) {
                 station.close();
                 worker.complete(Optional.empty());

@@ -3,6 +3,7 @@ package laconic.app.join;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import laconic.app.training.ClusterRun;
@@ -11,6 +12,7 @@ import laconic.cluster.member.ClusterMember;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
 import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.WorkerFolders;
@@ -18,7 +20,7 @@ import laconic.store.WorkerFolders;
 /**
  * {@code laconic join --continue}: makes this machine the first machine of a run of which it has a checkpoint. The run gets a new token, so
  * its former first machine cannot disturb it. It keeps its session, so every machine finds its own checkpoint. It also keeps its workers:
- * the places of missing machines stay free.
+ * the places of missing machines stay free. A run with {@code data="own"} can get further workers, for new sites.
  */
 record Takeover(KeptRun run) {
 
@@ -29,11 +31,40 @@ record Takeover(KeptRun run) {
         MemberRange members = MemberRange.parse(run.record().command().members());
         boolean isComplete = run.record().command().continues() || run.hasEnded();
         if (typed != null && typed.max() > members.max()) {
-            throw new BadInputException("--members " + typed
-                    + " is not allowed with --continue; the run has places for " + members.max() + " machines");
+            requireRoom(typed, members.max());
+            return typed;
         }
         return new MemberRange(
                 typed == null ? Math.max(1, members.min() - (isComplete ? 0 : 1)) : typed.min(), members.max());
+    }
+
+    /** A single server and gossip store a state for each worker. With common data the workers' number gives their batches. */
+    private void requireRoom(MemberRange typed, int places) {
+        Experiment begun = stored(List.of());
+        if (!begun.hasOwnData() || begun.slices() == 0) {
+            throw new BadInputException(
+                    "--members " + typed + " is not allowed with --continue; the run has places for "
+                            + places + (places == 1 ? " machine" : " machines")
+                            + (begun.hasOwnData()
+                                    ? ", and only a run with slices, as by the automatic settings, takes a new site"
+                                    : ""));
+        }
+    }
+
+    private Experiment stored(List<String> overrides) {
+        return Experiment.parse(run.record().experiment(), run.folder().toString(), Path.of(""), overrides);
+    }
+
+    /** The new workers serve no slice, so that the checkpoints still fit the slices. */
+    private static List<String> withWorkers(Experiment begun, int workers) {
+        List<String> overrides = new ArrayList<>(List.of("workers=" + workers));
+        List<Long> shares = begun.settings().get(ExperimentKeys.SLICE_SHARES);
+        if (shares != null) {
+            List<Long> all = new ArrayList<>(shares);
+            all.addAll(Collections.nCopies(workers - shares.size(), 0L));
+            overrides.add("slice-shares=" + all);
+        }
+        return overrides;
     }
 
     String sentence(MemberRange members) {
@@ -44,11 +75,13 @@ record Takeover(KeptRun run) {
                 + (members.max() == 1 ? " machine" : " machines") + ", which --members can change";
     }
 
-    /** The run's experiment, with this command's quorum, senders, script and arguments. */
+    /** The run's experiment, with this command's workers, quorum, senders, script and arguments. */
     private Experiment adaptedTo(Experiment typed) {
-        Experiment begun =
-                Experiment.parse(run.record().experiment(), run.folder().toString(), Path.of(""), List.of());
+        Experiment begun = stored(List.of());
         List<String> overrides = new ArrayList<>();
+        if (begun.hasOwnData() && begun.slices() > 0 && typed.workers() > begun.workers()) {
+            overrides.addAll(withWorkers(begun, typed.workers()));
+        }
         overrides.add("workers-min=" + (typed.workersMin() < typed.workers() ? typed.workersMin() : "null"));
         if (typed.gossips() && !begun.gossips()) {
             throw new BadInputException(
@@ -65,8 +98,7 @@ record Takeover(KeptRun run) {
             overrides.add(ExperimentOptions.scriptArguments(
                     typed.scriptIn(typed.scripts()).arguments()));
         }
-        Experiment stored =
-                Experiment.parse(run.record().experiment(), run.folder().toString(), Path.of(""), overrides);
+        Experiment stored = stored(overrides);
         return typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored;
     }
 

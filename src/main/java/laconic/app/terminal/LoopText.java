@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
+import laconic.node.WorkerNames;
 
 /** Formats the progress of training loops (step, epoch, throughput) for the terminal. */
 public final class LoopText {
@@ -17,7 +18,7 @@ public final class LoopText {
     private LoopText() {}
 
     /** The known speeds, such as {@code 350 tokens/s}, and the workers' shares of the steps. {@code loops} has one line for each worker. */
-    public static List<String> speeds(LoopProgress loops, Map<Integer, Double> shares) {
+    public static List<String> speeds(LoopProgress loops, Map<Integer, Double> shares, WorkerNames names) {
         List<String> parts = new ArrayList<>();
         double tokens = loops.sum(Field.TOKENS_PER_S);
         double rate = Double.isNaN(tokens) ? loops.sum(Field.SAMPLES_PER_S) : tokens;
@@ -28,11 +29,17 @@ public final class LoopText {
         add(parts, Math.round(turn) == 1 ? "turn %.0f step" : "turn %.0f steps", turn);
         add(parts, "peers %.1f%% apart", 100 * loops.max(Field.PEER_DISTANCE_SHARE));
         double sent = loops.max(Field.SENT_MBIT_PER_S);
-        add(parts, (sent < 0.01 ? "%.3f" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s", sent);
+        add(
+                parts,
+                sent < 0.001 ? "under 0.001 Mbit/s" : (sent < 0.01 ? "%.3f" : sent < 10 ? "%.2f" : "%.0f") + " Mbit/s",
+                sent);
         if (!shares.isEmpty() && shares.size() <= SHARES_MAX) {
+            boolean areNamed = shares.keySet().stream().allMatch(worker -> names.of(worker) != null)
+                    && shares.keySet().stream().map(names::of).distinct().count() == shares.size();
             parts.add(shares.entrySet().stream()
-                    .map(each -> each.getKey() + ": " + Math.round(100 * each.getValue()) + "%")
-                    .collect(Collectors.joining(" ", "steps by worker ", "")));
+                    .map(each -> (areNamed ? names.of(each.getKey()) : each.getKey()) + ": "
+                            + Math.round(100 * each.getValue()) + "%")
+                    .collect(Collectors.joining(" ", areNamed ? "steps by " : "steps by worker ", "")));
         }
         return parts;
     }

@@ -17,7 +17,9 @@ import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.Stop;
+import laconic.node.WorkerNames;
 import laconic.report.Units;
 
 /**
@@ -63,6 +65,8 @@ public final class ProgressLine implements Consumer<Report> {
     private final Map<Integer, LoopProgress.Line> stepped = new HashMap<>();
 
     private final Set<LoopProgress.Finding> printed = new HashSet<>();
+    private WorkerNames names = WorkerNames.NONE;
+    private List<String> awaited = List.of();
     private String nodeName = "worker";
     private boolean onlyLoops;
     private boolean line;
@@ -108,6 +112,10 @@ public final class ProgressLine implements Consumer<Report> {
 
     @Override
     public synchronized void accept(Report report) {
+        if (report instanceof Report.Script script) {
+            names = script.event() instanceof WorkerNames now ? now : names;
+            awaited = script.event() instanceof RunEvent.Awaited now ? now.names() : awaited;
+        }
         if (finished || report instanceof Report.Script && LoopProgress.in(report) == null) {
             return;
         }
@@ -160,8 +168,8 @@ public final class ProgressLine implements Consumer<Report> {
         stalledRound = incident.round();
         if (now - Math.max(shown, closed) >= Math.max(PLAIN_LEAST_NANOS, shown - stalledSince)) {
             shown = now;
-            out.println((line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: " + incident.detail()
-                    + waitReason);
+            out.println((line ? CLEAR : "") + "round " + (incident.round() + 1) + " waits: "
+                    + names.in(incident.detail()) + waitReason);
             out.flush();
         }
     }
@@ -176,7 +184,7 @@ public final class ProgressLine implements Consumer<Report> {
     private void show(double seconds) {
         if (declined != null && !declinePrinted) {
             declinePrinted = true;
-            out.println((line ? CLEAR : "") + nodeName + " " + declined.node() + " had no answer in round "
+            out.println((line ? CLEAR : "") + names.in(nodeName + " " + declined.node()) + " had no answer in round "
                     + declined.round() + ": " + declined.detail() + "; log.txt has all such cases");
         }
         String text = loops.lines().isEmpty() ? ofRounds(seconds) : ofLoops(seconds);
@@ -189,7 +197,7 @@ public final class ProgressLine implements Consumer<Report> {
         LoopProgress now = loops.current();
         now.findings().forEach((finding, text) -> {
             if (printed.add(finding)) {
-                out.println((line ? CLEAR : "") + text);
+                out.println((line ? CLEAR : "") + names.in(text));
             }
         });
         double ofAll =
@@ -198,17 +206,19 @@ public final class ProgressLine implements Consumer<Report> {
                 .filter(each -> each.isStillAfter(stillSeconds(each) - ofAll))
                 .map(each ->
                         "  worker " + each.worker() + " has taken no step for " + Units.seconds(stillSeconds(each)))
+                .map(names::in)
                 .collect(Collectors.joining());
         boolean isOfStart = row == null || row.round() == 0;
         List<String> parts = LoopText.position(reported, now, isOfStart ? Double.NaN : LoopProgress.evaluatedLoss(row));
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
             parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : "no step for ");
-            return String.join("  ", parts) + Units.seconds(ofAll) + still;
+            String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + String.join(" and ", awaited));
+            return String.join("  ", parts) + Units.seconds(ofAll) + whom + still;
         }
         if (reported.sum(Field.WINDOW_S) == 0 && reported.max(Field.STEP) > now.max(Field.STEP) && now.isDealt()) {
             return parts.get(0) + "  the exchange waits" + still; // Losses and speeds come with the exchanges.
         }
-        parts.addAll(LoopText.speeds(now, now.shares()));
+        parts.addAll(LoopText.speeds(now, now.shares(), names));
         double left = DoubleStream.of(
                         loops.secondsLeft(), approach.nearest(seconds).left(seconds))
                 .filter(Double::isFinite)

@@ -17,6 +17,7 @@ import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.node.WorkerNames;
 import laconic.report.FaultSummary;
 import laconic.report.JsonLine;
 import laconic.report.Recorder;
@@ -35,6 +36,7 @@ final class RunText {
     private final PrintWriter err;
     private final Set<String> shown = new HashSet<>();
     private final Set<Object> told = new HashSet<>();
+    private int printed;
     private boolean isClockRestarted;
     private final long began = System.nanoTime();
 
@@ -83,15 +85,17 @@ final class RunText {
     }
 
     /** Prints a script's output, but not to standard output under {@code --json}. */
-    void show(Report.Script script, int shownWorker) {
+    void show(Report.Script script, int shownWorker, WorkerNames names) {
         PrintWriter lines = options.json() ? err : out;
         RunEvent event = script.event();
+        String named = names.in(event);
         if (event instanceof RunEvent.Output && script.worker() == shownWorker) {
             lines.print(event.text());
         } else if (event instanceof RunEvent.Understood ? told.add(event.getClass()) : isNews(event)) {
-            lines.println("  " + event.text());
-        } else if (event instanceof RunEvent.Trouble && shown.add(event.text()) && !isSmallRise(event)) {
-            err.println("warning: " + event.text());
+            lines.println("  " + named);
+        } else if (event instanceof RunEvent.Trouble && shown.add(named) && !isSmallRise(event)) {
+            err.println("warning: " + named);
+            printed++;
         }
         out.flush();
         err.flush();
@@ -152,9 +156,11 @@ final class RunText {
             LoopProgress loops = all.current().without(finished == null ? List.of() : finished.absent());
             if (!loops.lines().isEmpty()) {
                 List<String> parts = LoopText.position(loops, loops, Double.NaN);
-                parts.addAll(LoopText.speeds(loops, all.shares()));
+                parts.addAll(LoopText.speeds(loops, all.shares(), recorder.names()));
                 out.println("  " + String.join(", ", parts));
-                loops.findings().values().forEach(each -> out.println("  " + each));
+                loops.findings()
+                        .values()
+                        .forEach(each -> out.println("  " + recorder.names().in(each)));
             }
             List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
             if (!result.isEmpty()) {
@@ -165,7 +171,7 @@ final class RunText {
             if (recorder.setbacks().rowsSentence() != null) {
                 out.println("  " + recorder.setbacks().rowsSentence());
             }
-            if (recorder.mean() != null && !diverged) {
+            if (recorder.mean() != null && finished != null && finished.outcome() == Report.Outcome.STOPPED) {
                 out.println("  " + recorder.mean().sentence());
             }
             if (recorder.modelRound() > 0) {
@@ -230,11 +236,14 @@ final class RunText {
 
     private void warn(Recorder recorder) {
         boolean hasEarlier = !shown.isEmpty();
-        recorder.unprintedWarnings().stream()
-                .filter(each -> shown.add(each.text()))
-                .forEach(each -> err.println("warning: " + each.text()));
+        for (Warning each : recorder.unprintedWarnings()) {
+            if (shown.add(each.text())) {
+                err.println("warning: " + each.text());
+                printed++;
+            }
+        }
         if (hasEarlier) {
-            err.println(shown.size() + (shown.size() == 1 ? " warning" : " warnings") + " in all: see above, or "
+            err.println(printed + (printed == 1 ? " warning" : " warnings") + " in all: see above, or "
                     + folder.file("summary.json"));
         }
         err.flush();

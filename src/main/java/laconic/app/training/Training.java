@@ -273,7 +273,15 @@ public final class Training {
     /** After the run: why it has failed or diverged; else empty. */
     public String failure() {
         Report.Finished end = recorder.finished();
+        if (wasRefused()) {
+            return recorder.refusal();
+        }
         return end == null || end.outcome() == Report.Outcome.STOPPED ? "" : end.reason();
+    }
+
+    /** A sentence with the names of the workers that it has by their numbers. Any thread may call this. */
+    public String named(String sentence) {
+        return recorder == null ? sentence : recorder.names().in(sentence);
     }
 
     private int resumed(Trial trial) throws Exception {
@@ -417,7 +425,7 @@ public final class Training {
     /** Prints rank 0's output and Laconic's messages about the scripts. */
     private void show(Report report) {
         if (report instanceof Report.Script script) {
-            progress.interrupt(() -> text.show(script, shownWorker.getAsInt()));
+            progress.interrupt(() -> text.show(script, shownWorker.getAsInt(), recorder.names()));
         }
     }
 

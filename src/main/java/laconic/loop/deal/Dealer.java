@@ -163,6 +163,22 @@ public final class Dealer {
         return equal.awaited;
     }
 
+    /** The workers that are busy or silent, while another worker waits for a number, waits at a meeting, or has finished. */
+    public List<Integer> laggards(long nanos) {
+        if (seats.values().stream().noneMatch(each -> each.isIdle(nanos))) {
+            return List.of();
+        }
+        return seats.keySet().stream()
+                .filter(worker ->
+                        seats.get(worker).takesPart() && !seats.get(worker).isIdle(nanos))
+                .toList();
+    }
+
+    /** The sites that have not come to their loops yet, and for which the dealing still waits. */
+    public List<Integer> expectedSites() {
+        return sites == null ? List.of() : sites.expected();
+    }
+
     /** The worker cannot be reached. */
     public void onLost(int worker) {
         Seat seat = seats.get(worker);

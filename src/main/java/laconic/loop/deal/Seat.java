@@ -74,6 +74,11 @@ final class Seat {
         return nanos - heardNanos > Math.max(SILENT_NANOS, GAPS * gapNanos);
     }
 
+    /** Whether the script has nothing to do until another worker goes on. */
+    boolean isIdle(long nanos) {
+        return !isLost && !isSilent(nanos) && (note.waits() || meets() || note.hasLeft());
+    }
+
     /** The number after the script's pass. */
     long end() {
         return note.limit() == Hand.NO_LIMIT ? Numbers.nextPass(note.floor()) : note.limit();

@@ -57,7 +57,8 @@ final class SiteCounts {
     List<Ledger.Site> added(List<Ledger.Site> counts, SortedMap<Long, Boolean> outcomes, long end) {
         List<Ledger.Site> sums = new ArrayList<>();
         for (int site = 0; site < absentNanos.length; site++) {
-            sums.add((counts.isEmpty() ? Ledger.Site.NONE : counts.get(site)).afterAbsence(absentNanos[site]));
+            Ledger.Site count = site < counts.size() ? counts.get(site) : Ledger.Site.NONE; // A new site has none.
+            sums.add(count.afterAbsence(absentNanos[site]));
         }
         TreeSet<Long> numbers = new TreeSet<>(outcomes.keySet());
         skipped.headSet(end).stream().filter(this::isReached).forEach(numbers::add);

@@ -30,6 +30,9 @@ final class Sites {
     /** By site, its newest seat. */
     private final Map<Integer, Seat> seats = new TreeMap<>();
 
+    /** For each site that has been absent or has restarted, and has had no batch since: until when its absence is counted. */
+    private final Map<Integer, Long> away = new TreeMap<>();
+
     private long nanos;
 
     private boolean isArrivalOver;
@@ -43,10 +46,23 @@ final class Sites {
     }
 
     void hear(Seat seat, boolean areAllReachable, long now) {
-        absent().forEach(site -> counts.onAbsent(site, now - nanos));
+        countAbsence(seat, now);
         isArrivalOver |= now - beganNanos >= (areAllReachable ? FETCH_NANOS : ARRIVAL_NANOS);
         seats.put(seat.note.site().shares().site(), seat);
         nanos = now;
+    }
+
+    /** An absence lasts from a site's last note to its next batch. The dealer notices the loss later, or only by a new script. */
+    private void countAbsence(Seat seat, long now) {
+        int heard = seat.note.site().shares().site();
+        all().filter(site -> isAbsent(site) || site == heard && seats.getOrDefault(site, seat) != seat)
+                .forEach(site -> away.putIfAbsent(site, seats.containsKey(site) ? seats.get(site).heardNanos : nanos));
+        away.forEach((site, since) -> counts.onAbsent(site, now - since));
+        away.replaceAll((site, since) -> now);
+        boolean hasBatch = !seat.note.received().isEmpty() || !seat.note.done().isEmpty();
+        if (seat.takesPart() && hasBatch || seat.note.site().hasFinished()) {
+            away.remove(heard);
+        }
     }
 
     /**
@@ -87,6 +103,13 @@ final class Sites {
 
     List<Integer> absent() {
         return all().filter(this::isAbsent).boxed().toList();
+    }
+
+    /** As {@link Dealer#expectedSites}. */
+    List<Integer> expected() {
+        return all().filter(site -> !seats.containsKey(site) && !isAbsent(site))
+                .boxed()
+                .toList();
     }
 
     Turnout turnout(List<Ledger.Site> now) {

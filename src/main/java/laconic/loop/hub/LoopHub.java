@@ -1,6 +1,5 @@
 package laconic.loop.hub;
 
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -8,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -19,6 +19,7 @@ import laconic.loop.message.Note;
 import laconic.loop.message.RemoteCalls;
 import laconic.loop.message.RemotePeers;
 import laconic.loop.message.ScriptExit;
+import laconic.node.Fault;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeWrapper;
@@ -64,6 +65,9 @@ public final class LoopHub extends NodeWrapper {
     private Report.RoundClosed firstLowTurnout;
     private volatile boolean hasStarted;
     private volatile Report.Finished end;
+
+    /** The refusal that has ended the run; null for none. */
+    private ScriptFailure refusal;
 
     /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
     private Report.ModelFile unchanged;
@@ -117,8 +121,9 @@ public final class LoopHub extends NodeWrapper {
             }
             return answer;
         }
-        if (request instanceof LoopRequest.Refuse refusal) {
-            finish(new Report.Finished(Report.Outcome.FAILED, refusal.reason(), new double[0]));
+        if (request instanceof LoopRequest.Refuse it && end == null) {
+            refusal = new ScriptFailure(worker, it.reason());
+            finish(new Report.Finished(Report.Outcome.FAILED, it.reason(), new double[0]));
         }
         boolean hasModel = end != null && end.ranges().length() > 0;
         return request instanceof LoopRequest.FinalModel it && hasModel
@@ -257,7 +262,11 @@ public final class LoopHub extends NodeWrapper {
             warn(
                     "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
                             + " rounds, first in round "
-                            + firstLowTurnout.round() + " (only " + Arrays.toString(firstLowTurnout.responders())
+                            + firstLowTurnout.round() + " (only "
+                            + Fault.names(Arrays.stream(firstLowTurnout.responders())
+                                    .distinct()
+                                    .boxed()
+                                    .toList())
                             + "), so the model follows their data."
                             + " The others were lost or late, or had ended: by break, or because only they call run.average().");
         }
@@ -298,6 +307,11 @@ public final class LoopHub extends NodeWrapper {
             }
             endScripts(new LoopRequest.Abort());
         });
+    }
+
+    /** The run is about to stop. Any thread may call this. */
+    public void expectStop() {
+        sites.expectStop();
     }
 
     /** Before a stop: the first worker's result of {@link LoopRequest.CheckpointAll}; null for none. Any thread may call this. */
@@ -342,19 +356,17 @@ public final class LoopHub extends NodeWrapper {
                 .mapToObj(worker -> calls.call(worker, how))
                 .toList();
         CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
-            List<String> errors = new ArrayList<>();
+            SortedMap<Integer, String> errors = new TreeMap<>();
             for (int worker = 0; worker < plan.n(); worker++) {
                 conclude(worker, exits.get(worker).getNow(null), errors);
             }
-            exits.stream()
-                    .map(exit -> exit.getNow(null))
-                    .filter(it -> it != null
-                            && it.exit().code() == ScriptExit.REFUSED
-                            && end.hasFailed()
-                            && !meter.hasSteps())
+            errors.keySet().stream()
+                    .filter(worker -> exits.get(worker).join().exit().code() == ScriptExit.REFUSED)
+                    .filter(worker -> end.hasFailed() && !meter.hasSteps())
                     .findFirst()
+                    .map(worker -> new ScriptFailure(worker, errors.get(worker)).cause(errors))
                     .ifPresentOrElse(
-                            it -> tell(new RunEvent.Refused(it.exit().error())),
+                            it -> tell(new RunEvent.Refused(it.sentence(board.names()))),
                             () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
             if (end.isDeserted()) {
                 board.onEnd();
@@ -364,9 +376,22 @@ public final class LoopHub extends NodeWrapper {
             boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
             long present =
                     exits.stream().filter(exit -> exit.getNow(null) != null).count();
-            String saved = hasFinalModel() ? StoredText.TRAINING_OVER + ", but a script failed on " : "";
-            host().report(failed ? end.failed(saved + errors.get(0)) : withEarlyEnds(present));
+            failure(errors).ifPresent(it -> end = end.failed(it.cause(errors).sentence(board.names())));
+            host().report(failed ? withError(errors) : withEarlyEnds(present));
         });
+    }
+
+    /** Empty unless a script has made the run fail. */
+    private Optional<ScriptFailure> failure(Map<Integer, String> errors) {
+        return Optional.ofNullable(refusal).or(() -> errors.keySet().stream()
+                .filter(worker -> end.hasFailed() && end.reason().contains(errors.get(worker)))
+                .findFirst()
+                .map(worker -> new ScriptFailure(worker, end.reason())));
+    }
+
+    private Report.Finished withError(SortedMap<Integer, String> errors) {
+        String saved = hasFinalModel() ? StoredText.TRAINING_OVER + ", but a script failed on " : "";
+        return end.failed(saved + "worker " + errors.firstKey() + ": " + errors.get(errors.firstKey()));
     }
 
     /** The run has ended early if all its scripts have. If only some have, the others have trained to the end, unless slices end with the first. */
@@ -382,7 +407,7 @@ public final class LoopHub extends NodeWrapper {
         return end;
     }
 
-    private void conclude(int worker, LoopRequest.Ended answer, List<String> errors) {
+    private void conclude(int worker, LoopRequest.Ended answer, Map<Integer, String> errors) {
         if (answer == null) {
             if (end.outcome() == Report.Outcome.STOPPED
                     && end.absent().stream().noneMatch(each -> each.node() == worker)) {
@@ -396,7 +421,7 @@ public final class LoopHub extends NodeWrapper {
             host().report(new Report.Script(worker, rounds, new RunEvent.Exit(exit.code(), exit.error())));
         }
         if (!exit.error().isEmpty()) {
-            errors.add("worker " + worker + ": " + exit.error());
+            errors.put(worker, exit.error());
         }
     }
 

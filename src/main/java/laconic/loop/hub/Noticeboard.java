@@ -1,7 +1,9 @@
 package laconic.loop.hub;
 
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -17,6 +19,7 @@ import laconic.loop.message.Note;
 import laconic.node.LoopProgress;
 import laconic.node.RunEvent;
 import laconic.node.Tally;
+import laconic.node.WorkerNames;
 
 /** The hub's end of the workers' {@link Note}s. */
 final class Noticeboard {
@@ -29,9 +32,11 @@ final class Noticeboard {
     private final SortedMap<Integer, Dealer> dealers = new TreeMap<>();
     private final SortedMap<Integer, String> early = new TreeMap<>();
     private final Map<Integer, Tally> tallies = new TreeMap<>();
+    private final Map<Integer, WorkerNames.Name> names = new TreeMap<>();
     private final SiteWatch sites;
     private final MixingWatch mixing;
     private boolean areAllReachable = true;
+    private List<String> toldAwaited = List.of();
     private long toldRepeated;
     private long toldMissed;
 
@@ -53,6 +58,7 @@ final class Noticeboard {
     }
 
     Board answer(int worker, Note note, long nanos) {
+        hear(worker, note.status().name());
         early.compute(worker, (same, before) -> note.status().early());
         tallies.compute(worker, (same, before) -> note.status().tally());
         Map<Integer, Hand.Board> hands = new TreeMap<>();
@@ -78,16 +84,27 @@ final class Noticeboard {
             Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
                     .ifPresent(events);
         }
-        double effective = dealers.values().stream() // A script may have left a lane long ago.
-                .max(Comparator.comparingLong(Dealer::steppedNanos))
-                .map(Dealer::effectiveWorkers)
-                .orElse(0.0);
         return new Board(
                 hands,
-                effective,
+                activeDealer().map(Dealer::effectiveWorkers).orElse(0.0),
                 calibration == null ? null : calibration.decision(),
                 meter.arrivedRound(),
                 sites.pin(worker));
+    }
+
+    private void hear(int worker, WorkerNames.Name name) {
+        if (name != null && !name.equals(names.put(worker, name))) {
+            events.accept(names());
+        }
+    }
+
+    WorkerNames names() {
+        return new WorkerNames(new TreeMap<>(names));
+    }
+
+    /** A script may have left a lane long ago. */
+    private Optional<Dealer> activeDealer() {
+        return dealers.values().stream().max(Comparator.comparingLong(Dealer::steppedNanos));
     }
 
     void onPeers(BitSet reachable) {
@@ -132,6 +149,7 @@ final class Noticeboard {
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
         }
         mixing.onReport(progress, meter.turns());
+        reportAwaited(progress, nanos);
         if (!progress.lines().isEmpty()) {
             events.accept(progress);
         }
@@ -146,5 +164,18 @@ final class Noticeboard {
         }
         toldRepeated = repeated;
         toldMissed = Math.max(toldMissed, missed);
+    }
+
+    private void reportAwaited(LoopProgress progress, long nanos) {
+        List<String> awaited = new ArrayList<>();
+        if (deals() && progress.lines().stream().allMatch(line -> line.steps() == 0)) {
+            Dealer dealer = activeDealer().orElseThrow();
+            dealer.laggards(nanos).forEach(worker -> awaited.add("worker " + worker));
+            awaited.addAll(sites.names(dealer.expectedSites()));
+        }
+        if (!awaited.equals(toldAwaited)) {
+            toldAwaited = List.copyOf(awaited);
+            events.accept(new RunEvent.Awaited(toldAwaited));
+        }
     }
 }

@@ -41,6 +41,14 @@ final class SiteWatch {
     /** The same as of the pin's beginning. A worker that comes later has no model of that time. */
     private final Map<Integer, Long> keptBeforePin = new TreeMap<>();
 
+    /** By site, its skipped batches when it was last present. */
+    private final Map<Integer, Long> skippedBefore = new TreeMap<>();
+
+    /** For each site that has dropped out and is not back, its trained batches. */
+    private final Map<Integer, Long> trainedBefore = new TreeMap<>();
+
+    private volatile boolean isStopping;
+
     /** @param canPin whether the workers' checkpoints hold the run's model */
     SiteWatch(boolean canPin, Consumer<RunEvent> events) {
         this.canPin = canPin;
@@ -69,17 +77,8 @@ final class SiteWatch {
         if (notes.isEmpty()) {
             return;
         }
-        List<Integer> before = turnout == null ? List.of() : turnout.absent();
-        for (int site = 0; site < now.counts().size(); site++) {
-            Ledger.Site count = now.counts().get(site);
-            if (now.absent().contains(site) && !before.contains(site)) {
-                events.accept(new RunEvent.Warning(name(site) + " dropped out after " + count.trained()
-                        + " of its batches. The others train without an absent site's rows"
-                        + (needsAll() ? ", but a run can only finish with all sites." : ".")));
-            } else if (!now.absent().contains(site) && before.contains(site)) {
-                events.accept(new RunEvent.Remark(
-                        name(site) + " is back. It has been absent for " + Math.round(seconds(count)) + " s in all."));
-            }
+        for (int site = 0; site < now.counts().size() && !isStopping; site++) {
+            announce(site, now);
         }
         if (!pins()) {
             isPinInherited = turnout == null && !now.lacking().isEmpty();
@@ -87,6 +86,29 @@ final class SiteWatch {
             keptBeforePin.putAll(isPinInherited ? Map.of() : kept);
         }
         turnout = now;
+    }
+
+    /** A site has dropped out once the others have trained past one of its batches. It is back once the model has its next step. */
+    private void announce(int site, Turnout now) {
+        Ledger.Site count = now.counts().get(site);
+        if (!now.absent().contains(site)) {
+            skippedBefore.put(site, count.skipped());
+            if (count.trained() > trainedBefore.getOrDefault(site, Long.MAX_VALUE)) {
+                trainedBefore.remove(site);
+                events.accept(new RunEvent.Remark(
+                        name(site) + " is back. It has been absent for " + Math.round(seconds(count)) + " s in all."));
+            }
+        } else if (count.skipped() > skippedBefore.getOrDefault(site, 0L)
+                && trainedBefore.put(site, count.trained()) == null) {
+            events.accept(new RunEvent.Warning(name(site) + " dropped out after " + count.trained()
+                    + " of its batches. The others train without an absent site's rows"
+                    + (needsAll() ? ", but a run can only finish with all sites." : ".")));
+        }
+    }
+
+    /** The run is about to stop, so a site that leaves now does not drop out. Any thread may call this. */
+    void expectStop() {
+        isStopping = true;
     }
 
     private boolean needsAll() {
@@ -123,6 +145,11 @@ final class SiteWatch {
                         .map(site -> name(site)
                                 + (turnout.absent().contains(site) ? " was absent at the end" : " came back too late"))
                         .collect(Collectors.joining(" and "));
+    }
+
+    /** Empty until a site has told the names. */
+    List<String> names(List<Integer> sites) {
+        return exist() ? sites.stream().map(this::name).toList() : List.of();
     }
 
     private String name(int site) {

@@ -4,6 +4,7 @@ import java.util.Map;
 import laconic.loop.choice.Calibration;
 import laconic.loop.deal.Hand;
 import laconic.node.Tally;
+import laconic.node.WorkerNames;
 
 /**
  * What a worker tells the hub beside the rounds. {@code timings} and {@code meter} are null without news.
@@ -19,9 +20,10 @@ public record Note(
      * @param kept the round of the worker's newest checkpoint; 0 for none
      * @param early where and why the script has ended before its last step; else null
      * @param tally null until the script has ended
+     * @param name null if neither the machine nor the site has one
      */
-    public record Status(long kept, String early, Tally tally) {
-        public static final Status NONE = new Status(0, null, null);
+    public record Status(long kept, String early, Tally tally, WorkerNames.Name name) {
+        public static final Status NONE = new Status(0, null, null, null);
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */

@@ -13,6 +13,7 @@ public final class LoopCheckpoints {
 
     private long wantedFrom = Long.MAX_VALUE;
     private boolean isBegun;
+    private long begunRound;
 
     private Kept newest = new Kept(0, 0);
 
@@ -21,7 +22,9 @@ public final class LoopCheckpoints {
 
     /** @param ofHub null changes nothing */
     public synchronized void pin(Pin ofHub) {
-        if (ofHub == Pin.NEXT && pin == null) {
+        // The checkpoint of a stop stays the last one. The user has read its step, and a site that leaves has it, too.
+        boolean isStopping = isBegun && newest.round <= begunRound;
+        if (ofHub == Pin.NEXT && (pin == null || isStopping)) {
             pin = Pin.LAST;
         } else if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
             pin = ofHub;
@@ -47,6 +50,7 @@ public final class LoopCheckpoints {
     public synchronized boolean isWanted(long round) {
         boolean wanted = !isBegun && round >= wantedFrom;
         isBegun |= wanted;
+        begunRound = wanted ? round : begunRound;
         if (pin == Pin.NEXT) {
             pin = Pin.LAST;
             return true;

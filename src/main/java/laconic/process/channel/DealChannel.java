@@ -155,6 +155,7 @@ public final class DealChannel implements Loop.Hands, Closeable {
                 .put("number", number)
                 .put("suspect", board.suspects().contains(number))
                 .put("limit", hand.othersLimit(floor))
+                .put("undrawn", board.undrawn())
                 .put("settled", board.ledger().settled())
                 .put("trained", board.ledger().trained())
                 .put("left_out", board.ledger().leftOut());

@@ -29,7 +29,11 @@ final class LoopReport {
 
     private final List<Validation> validations;
 
-    LoopReport(LoopProgress progress, List<Validation> validations) {
+    private final List<?> names;
+
+    /** @param names as {@link RunReport#WORKER_NAMES}; empty for none */
+    LoopReport(LoopProgress progress, List<Validation> validations, List<?> names) {
+        this.names = names;
         this.validations = validations;
         this.progress = progress;
         workers = progress.merged();
@@ -67,7 +71,7 @@ final class LoopReport {
         return Double.isNaN(share) ? "–" : Math.round(100 * share) + " %";
     }
 
-    /** A trainer's validation curves, the table of the workers, and their training loss. */
+    /** A trainer's validation curves, the workers' training loss, and their table. */
     String sections() {
         int first = validationPlots().size();
         StringBuilder html = new StringBuilder();
@@ -79,6 +83,10 @@ final class LoopReport {
         if (isEmpty()) {
             return html.toString();
         }
+        if (!trainingPlots().isEmpty()) {
+            html.append("<section><h2>Training</h2>\n" + Page.plot(first) + "</section>\n");
+        }
+        int shares = first + trainingPlots().size();
         html.append("<section id=\"workers\"><h2>Workers</h2>\n");
         workers.findings()
                 .values()
@@ -93,15 +101,11 @@ final class LoopReport {
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
         html.append("</tbody></table></div>\n")
-                .append(sharePlots().isEmpty() ? "" : Page.plot(first))
+                .append(sharePlots().isEmpty() ? "" : Page.plot(shares))
                 .append("</section>\n");
-        int training = first + sharePlots().size();
-        if (!trainingPlots().isEmpty()) {
-            html.append("<section><h2>Training</h2>\n" + Page.plot(training) + "</section>\n");
-        }
         if (hasRounds()) {
             html.append("<section id=\"course\"><h2>The run over time</h2>\n");
-            IntStream.range(training + trainingPlots().size(), plots().size())
+            IntStream.range(shares + sharePlots().size(), plots().size())
                     .forEach(number -> html.append(Page.plot(number)));
             html.append("</section>\n");
         }
@@ -148,9 +152,9 @@ final class LoopReport {
 
     private String row(LoopProgress.Line line) {
         return """
-                <tr><th scope="row">%d</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td><td>%s</td></tr>
+                <tr><th scope="row">%s</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td><td>%s</td></tr>
                 """.formatted(
-                        line.worker(),
+                        escape(numberAndName(line.worker())),
                         progress.isDealt()
                                 ? percent(progress.shares().getOrDefault(line.worker(), 0.0))
                                 : NumberText.number(line.get(Field.STEP), 15),
@@ -163,6 +167,10 @@ final class LoopReport {
                         measure(line.get(Field.SENT_MBIT_PER_S), "Mbit/s"),
                         measure(line.get(Field.TURN_STEPS), "steps"),
                         measure(1000 * line.get(Field.ROUND_TRIP_S), "ms"));
+    }
+
+    private String numberAndName(int worker) {
+        return worker + (worker < names.size() && names.get(worker) != null ? " (" + names.get(worker) + ")" : "");
     }
 
     private static String measure(double value, String unit) {
@@ -179,7 +187,7 @@ final class LoopReport {
 
     /** In the order of the page. */
     List<Plot> plots() {
-        return Stream.of(validationPlots(), sharePlots(), trainingPlots(), coursePlots())
+        return Stream.of(validationPlots(), trainingPlots(), sharePlots(), coursePlots())
                 .flatMap(List::stream)
                 .toList();
     }
@@ -202,14 +210,20 @@ final class LoopReport {
                         List.of(Plot.curve("validation " + name, known, Validation::step, value))));
     }
 
-    /** What each worker adds, if the workers train at their own pace. */
+    /** What each worker adds, if the workers train at their own pace. In the last report's short time a worker may have had no step. */
     private List<Plot> sharePlots() {
+        double last = progress.max(Field.TIME_S);
+        double end = progress.lines().stream()
+                .filter(line -> line.get(Field.DONE) >= 1)
+                .mapToDouble(line -> line.get(Field.TIME_S))
+                .reduce(last, Math::min);
+        boolean hasEarlier = progress.min(Field.TIME_S) < end;
         return workerPlots(
                 "Each worker's share of the steps",
                 TIME,
                 new Plot.Axis("share of the steps (%)", false),
                 line -> line.get(Field.TIME_S),
-                line -> 100 * line.get(Field.STEP_SHARE));
+                line -> hasEarlier && line.get(Field.TIME_S) >= end ? Double.NaN : 100 * line.get(Field.STEP_SHARE));
     }
 
     /** Each worker's training loss, if the script logs it. */
@@ -236,7 +250,7 @@ final class LoopReport {
                     .toList();
             List<LoopProgress.Line> drawn = thinned(known);
             if (!drawn.isEmpty() && curves.size() < CURVES_MAX) {
-                curves.add(Plot.curve("worker " + worker, drawn, x, y));
+                curves.add(Plot.curve("worker " + numberAndName(worker), drawn, x, y));
             }
         });
         return curves.isEmpty() ? List.of() : List.of(new Plot(title, across, up, curves));

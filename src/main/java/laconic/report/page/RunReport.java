@@ -26,6 +26,9 @@ public final class RunReport {
     /** The field of {@code summary.json} with the injected faults. */
     public static final String FAULTS = "faults";
 
+    /** The field of {@code summary.json} with each worker's site or machine; an entry is null for none. */
+    public static final String WORKER_NAMES = "worker_names";
+
     /** With fewer evaluations, the curves of a training loop's progress replace those of the rows. */
     private static final int ROWS_MIN = 10;
 
@@ -35,7 +38,8 @@ public final class RunReport {
     public static void write(Run run, LoopProgress progress, List<Validation> validations, Path file)
             throws IOException {
         List<Run> runs = List.of(run);
-        LoopReport loops = new LoopReport(progress, validations);
+        LoopReport loops = new LoopReport(
+                progress, validations, run.summary().get(WORKER_NAMES) instanceof List<?> names ? names : List.of());
         String body = header(run, loops)
                 + "<main>\n"
                 + warnings(run)

@@ -24,6 +24,9 @@ final class RecordedMachine {
     final WorkerFolders folders;
     KeptRun kept;
 
+    /** The record of the experiment that this machine keeps when it takes part. */
+    Path completed = COMPLETED;
+
     /** Null unless this machine is the first, and its command runs. */
     JoinState state;
 
@@ -78,7 +81,7 @@ final class RecordedMachine {
         KeptRun run = new KeptRun(folders.of(ClusterRun.of(first.state.folder()).session()));
         run.begin(
                 training(first.meant.asked().members().toString()).command(first == this && meant.takeover() != null),
-                new RunRecord(COMPLETED).experiment(),
+                new RunRecord(completed).experiment(),
                 first.state.folder().record().first());
         kept = run;
     }

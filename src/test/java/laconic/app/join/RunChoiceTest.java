@@ -14,6 +14,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
+import laconic.experiment.Experiment;
+import laconic.experiment.ExperimentKeys;
 import laconic.store.RunRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -112,6 +114,23 @@ class RunChoiceTest {
         assertThatThrownBy(() -> moved.type("--continue", 0)).hasMessageContainingAll("no checkpoint", "in " + a.home);
         assertThat(train("--continue --from 00000001", FINISHED, moved, b))
                 .contains("finished run trains on", "2 of its 2");
+    }
+
+    @Test
+    void onlyARunOfSitesContinuesWithMoreMachines() throws Exception {
+        train(SAME, STOPPED, a, b);
+        assertThatThrownBy(() -> a.type("--continue --members 3", 0)).hasMessageContaining("places for 2 machines");
+
+        try (Stream<Path> runs = Files.list(Path.of("src/test/resources/released/6ea7c4b2/sites/state-0/workers"))) {
+            a.completed = runs.filter(Files::isDirectory).findFirst().orElseThrow();
+        }
+        train(SAME + " --new", STOPPED, a, b);
+        assertThat(a.type("--continue --from 00000002 --members 3", 0)).contains("3 of its 3 machines");
+
+        Experiment continued = a.state.experiment();
+        assertThat(continued.workers()).isEqualTo(3);
+        assertThat(continued.settings().get(ExperimentKeys.SLICE_SHARES)).containsExactly(1L, 0L, 0L);
+        a.end(STOPPED);
     }
 
     @Test

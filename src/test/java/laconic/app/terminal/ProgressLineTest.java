@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.RunEvent;
 import laconic.node.Stop;
+import laconic.node.WorkerNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests the progress line of training loops. */
@@ -42,6 +47,25 @@ class ProgressLineTest {
                 .isEqualTo("step 200  640 samples/s  trains 93% of the time  turn 9 steps  13 Mbit/s  ETA 40 s");
         assertThat(after(35, 200, 0, 0.05)).isEqualTo("step 200  no step for 25 s");
         assertThat(after(40, 300, 5, 0.05)).startsWith("step 300  640 samples/s");
+    }
+
+    @Test
+    void aStandstillNamesWhomTheRunWaitsFor() {
+        after(10, 200, 5, 0.05);
+        progress.accept(new Report.Script(3, 0, new WorkerNames(Map.of(1, new WorkerNames.Name("b", "Lima")))));
+        progress.accept(new Report.Script(3, 0, new RunEvent.Awaited(List.of("worker 1", "Pune"))));
+
+        assertThat(after(55, 200, 0, 0.05)).isEqualTo("step 200  no step for 45 s, waiting for Lima and Pune");
+    }
+
+    @Test
+    void theSharesHaveTheSitesNamesAndATinyRateIsNotZero() {
+        WorkerNames names =
+                new WorkerNames(Map.of(0, new WorkerNames.Name("a", "Oslo"), 1, new WorkerNames.Name("a", "Lima")));
+        LoopProgress loops = new LoopProgress(List.of(new LoopProgress.Line().set(Field.SENT_MBIT_PER_S, 1e-5)));
+
+        assertThat(LoopText.speeds(loops, new TreeMap<>(Map.of(0, 0.75, 1, 0.25)), names))
+                .containsExactly("under 0.001 Mbit/s", "steps by Oslo: 75% Lima: 25%");
     }
 
     @Test

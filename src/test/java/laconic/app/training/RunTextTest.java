@@ -2,12 +2,21 @@ package laconic.app.training;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.util.List;
+import laconic.experiment.Experiment;
+import laconic.node.Column;
 import laconic.node.Report;
+import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.node.WorkerNames;
+import laconic.report.Recorder;
+import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Tests which of a run's warnings reach the terminal. */
 class RunTextTest {
@@ -18,7 +27,10 @@ class RunTextTest {
         RunText text = new RunText(null, null, ShowOptions.of(false), lines, lines);
         int before = 0;
         for (int count : counts) {
-            text.show(new Report.Script(1, 0, new RunEvent.Batches(areMissed, count - before, count)), 0);
+            text.show(
+                    new Report.Script(1, 0, new RunEvent.Batches(areMissed, count - before, count)),
+                    0,
+                    WorkerNames.NONE);
             before = count;
         }
         return printed.toString()
@@ -30,6 +42,32 @@ class RunTextTest {
     @Test
     void oneCrashWarnsOfRepeatedBatchesOnlyAFewTimes() {
         assertThat(printedCounts(false, 3, 4, 5, 6, 7, 10, 11, 12, 13, 14)).containsExactly("3", "4", "10");
+    }
+
+    @Test
+    void aFailedGossipRunSpeaksOfNoMeanAndCountsThePrintedWarnings(@TempDir Path directory) throws IOException {
+        String gossip = "workers = 3, problem { type = quadratic, dimension = 3 }, topology.type = ring,"
+                + " method { type = choco-sgd, step = 1, consensus-step = 0.2, gossip { type = top-k, k = 1 } }";
+        Trial trial = Trial.of(Experiment.parse(gossip, "a", Path.of(""), List.of()));
+        StringWriter printed = new StringWriter();
+        PrintWriter lines = new PrintWriter(printed);
+        RunText text =
+                new RunText(trial.experiment(), RunFolder.existing(directory), ShowOptions.of(false), lines, lines);
+        Recorder recorder = new Recorder(directory, trial);
+        recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0).set(Column.CONSENSUS_DISTANCE, 0)));
+        for (int count = 4; count <= 6; count++) {
+            Report.Script repeated = new Report.Script(3, 0, new RunEvent.Batches(false, count == 4 ? 4 : 1, count));
+            recorder.accept(repeated);
+            text.show(repeated, 0, WorkerNames.NONE);
+        }
+        recorder.accept(new Report.Finished(Report.Outcome.FAILED, Report.Finished.NO_CHECKPOINT, new double[0]));
+        recorder.close("failed");
+        text.conclude(recorder, 1, false);
+
+        assertThat(printed.toString())
+                .containsOnlyOnce("warning: ")
+                .contains("1 warning in all")
+                .doesNotContain("mean of the peers");
     }
 
     @Test

@@ -79,6 +79,46 @@ class SitesTest {
     }
 
     @Test
+    void aRestartedScriptIsAbsentFromItsLastNoteToItsNextBatch() {
+        train(1, 10, 0, 1);
+        long lastNote = nanos;
+        nanos += 7_000_000_000L;
+        Hand restarted = new Hand(2, Numbers.Lane.BATCHES, hands.get(1).board().ledger());
+        restarted.onSite(new Hand.Site(new Shares(1, List.of(500L, 500L)), false, -1));
+        restarted.onBoard(dealer.answer(1, restarted.note(nanos), nanos));
+        nanos += 2_000_000_000L;
+        restarted.receive(restarted.draw(0, 1000), nanos);
+        dealer.answer(1, restarted.note(nanos), nanos);
+        long back = nanos;
+        talk(0);
+
+        assertThat(dealer.turnout().counts())
+                .extracting(Ledger.Site::absentNanos)
+                .containsExactly(0L, back - lastNote);
+    }
+
+    @Test
+    void aNewSiteBeginsWithoutCounts() {
+        List<Ledger.Site> saved = List.of(new Ledger.Site(6, 0, 0, 0), new Ledger.Site(3, 1, 0, 0));
+        Hand hand = new Hand(1, Numbers.Lane.BATCHES, new Ledger(15, 9, 0, saved));
+        hand.onSite(new Hand.Site(new Shares(0, List.of(12L, 9L, 6L)), false, -1));
+        dealer.answer(0, hand.note(0), 0);
+
+        assertThat(dealer.turnout().counts()).extracting(Ledger.Site::trained).containsExactly(6L, 3L, 0L);
+    }
+
+    @Test
+    void theDealerKnowsForWhomASiteWaits() {
+        train(0, 10, 0);
+        assertThat(dealer.expectedSites()).containsExactly(1);
+
+        talk(1);
+        train(0, 10, 0);
+        assertThat(dealer.expectedSites()).isEmpty();
+        assertThat(dealer.laggards(nanos)).containsExactly(1);
+    }
+
+    @Test
     void theOrderIsThatOfTheBatchesTimes() {
         SplittableRandom random = new SplittableRandom(1);
         for (int trial = 0; trial < 200; trial++) {

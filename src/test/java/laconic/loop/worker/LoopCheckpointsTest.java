@@ -19,6 +19,17 @@ class LoopCheckpointsTest {
     }
 
     @Test
+    void noPinReplacesTheCheckpointOfAStop() {
+        checkpoints.pin(Pin.NONE);
+        checkpoints.request(46);
+        assertThat(checkpoints.isWanted(46)).isTrue();
+        checkpoints.pin(Pin.NEXT);
+
+        assertThat(checkpoints.isPinned()).isTrue();
+        assertThat(checkpoints.isWanted(47)).isFalse();
+    }
+
+    @Test
     void aWorkerThatRestartsUnnoticedDuringAPinKeepsItsCheckpoint() {
         checkpoints.pin(Pin.NEXT);
         assertThat(checkpoints.isPinned()).isTrue();

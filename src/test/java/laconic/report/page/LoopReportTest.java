@@ -1,0 +1,43 @@
+package laconic.report.page;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.List;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import org.junit.jupiter.api.Test;
+
+class LoopReportTest {
+
+    private static LoopProgress.Line line(double seconds, int worker, double share) {
+        return new LoopProgress.Line()
+                .set(Field.TIME_S, seconds)
+                .set(Field.WORKER, worker)
+                .set(Field.STEP, 10 * seconds)
+                .set(Field.TRAIN_LOSS, 1 / seconds)
+                .set(Field.STEP_SHARE, share)
+                .set(Field.WINDOW_S, 5);
+    }
+
+    private final LoopReport report = new LoopReport(
+            new LoopProgress(List.of(line(5, 0, 0.75), line(5, 1, 0.25), line(6, 0, 1), line(6, 1, 0))),
+            List.of(),
+            Arrays.asList(null, "<Lima>"));
+
+    @Test
+    void theLossIsTheFirstCurve() {
+        assertThat(report.plots().get(0).title()).isEqualTo("Training loss against steps");
+        assertThat(report.sections()).containsSubsequence("Training", Page.plot(0), "Workers", Page.plot(1));
+    }
+
+    @Test
+    void aShareDoesNotFallToZeroAtTheEnd() {
+        assertThat(report.plots().get(1).curves().get(1).y()).containsExactly(25);
+    }
+
+    @Test
+    void theTableHasTheWorkersNames() {
+        assertThat(report.sections()).contains(">0</th>", ">1 (&lt;Lima&gt;)</th>");
+    }
+}
