@@ -102,6 +102,18 @@ def test_a_site_posts_only_what_its_own_gradients_give(tensor):
     assert not torch.equal(p, twin)
 
 
+def test_a_common_value_does_not_become_a_sites_own_in_bfloat16():
+    """The site's own gradients give 0.01, and the common factors are 1."""
+    model = torch.nn.ParameterList([torch.zeros(3, dtype=torch.bfloat16)])
+    optimizer, moments = torch.optim.Adam(model.parameters()), SecondMoments(TrainedParameters(model), {})
+    for step in range(1, 301):
+        model[0].grad = torch.full_like(model[0], 0.1)
+        optimizer.step()
+        if step % 32 == 0:
+            moments.replace([optimizer], torch.ones(3), 0.25)
+    assert 0 < moments.own([optimizer]).max() < 0.02
+
+
 def test_factors_that_are_too_small_give_a_bounded_step():
     p, optimizer, moments = adam_of(torch.zeros(300, 300))
     for step in range(30):

@@ -94,7 +94,9 @@ class SecondMoments:
 
     def _own(self, of: _Moments) -> torch.Tensor:
         step, added = self._added.get(of.parameter, (math.inf, 0))
-        return self._factors(of).sub_(added * of.betas[1] ** (of.step - step) if step <= of.step else 0).clamp_(min=0)
+        # In bfloat16 the product with 0.999 is rounded back to the former value.
+        decay = of.betas[1] if 1 - of.betas[1] > torch.finfo(of.second.dtype).eps / 2 else 1
+        return self._factors(of).sub_(added * decay ** (of.step - step) if step <= of.step else 0).clamp_(min=0)
 
     def _factors(self, of: _Moments) -> torch.Tensor:
         height, *others = self._shapes[of.parameter]
