@@ -64,3 +64,12 @@ def test_a_script_that_runs_alone_freezes_at_the_step():
             toy.loss(model.train(), torch.arange(4)).backward()
             optimizer.step()
     assert model[0][2].num_batches_tracked == 3 and model.train()[0][2].training
+
+
+def test_a_copy_of_a_frozen_model_is_not_frozen():
+    model = torch.nn.BatchNorm1d(1)
+    with laconic.sync(model, torch.optim.SGD(model.parameters(), 0.1), data="own") as run:
+        run.freeze_norms(at=0)
+        average = torch.optim.swa_utils.AveragedModel(model)
+        torch.optim.swa_utils.update_bn([torch.tensor([[4.0], [7.0], [10.0]])], average)
+        assert (average.module.running_mean, average.module.running_var) == (7, 9) and not model.train().training

@@ -29,7 +29,7 @@ class Norms:
         """Replaces each layer's `train`, because a compiled model would not notice a new hook."""
         self.are_frozen = True
         for layer in self._layers:
-            layer.training, vars(layer)["train"] = False, partial(_train_children, layer)
+            layer.training, vars(layer)["train"] = False, _FrozenTrain(layer)
 
     def release(self) -> None:
         """The next `model.train()` reaches the layers again."""
@@ -37,7 +37,17 @@ class Norms:
             vars(layer).pop("train", None)
 
 
-def _train_children(layer: torch.nn.Module, mode: bool = True) -> torch.nn.Module:
-    type(layer).train(layer, mode)
-    layer.training = False
-    return layer
+class _FrozenTrain:
+    """A layer's `train`, which reaches only that layer's children."""
+
+    def __init__(self, layer: torch.nn.Module) -> None:
+        self._layer = layer
+
+    def __call__(self, mode: bool = True) -> torch.nn.Module:
+        type(self._layer).train(self._layer, mode)
+        self._layer.training = False
+        return self._layer
+
+    def __reduce__(self) -> tuple[Any, ...]:
+        """A copy or a pickle of the layer gets the usual `train`, on which torch's `update_bn` relies."""
+        return partial, (type(self._layer).train, self._layer)
