@@ -22,13 +22,14 @@ from laconic.runs import Run, Runs, read, run
 
 if TYPE_CHECKING:
     import numpy as np
+    import numpy.typing as npt
     import torch
     from torch.utils.data import DataLoader
 
     from laconic._serve.function import Arrays
     from laconic._trainers.trainer_loop import TrainerLoop
 
-__all__ = ["Run", "Runs", "log", "prepare", "read", "run", "serve", "steps", "sync"]
+__all__ = ["Run", "Runs", "log", "pooled_statistics", "prepare", "read", "run", "serve", "steps", "sync"]
 
 T = TypeVar("T")
 
@@ -230,6 +231,45 @@ def log(**numbers: Any) -> None:
 
         if loop.current and not loop.current.ended:
             loop.current.log(numbers)
+
+
+@overload
+def pooled_statistics(features: torch.Tensor) -> tuple[torch.Tensor, torch.Tensor]: ...
+
+
+@overload
+def pooled_statistics(features: npt.ArrayLike) -> tuple[np.ndarray, np.ndarray]: ...
+
+
+def pooled_statistics(features: Any) -> tuple[Any, Any]:
+    """The mean and the standard deviation of each column, over the rows of all sites::
+
+        with laconic.sync(model, optimizer, data="own") as run:
+            mean, std = laconic.pooled_statistics(inputs)       # before the first step
+            loader = DataLoader(TensorDataset((inputs - mean) / std, targets), 32)
+
+    All sites get the same values, also after a restart and with `--continue`. Each site learns each other site's
+    count, mean and variance of each column. Without `data="own"`, and if Laconic has not started the script, the
+    values are those of the given rows.
+
+    features: a tensor, an array or a DataFrame, whose first axis counts the rows. NaN is a missing value. The results
+        have a tensor's or array's type of floats. A constant column has the deviation 1.
+    """
+    from laconic._data import column_summary
+
+    if not _is_worker():
+        return column_summary.like(features, column_summary.summary_of(features))
+    from laconic._loop import loop
+
+    current = loop.current
+    if not current or not current.started:
+        raise UsageError(
+            "laconic.pooled_statistics needs the other sites: call it inside the block of laconic.sync, "
+            "or in a trainer's hook for the start of its training"
+        )
+    with current.reporting_errors():
+        summary = column_summary.summary_of(features)
+        return column_summary.like(features, current.statistics.of(summary, current.sites))
 
 
 @overload

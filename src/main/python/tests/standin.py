@@ -466,6 +466,14 @@ class Run:
         return self._replies[round]
 
 
+def train_until(run, field, count):
+    """Takes rounds until the first worker has so many records with a field."""
+    while sum(field in each for round in run.rounds for each in round.get(0, ())) < count:
+        rounds = len(run.rounds)
+        assert len(run.train(1).rounds) > rounds
+    return run
+
+
 def _mean_of(published):
     """Each tensor is the length of its name, the name, a count, and that many float32."""
     tensors = {}

@@ -6,6 +6,7 @@ from itertools import chain
 
 import pytest
 from dealer import Rota, SiteDealer
+from standin import train_until
 
 SCRIPT = """
     import lightning, laconic._rounds.rounds
@@ -198,6 +199,58 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
     assert [each[:2] for each in batches] == [[epoch, row] for epoch in range(4) for row in range(30)]
     assert all(rate == pytest.approx(0.1 * (1 - step / 96), abs=0.005) for *_, step, rate in batches)
     assert run.sites[1]["score"] == {"loss": 12}
+
+
+def test_a_nan_and_an_absent_site_neither_stop_the_trainer_nor_cut_its_rate(new_run):
+    """The second site has a NaN in the second epoch, and misses the third. The first one's loss is then lowest."""
+    script = text(
+        keyword="data",
+        rows="[range(6), range(6, 12)][toy.rank()]",
+        held="range([6, 2][toy.rank()])",
+        loss="[[4, 3, 0, 2, 1], [8, 'nan', 0, 6, 5]][toy.rank()][self.current_epoch]), sync_dist=(True",
+        callbacks="EarlyStopping('val_loss', patience=1), best := ModelCheckpoint('best', monitor='val_loss')",
+        arguments="max_epochs=5",
+        optimizers=PLATEAU.format("val_loss"),
+    )
+    run = new_run(script + "    toy.record(best=best.best_model_score)").start()
+    train_until(run, "validated", 2).train(1).kill(1)
+    train_until(run, "validated", 3).train(1).start(1, returning=True).prepare_return(1).train().finish()
+    assert run.values("end") == [[[5, 60]]] * 2 and run.values("best") == [[2]] * 2
+    assert {rate for *_, rate in chain(*run.values("batch"))} == {0.1}
+    assert [run.sites[site]["score"] for site in range(2)] == [{"loss": 1}, {"loss": 5}]
+
+
+DETECTION = """
+    import lightning, torchmetrics
+    class Boxes(torchmetrics.Metric):
+        def __init__(self):
+            super().__init__()
+            self.add_state("boxes", [], None)
+            self.add_state("labels", [], None)
+        def update(self, row):
+            self.boxes.append(row.float().expand(4))
+            self.labels.append(-row)
+        def compute(self):
+            return [[box[0], label[0]] for box, label in zip(self.boxes, self.labels)]
+    class Model(lightning.LightningModule):
+        def __init__(self):
+            super().__init__()
+            self.layers, self.metric = toy.network(), Boxes()
+        def training_step(self, rows):
+            self.metric.update(rows)
+            return toy.loss(self.layers, rows)
+        def on_train_epoch_end(self):
+            toy.record(images=self.metric.compute())
+        def configure_optimizers(self):
+            return torch.optim.SGD(self.parameters(), 0.1)
+    trainer = lightning.Trainer(accelerator="cpu", logger=False, enable_checkpointing=False, max_epochs=1)
+    laconic.prepare(trainer, pace="own").fit(Model(), DataLoader(range(7)))
+"""
+
+
+def test_a_metric_with_a_tensor_for_each_image_spans_workers_with_unequal_shares(finished):
+    first, second = finished(DETECTION).values("images")
+    assert first == second and sorted(first[0]) == [[row, -row] for row in range(7)]
 
 
 @pytest.mark.slow

@@ -1,9 +1,11 @@
 """Tests Hugging Face's trainer with `data="own"`."""
 
+import math
 from itertools import chain
 
 import pytest
 from dealer import SiteDealer
+from standin import train_until
 
 import laconic
 from laconic.errors import UsageError
@@ -57,7 +59,20 @@ def test_the_sites_have_one_schedule_and_decide_by_all_rows(new_run, delay):
     assert sorted(chain(*chain(*run.values("rows")))) == sorted([*range(32)] * 4)
     assert run.values("final") == [[each[1]] for each in run.values("evaluated")]
     assert run.values("rate")[1][2::2] == pytest.approx([0.001 * (48 - step) for step in range(6, 32, 4)])
-    assert {each.get("validation_loss") for each in run.statuses[1]} == {None, 9, 4, 1}
+    assert {each.get("validation_loss") for each in run.statuses[1]} == {None, 3, 2.5, 3.25, 9}
+    assert [run.sites[site]["score"] for site in range(2)] == [{"loss": 2}, {"loss": 4}]  # of the best model
+
+
+def test_a_nan_and_an_absent_site_neither_stop_the_trainer_nor_choose_its_model(new_run):
+    """The second site has a NaN in the second epoch, and misses the next two. The first one's loss is then lowest."""
+    losses = "[[4.0, 3, 0, 0, 2, 1], [8.0, float('nan'), 0, 0, 6, 9]]"
+    script = SCRIPT.replace("[[1.0, 2, 4, 9, 9, 9], [9.0, 4, 1, 9, 9, 9]]", losses)
+    run = new_run(script.replace("learning_rate=", 'lr_scheduler_type="reduce_lr_on_plateau", learning_rate=')).start()
+    train_until(run, "evaluated", 2).train(1).kill(1)
+    train_until(run, "evaluated", 3).train(1).start(1, returning=True).prepare_return(1).train().finish()
+    assert run.values("losses")[0] == [pytest.approx([5, 4.25, math.nan, math.nan, 3, 3], nan_ok=True)]
+    assert run.values("final")[0] == [run.values("evaluated")[0][4]] and run.codes == {0: 0, 1: 0}
+    assert any(each.startswith("site 1 missed an evaluation") for each in run.warnings)
 
 
 @pytest.mark.slow

@@ -42,6 +42,8 @@ NUMBERS = list_of(NUMBER)
 PAIR = tuple_of(NUMBER, NUMBER)
 FIGURES = dict_of(NUMBER)
 EMPTY = record({})
+REPORT = tuple_of(NAME, dict_of(PAIR))  # of `Figures`
+SUMMARY = record(dict.fromkeys(["shape", "counts", "means", "squares"], NUMBERS))  # of `PooledStatistics`
 
 SITE = record({"name": one_of(NONE, NAME), "weights": one_of(NUMBER, WORD), **numbers("rows", "steps", "batch_size")})
 LOADERS = list_of(record({"rows": EMPTY}, others=NUMBER))
@@ -96,6 +98,11 @@ def kinds(shared: Shared) -> list[Kind]:
             {"value sites": SITE, "value site": one_of(NONE, tuple_of(NUMBER)), "value loaders": LOADERS},
         ),
         Kind(
+            "with [`laconic.pooled_statistics`](#pooled-statistics), each column's count of values, mean and variance",
+            "at the start. The pooled ones also when another site returns",
+            {"value statistics N": record({"site": NAME, "own": SUMMARY, "pooled": SUMMARY})},
+        ),
+        Kind(
             "the names, types and shapes of shared tensors, and hashes of the shared buffers and frozen parameters",
             "at the start",
             {
@@ -146,8 +153,9 @@ def kinds(shared: Shared) -> list[Kind]:
             {
                 "number": NUMBER,
                 "field site_note": record({"names": list_of(NAME), "rows": NUMBERS, "score": FIGURES}, others=NUMBER),
-                "value meeting N N": record({"here": NUMBER, "value": PAIR}),
-                **dict.fromkeys(["meeting figures", "meeting monitored"], tuple_of(NUMBER, FIGURES)),
+                "value meeting N N": record({"figures": REPORT, **numbers("here", "gives up")}),
+                "meeting figures": REPORT,
+                "meeting monitored": tuple_of(REPORT, dict_of(PAIR)),
                 "meeting end": list_of(NUMBER, at_most=4),
             },
         ),
@@ -194,6 +202,8 @@ def _state(shared: Shared) -> Shape:
             **dict.fromkeys(["position", "pace", "multiples", "groups"], COUNTERS),
             "sites": list_of(SITE),
             "loaders": LOADERS,
+            "figures": dict_of(dict_of(one_of(NONE, PAIR))),
+            "statistics": dict_of(SUMMARY),
             "requires_grad": NUMBERS,
             "settings": dict_of(one_of(SETTINGS, list_of(SETTINGS))),
             "buffers": tensors(shared.buffer_names),

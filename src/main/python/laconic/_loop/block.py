@@ -136,7 +136,8 @@ class Block:
     def mean(self, value: SupportsFloat) -> float:
         """The mean of all workers' values, for a common decision.
 
-        It includes `average`. With `data="own"` the sites weigh by their rows.
+        It includes `average`, unless the model is the common one already. With `data="own"` the sites weigh by their
+        rows. The result is NaN if it could not be compared with the run's other means, as while a site is absent.
         """
         return float(value)
 

@@ -40,9 +40,11 @@ from laconic._gate.site_gate import SiteGate
 from laconic._pace.averages import Averages
 from laconic._pace.common_moments import CommonMoments
 from laconic._pace.equal_steps import EqualSteps
+from laconic._pace.figures import Figures
 from laconic._pace.lanes import Lanes
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
+from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.rate_comparison import RateComparison
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
@@ -138,6 +140,7 @@ class Loop:
         self._moments: CommonMoments | None = None  # if several sites share them
         self.scales_rate = False  # set it before `start`
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
+        self.figures, self.statistics = Figures(connection), PooledStatistics(connection, self.peers)
         self.admission = Admission(
             partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn
         )
@@ -183,7 +186,7 @@ class Loop:
         self.connection.tell({"own_data": True})
         if self.sharing.split not in ("shuffled", "own"):
             self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
-        self.sites = Sites(site, self.connection, self.peers)
+        self.sites = self.figures.sites = Sites(site, self.connection, self.peers)
         self.connection.sharing = self.sharing._replace(split="own", dealt_to=int(self.sharing.workers > 1))
 
     def start(self, ends: bool, caller: FrameType | None) -> None:
@@ -322,6 +325,8 @@ class Loop:
                 exchange.copies,
                 self.admission,
                 self.multiples,
+                self.figures,
+                self.statistics,
                 self.sites,
                 self._find_kept(),
                 self.why_no_return,
@@ -520,6 +525,7 @@ class Loop:
         self.rounds.count_step()
         if self.sites:
             self.sites.steps += 1
+            self.statistics.has_stepped = True
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()

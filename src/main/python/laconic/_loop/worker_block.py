@@ -23,6 +23,7 @@ from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
 from laconic._loop.block import Block, Range
 from laconic._loop.loop import Loop
+from laconic._loop.means import Means
 from laconic._loop.passes import Passes
 from laconic._pace.own_pace import OwnPace
 from laconic._script import source
@@ -49,7 +50,7 @@ class WorkerBlock(Block):
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool) -> None:
         with loop.reporting_errors():
             super().__init__(loop.model, optimizer, own_pace)
-        self._loop, self._passes = loop, Passes(loop)
+        self._loop, self._passes, self._means = loop, Passes(loop), Means(loop)
         self._multiples = loop.multiples
         self._unseen = UnseenSteps(loop.connection, self._counted_optimizer, loop.sites is not None)
         self._epoch_loops = self._step_loops = 0
@@ -143,6 +144,8 @@ class WorkerBlock(Block):
             loop.warn(f"The {idle}, so nothing was exchanged.")
         if loop.pace and not self._unfinished:
             self._check_multiples(loop.position.step, 1)
+        if not error and not loop.ended:
+            self._means.check_end("" if self._finished_site else self._unfinished)
         own = self._weights_set_by_script()
         loop.leave(f"the script has left its loop {self._unfinished}" if self._unfinished else "")
         with torch.no_grad():
@@ -373,16 +376,21 @@ class WorkerBlock(Block):
     def average(self) -> None:
         if self._is_outside_training():
             return
+        mark = self._arrive()
+        highest = self._loop.average(mark=mark)
+        if mark:
+            self._multiples.skip_to(highest)
+        self._check()
+
+    def _arrive(self) -> int:
+        """The script has come to a meeting's place. Returns `Meetings.mark`."""
         self._check()
         position = self._loop.position
         position.unfinished = "epoch" if position.passes and not self._passes.open else "iteration"
         mark = self._loop.pace.mark if self._loop.pace else 0
         # The lower steps are done, and workers that meet are at one step.
         position.step = max(self.step if mark else position.step, mark)
-        highest = self._loop.average(mark=mark)
-        if mark:
-            self._multiples.skip_to(highest)
-        self._check()
+        return mark
 
     def freeze_norms(self, at: int) -> None:
         self._check()
@@ -397,16 +405,15 @@ class WorkerBlock(Block):
         return not self._loop.peers.others
 
     def mean(self, value: SupportsFloat) -> float:
-        loop, number = self._loop, float(value)
+        number, caller = float(value), sys._getframe(1)
         if self._is_outside_training():
             raise UsageError(
                 "run.mean needs the other workers: call it inside the block of laconic.sync, and not in evaluate"
             )
-        numbers = group.current.all_gather(number)
-        own = sum(numbers) / len(numbers), loop.sites.weight if loop.sites else 1
-        self.average()
-        pairs = [each for each in loop.meetings.gather(own) if each] or [own]
-        return float(sum(each * weight for each, weight in pairs) / sum(weight for _, weight in pairs))
+        self._arrive()
+        mean = self._means.mean(number, source.line_name(caller.f_code.co_filename, caller.f_lineno), self.average)
+        self._check()
+        return mean
 
     def _is_due(self, interval: int, line: Hashable) -> bool:
         pace = self._loop.pace

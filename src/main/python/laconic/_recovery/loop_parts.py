@@ -8,7 +8,9 @@ from laconic._data import admission
 from laconic._exchange import sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
+from laconic._pace.figures import Figures
 from laconic._pace.multiples import Multiples
+from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.sites import Sites
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection
@@ -32,6 +34,8 @@ class LoopParts:
     copies: WeightCopies
     admitted: admission.Admission
     multiples: Multiples
+    figures: Figures
+    statistics: PooledStatistics
     sites: Sites | None  # with `data="own"`
     kept: list[str] | None  # if not None, these objects and all moments stay with this worker
     why_no_return: str | None  # for a script that cannot continue at a later step

@@ -37,6 +37,10 @@ class SavedState(TypedDict, total=False):
     frozen_norms: bool
     copies: Any  # of `WeightCopies`; None if the optimizers have no copies of the weights
 
+    # What the workers have pooled.
+    figures: dict[str, Any]  # `Figures.last`
+    statistics: dict[str, Any]  # `PooledStatistics.results`
+
     # A site.
     sites: Any  # the roster; None without `data="own"`
     site: int | None  # its place in the roster

@@ -31,6 +31,7 @@ class Snapshots:
         self.resumption = Resumption(parts.connection, parts.position, parts.objects, parts.buffers, parts.copies)
         self.norms = FrozenNorms(parts.peers, parts.buffers, parts.buffer_rounds)
         self.pace: OwnPace | None = None
+        self._figures, self._statistics = parts.figures, parts.statistics
         self.rng_states: tuple[Any, ...] | None = None
         """The generators' states from before a batch that is loaded, but not yet given to the script."""
         self.is_saver = parts.is_sharded or not group.current.process  # whether this process takes part in a save
@@ -86,6 +87,8 @@ class Snapshots:
             "local_at_best": buffers.local.at_best,
             "worker": self._connection.sharing.worker,
             "frozen_norms": buffers.has_frozen_statistics,
+            "figures": dict(self._figures.last),
+            "statistics": dict(self._statistics.results),
             "copies": self._copies.saved(self._objects.optimizers) if self._copies else None,
             "averaging": self._meetings.is_averaging,
             "drawn": self.rng_states or generators.states(),
@@ -151,6 +154,8 @@ class Snapshots:
         )
         self._objects.newest_first = saved.get("newest_first", False)
         self._multiples.restore(saved.get("multiples", {}))
+        self._figures.last = dict(saved.get("figures", {}))
+        self._statistics.results.update(saved.get("statistics", {}))
         self._objects.places.restore(saved.get("places", ()))
         self._buffers.local.restore(saved.get("local", {}))
         self._buffers.local.at_best = saved.get("local_at_best") or self._buffers.local.at_best

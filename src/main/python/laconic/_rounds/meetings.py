@@ -50,10 +50,16 @@ class Meetings:
         # all steps are in the common model; learns whether they were the last
         self.on_met: Callable[[bool], None] = lambda _: None
         self._gathers = 0, 0  # a round, and this worker's gathers in it
+        self._met_round: int | None = None  # the round that the last meeting has left open
 
     @property
     def is_averaging(self) -> bool:
         return self._open == "meeting"
+
+    @property
+    def has_met(self) -> bool:
+        """Whether this worker has neither stepped nor reported since the last meeting."""
+        return self._met_round == self._connection.round and not self._rounds.taken
 
     @property
     def occasion(self) -> Occasion:
@@ -92,6 +98,7 @@ class Meetings:
                 self.on_met(False)
             rounds.take_common()
             self._buffers.load_for_meeting()
+        self._met_round = connection.round
 
     def leave(self, needs_report: bool = False) -> None:
         """The script has no more steps. Returns when the run is over.
@@ -178,6 +185,14 @@ class Meetings:
             return True
         return len(self._awaited(leaves=False)) > len(self._peers.others) and all(self._gather({}))
 
+    def attendance(self) -> int:
+        """After a meeting: how many workers were there, without those that have left their training."""
+        return sum(not each.get("leaves") for each in self._awaited(leaves=False))
+
+    def are_all_in_run(self) -> bool:
+        """Whether all workers have reported the last round."""
+        return len(self._awaited(leaves=True)) > len(self._peers.others)
+
     def _awaited(self, leaves: bool) -> list[Status]:
         """The workers that have reported the last round, without those that are known not to come to this place."""
         present = [
@@ -204,12 +219,12 @@ class Meetings:
         waits_there = "since" in other and other.get("step") == restored
         return restored is not None and (restored in steps and not waits_there or other.get("pass", []) > self._pass())
 
-    def gather(self, value: Any) -> list[Any]:
+    def gather(self, value: Any, kind: str = "value") -> list[Any]:
         """Each worker's value, which JSON must be able to hold; None for a worker that is not at this place.
 
-        Call it after `average`.
+        Call it after `average`. kind: a worker that brings another kind of value is at another place.
         """
-        return [each and each.get("value") for each in self._gather({"value": value})]
+        return [each and each.get(kind) for each in self._gather({kind: value})]
 
     def _gather(self, fields: dict[str, Any]) -> list[Any]:
         """All gathers of a round are numbered in one sequence, so workers that make different calls cannot deadlock."""

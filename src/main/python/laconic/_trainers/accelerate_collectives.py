@@ -10,6 +10,7 @@ from typing import Any
 
 import torch
 
+from laconic._channel import group
 from laconic._trainers.accelerate_loaders import Loaders
 from laconic._trainers.accelerate_meetings import AccelerateMeetings
 from laconic._trainers.trainer_loop import Method, wrap
@@ -52,7 +53,14 @@ class Collectives:
         return owner.within_worker(value) * owner.loop.sharing.workers
 
     def _tensors(self, name: str, tensor: torch.Tensor) -> list[torch.Tensor]:
-        return [each.to(tensor.device) for each in self._of_all(name, tensor.detach())]
+        found = self._of_all(name, tensor.detach())
+        spoiled = {process // group.current.size for process, each in enumerate(found) if not each.isfinite().all()}
+        if 0 < len(spoiled) < self._owner.loop.sharing.workers and tensor.numel() == 1:
+            self._owner.loop.connection.warn_once(
+                f"Worker {min(spoiled)} gave the accelerator's {name} a figure that is not finite. "
+                "A mean of the result cannot choose a best model, or stop the training."
+            )
+        return [each.to(tensor.device) for each in found]
 
     def gather(self, tensor: Any) -> Any:
         def gathered(one: torch.Tensor) -> torch.Tensor:

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import dataclasses
+import math
 from importlib import import_module
 from numbers import Real
 from typing import Any
@@ -10,7 +11,7 @@ from typing import Any
 from laconic._channel import group
 from laconic._script.object_states import merged
 from laconic._trainers.hugging_face_pace import OwnPaceLoop
-from laconic._trainers.trainer_loop import Method, weighted_means, wrap
+from laconic._trainers.trainer_loop import Method, score_of, wrap
 
 OF_ONE_MACHINE = "_runtime", "_per_second", "_time", "epoch", "num_input_tokens_seen"
 """The ends of the names of figures that do not describe the model."""
@@ -22,7 +23,7 @@ PATIENCE = "early_stopping_patience_counter"
 class SiteLoop(OwnPaceLoop):
     """During the training the trainer sees the mean of all sites' figures.
 
-    So all sites choose one best checkpoint, and stop together.
+    So all sites choose one best checkpoint, and stop together. A mean that is NaN takes no part in these decisions.
     """
 
     def __init__(self, trainer: Any) -> None:
@@ -30,6 +31,7 @@ class SiteLoop(OwnPaceLoop):
         self._own: dict[str, float] = {}  # this site's figures of the last evaluation
         self._rows, self._evaluations = 1, 0  # that evaluation's rows; the open calls of `evaluate`
         self._seen = 0  # the evaluations in which this process has taken part
+        self._scores: dict[str, dict[str, float]] = {}  # by step, this site's line in the table of sites
         wrap(trainer, "evaluation_loop", self._evaluation_loop)
         wrap(trainer.callback_handler, "on_evaluate", self._on_evaluate)
 
@@ -45,7 +47,7 @@ class SiteLoop(OwnPaceLoop):
         return {"decisions": counters, "best": int(step) if step.isdigit() else None}
 
     def trainer_state(self) -> dict[str, Any]:
-        return {**super().trainer_state(), **self._decisions()}
+        return {**super().trainer_state(), **self._decisions(), "scores": self._scores}
 
     def load_state_dict(self, state: dict[str, Any]) -> None:
         """A site without a save of its own has only a peer's numbers, and takes all else from a new `TrainerState`."""
@@ -54,6 +56,7 @@ class SiteLoop(OwnPaceLoop):
         whole = {**dataclasses.asdict(new), **state["state"]}
         if state.get("best") is not None:
             whole["best_model_checkpoint"] = self._folder_of(state["best"])
+        self._scores = state.get("scores", {})
         attributes = merged(state.get("callbacks", {}), state.get("decisions", {}))
         super().load_state_dict({**state, "state": whole, "callbacks": attributes})
 
@@ -75,9 +78,17 @@ class SiteLoop(OwnPaceLoop):
     ) -> Any:
         """A subclass may have added figures since the loop, as for question answering."""
         self._pool(metrics)
-        if self.training and self._evaluations:
-            self._agree_on_decisions()
-        return notify(args, state, control, metrics, **named)
+        if not self.training or not self._evaluations:
+            return notify(args, state, control, metrics, **named)
+        self._agree_on_decisions()
+        name, handler = args.metric_for_best_model or "", self.trainer.callback_handler
+        callbacks, early_stops = handler.callbacks, self._early_stops().values()
+        if math.isnan(metrics.get(name if name.startswith("eval_") else f"eval_{name}", 0)):
+            handler.callbacks = [each for each in callbacks if each not in early_stops]
+        try:
+            return notify(args, state, control, metrics, **named)
+        finally:
+            handler.callbacks = callbacks
 
     def _agree_on_decisions(self) -> None:
         """Takes the decisions of the site that has seen the most evaluations.
@@ -104,7 +115,22 @@ class SiteLoop(OwnPaceLoop):
         }
         own = {name: float(each) for name, each in new.items() if isinstance(each, Real)}
         self._own.update(own)
-        metrics.update(weighted_means(self.meeting_at("figures", [0 if group.current.process else self._rows, own])))
+        figures, rows = self.loop.figures, 0 if group.current.process else self._rows
+        report = figures.report({name: (rows, each) for name, each in own.items()})
+        metrics.update(figures.pool(self.meeting_at("figures", report), "trainer"))
 
-    def report_validation(self, loss: Any, accuracy: Any = None) -> None:
-        super().report_validation(self._own.get("eval_loss", loss), self._own.get("eval_accuracy", accuracy))
+    def report_validation(self, loss: Any, accuracy: Any = None, own: dict[str, float] | None = None) -> None:
+        """An evaluation after the training has only this site's rows. So it must not compete with pooled ones."""
+        if "eval_loss" in self._own:
+            own = score_of(self._own["eval_loss"], self._own.get("eval_accuracy"))
+            self._scores = {**self._scores, str(self.place): own}
+        if own or not self._scores:
+            super().report_validation(loss, accuracy, own)
+        elif loss is not None and self.loop.sites:
+            self.loop.sites.tell(score_of(loss, accuracy))
+
+    def _load_best_model(self, load: Method) -> None:
+        """The table of sites then scores that model. A site that has missed its evaluation has no figure."""
+        super()._load_best_model(load)
+        assert self.loop.sites
+        self.loop.sites.tell(self._scores.get(str(self._best.step), {"loss": math.nan}))

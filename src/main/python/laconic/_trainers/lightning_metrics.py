@@ -6,14 +6,17 @@ Each worker validates on all rows, unless it has data of its own. So a validatio
 
 from __future__ import annotations
 
+import math
 import sys
 from collections import Counter
+from collections.abc import Mapping, Sequence
 from functools import partial, wraps
 from typing import Any
 
 import torch
 
-from laconic._trainers.trainer_loop import Method, TrainerLoop, rows_of, weighted_means, wrap
+from laconic._pace.figures import Weighted, mean_of
+from laconic._trainers.trainer_loop import Method, TrainerLoop, rows_of, wrap
 
 SYNC_DIST = 8
 """The position of the argument `sync_dist` in `LightningModule.log`."""
@@ -37,6 +40,7 @@ class LightningMetrics:
         # the logged names of a site's metrics that have `sync_dist`, and keep their states
         self._synced: set[str] = set()
         self._remarked: set[str] = set()
+        self.lacks_site = False  # whether a site has missed the last `pool_monitored`
         epoch_loop = owner.trainer.fit_loop.epoch_loop
         wrap(epoch_loop._results, "log", partial(self._log_result, self._of_epoch))
         wrap(epoch_loop.val_loop._results, "log", partial(self._log_result, self._of_all_rows))
@@ -74,14 +78,17 @@ class LightningMetrics:
         return [each.to(tensor.device) for each in self._owner.meeting_at(self._stage, tensor.detach())]
 
     def monitored(self) -> dict[str, float]:
-        """The metrics by which callbacks and plateau schedules decide, and those in `_synced`."""
+        """The metrics by which callbacks and plateau schedules decide, those in `_synced`, and a site's `val_loss`."""
         names = [
             getattr(each, "monitor", None) for each in [*self._trainer.callbacks, *self._trainer.lr_scheduler_configs]
         ]
         return {
             name: float(each)
             for name, each in self._trainer._logger_connector._callback_metrics.items()
-            if name in names or name.partition("/dataloader_idx")[0] in self._synced
+            if name in names
+            or name == "val_loss"
+            and self._owner.site
+            or name.partition("/dataloader_idx")[0] in self._synced
         }
 
     def set_monitored(self, values: dict[str, float]) -> None:
@@ -90,15 +97,41 @@ class LightningMetrics:
             self._trainer._logger_connector._callback_metrics.setdefault(name, torch.zeros(())).detach().fill_(value)
 
     def pool_monitored(self) -> None:
-        """Gives all workers the mean of each monitored metric, so that they decide alike."""
-        self.in_batch = False
+        """Gives all workers the mean of each monitored metric, so that they decide alike.
+
+        A metric of another stage, such as `val_loss` at an epoch's end, is no new figure of each worker.
+        """
+        self.in_batch, figures = False, self._owner.loop.figures
         self._trainer.callback_metrics  # noqa: B018 (computes them)
-        own = ["monitored", [self.rows.pop(self._stage, 0), self.monitored()]]
+        rows, of_stage = self.rows.pop(self._stage, 0), self.own_means()
+        older = {name: (rows, each) for name, each in self.monitored().items()}
+        new = {name: of_stage[name] or older[name] for name in older if name in of_stage}
+        own = ["monitored", [figures.report(new), {name: older[name] for name in older if name not in new}]]
         while True:  # A worker without a batch has logged nothing, and comes here while the others still gather.
             found = [each for each in self._owner.meeting(own) if each]
             if all(place != self._stage for place, _ in found):
                 break
-        self.set_monitored(weighted_means([each for place, each in found if place == own[0]]))
+        reports, others = zip(*([each for place, each in found if place == own[0]] or [own[1]]))
+        self.lacks_site = bool(figures.lacking(reports))
+        self.set_monitored({**_means(others), **figures.pool(reports, self._stage)})
+
+    def own_means(self) -> dict[str, Weighted | None]:
+        """The names that the present stage has logged. A mean with `sync_dist` has this process's own figure."""
+        found: dict[str, Weighted | None] = {}
+        epoch_loop = self._trainer.fit_loop.epoch_loop
+        results = (epoch_loop.val_loop if self._trainer.validating else epoch_loop)._results
+        for each in results.values():
+            meta, own = each.meta, None
+            if each.is_tensor and meta.on_epoch and meta.is_mean_reduction and meta.sync.should:
+                own = float(each.cumulated_batch_size), float(each.value / each.cumulated_batch_size)
+            found.update(dict.fromkeys(results._forked_name(each, False), own))
+        return found
+
+    def if_comparable(self, callback: Any, decide: Method, *arguments: Any, **named: Any) -> None:
+        """For `wrap`: lets a callback stop the trainer, or choose a best checkpoint, only by a figure of all sites."""
+        figure = self._trainer.callback_metrics.get(callback.monitor, 0)
+        if not callback.monitor or not (self.lacks_site or math.isnan(figure)):
+            decide(*arguments, **named)
 
     def _of_epoch(self, value: torch.Tensor, reduce_op: str, group: Any) -> Any:
         if group is not None or not self._spans_workers():
@@ -116,7 +149,28 @@ class LightningMetrics:
     def _sync(self, sync: Method, metric: Any, *arguments: Any, **named: Any) -> None:
         if not arguments and metric.process_group is None and self._spans_workers(id(metric) in self._of_validation):
             named.update(self._across_workers(metric))
-        sync(metric, *arguments, **named)
+        if named.get("dist_sync_fn") == self._gather and named.get("should_sync", True):
+            self._sync_with_lists(sync, metric, **named)
+        else:
+            sync(metric, *arguments, **named)
+
+    def _sync_with_lists(self, sync: Method, metric: Any, **named: Any) -> None:
+        """A metric for detection keeps a tensor for each image, and would gather each alone.
+
+        The workers have different numbers of images, so these lists travel whole.
+        """
+        states = {name: getattr(metric, name) for name, reduction in metric._reductions.items() if reduction is None}
+        lists = {name: each for name, each in states.items() if isinstance(each, list)}
+        lists = {name: each for name, each in lists.items() if all(map(torch.is_tensor, each))}
+        items = {id(item) for each in lists.values() for item in each}
+
+        def gather(tensor: torch.Tensor, group: Any = None) -> list[torch.Tensor]:
+            return [tensor] if id(tensor) in items else self._gather(tensor)
+
+        sync(metric, **{**named, "dist_sync_fn": gather})
+        found = self._owner.meeting_at(self._stage, lists) if lists else []
+        for name in lists:
+            setattr(metric, name, [item.to(metric.device) for each in found for item in each[name]])
 
     def _across_workers(self, metric: Any) -> dict[str, Any]:
         """The arguments of `Metric.sync` that gather all workers' states; none for a state that stays at its site."""
@@ -148,6 +202,11 @@ class LightningMetrics:
         self._of_validation.update(
             key for key, count in self._update_counts().items() if count != self._updates.get(key)
         )
+
+
+def _means(found: Sequence[Mapping[str, Weighted]]) -> dict[str, float]:
+    pairs = {name: [each[name] for each in found if name in each and each[name][0]] for one in found for name in one}
+    return {name: mean_of(each) for name, each in pairs.items() if each}
 
 
 def _has_only_sums(metric: Any) -> bool:

@@ -11,17 +11,22 @@ import math
 import warnings
 from collections.abc import Mapping
 from dataclasses import asdict, dataclass
+from functools import partial
 from typing import Any
 
 from laconic._data.sized_iterable import SizedIterable
 from laconic._pace.own_pace import Pass
+from laconic._script import plateaus
 from laconic._script.source import awaits_global_step
 from laconic._trainers.lightning_loop import LightningLoop, set_count
 from laconic._trainers.lightning_schedules import ManualSchedules
-from laconic._trainers.trainer_loop import Method, wrap
+from laconic._trainers.trainer_loop import Method, score_of, wrap
 
 ENDLESS = 1 << 31
 """The steps of a training without `max_steps`."""
+
+DECISIONS = "_run_early_stopping_check", "_save_topk_checkpoint"
+"""The methods in which `EarlyStopping` and `ModelCheckpoint` compare their monitored figure."""
 
 
 @dataclass
@@ -92,6 +97,7 @@ class LightningPaceLoop(LightningLoop):
         self.loop.admission.accumulation = trainer.accumulate_grad_batches
         if self.site:  # Before the run began, the loader had only this site's length.
             trainer.fit_loop._combined_loader = None
+            plateaus.ignore_nan()  # A returning site may get a NaN with a peer's monitored figures.
         super()._set_up_data()
         self._manual_schedules = ManualSchedules(self)
         self.loop.status.steps = self.loop.status.steps and min(self.loop.status.steps, self._steps_max)
@@ -110,6 +116,9 @@ class LightningPaceLoop(LightningLoop):
             ) or awaits_global_step(each.on_train_batch_end):
                 self._periodic.append(each)
                 each.on_train_batch_end = lambda *_, **__: None
+            for name in DECISIONS if self.site else ():
+                if hasattr(each, name):
+                    wrap(each, name, partial(self._metrics.if_comparable, each))
         for name in "training_step", "on_train_batch_start", "on_train_batch_end":
             if awaits_global_step(getattr(self.model(), name)):
                 self.loop.warn(
@@ -269,8 +278,10 @@ class LightningPaceLoop(LightningLoop):
 
     def _end_validation(self, end: Method) -> None:
         if self.training:
-            self.report_validation(self.trainer.callback_metrics.get("val_loss"))  # A site reports its own loss.
+            loss, synced = self.trainer.callback_metrics.get("val_loss"), self._metrics.own_means().get("val_loss")
+            own = score_of(synced[1] if synced else loss) if self.site and loss is not None else None
             self._metrics.pool_monitored()
+            self.report_validation(self.trainer.callback_metrics.get("val_loss"), own=own)
         end()
 
     def _end_epoch(self, end: Method) -> None:

@@ -6,6 +6,7 @@ from __future__ import annotations
 import base64
 import fcntl
 import functools
+import math
 import os
 import sys
 import tempfile
@@ -300,18 +301,19 @@ class TrainerLoop:
         self.average()
         return method(*arguments, **named)
 
-    def report_validation(self, loss: Any, accuracy: Any = None) -> None:
+    def report_validation(self, loss: Any, accuracy: Any = None, own: dict[str, float] | None = None) -> None:
         """Sends the loss of the trainer's evaluation to the run, also after the last round.
 
-        The first loss of each step counts.
+        The first loss of each step counts. own: this site's line in the table of sites, if the loss is a pooled one.
         """
         loop = self._loop
         if loop and loop.started and loss is not None and self._validated_at != self.place:
-            self._validated_at, loop.status.validation_loss = self.place, float(loss)
-            further = {"accuracy": accuracy} if isinstance(accuracy, (int, float)) else {}
-            loop.channel.send({"progress": True, "validated": self._validated_at, "loss": float(loss), **further})
+            self._validated_at, score = self.place, score_of(loss, accuracy)
+            if not own or not math.isnan(score["loss"]):  # Else the sites have no common figure.
+                loop.status.validation_loss = score["loss"]
+                loop.channel.send({"progress": True, "validated": self._validated_at, **score})
             if loop.sites:
-                loop.sites.tell({"loss": float(loss), **further})
+                loop.sites.tell(own or score)
 
     def _report_early_stop(self) -> None:
         if not self.should_stop and not self.has_run_dry and self.stops_early():
@@ -395,18 +397,8 @@ def weights_of(model: torch.nn.Module) -> dict[str, torch.Tensor]:
     )
 
 
-def weighted_means(found: list[tuple[int, dict[str, float]]]) -> dict[str, float]:
-    """found: each worker's rows and figures."""
-    known = {
-        name: [(rows, each[name]) for rows, each in found if rows and name in each]
-        for _, figures in found
-        for name in figures
-    }
-    return {
-        name: sum(rows * each for rows, each in pairs) / sum(rows for rows, _ in pairs)
-        for name, pairs in known.items()
-        if pairs
-    }
+def score_of(loss: Any, accuracy: Any = None) -> dict[str, float]:
+    return {"loss": float(loss), **({"accuracy": accuracy} if isinstance(accuracy, (int, float)) else {})}
 
 
 def rows_of(batch: Any) -> int:

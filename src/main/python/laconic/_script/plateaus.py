@@ -1,0 +1,29 @@
+"""Keeps a plateau schedule from counting a NaN as an evaluation without progress."""
+
+from __future__ import annotations
+
+import math
+import sys
+from functools import cache, wraps
+from typing import Any
+
+from torch.optim.lr_scheduler import ReduceLROnPlateau
+
+
+def ignore_nan() -> None:
+    """Holds for the rest of the process. The classes get the hook, because a schedule's attributes are its state."""
+    _hook(ReduceLROnPlateau)
+    if greedy := getattr(sys.modules.get("transformers.optimization"), "GreedyLR", None):
+        _hook(greedy)
+
+
+@cache
+def _hook(kind: Any) -> None:
+    step = kind.step
+
+    @wraps(step)
+    def step_unless_nan(schedule: Any, metrics: Any, *more: Any, **named: Any) -> None:
+        if not math.isnan(metrics):
+            step(schedule, metrics, *more, **named)
+
+    kind.step = step_unless_nan
