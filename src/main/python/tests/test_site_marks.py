@@ -13,7 +13,7 @@ ACCELERATE = """
         return accelerator.reduce(accelerator.gather(accelerator.gather_for_metrics(outputs)))
 """
 
-# The second validation is the best one, and the sixth ends the training.
+# The second validation is the best one. One lacks a site and uses no patience, so the seventh ends the training.
 HUGGING_FACE = """
     import marks
     from transformers import EarlyStoppingCallback, Trainer, TrainerCallback, TrainingArguments
@@ -152,7 +152,7 @@ def test_hugging_face(new_run, rank):
     run = marks.restarted(new_run(HUGGING_FACE), rank)
     assert_private(run)
     assert_restored(run)
-    assert run.values("decided") == [[[48, 3 / 8]]] * 2
+    assert run.values("decided") == [[[56, 3 / 8]]] * 2
 
 
 @pytest.mark.parametrize("rank", RANKS)
@@ -160,7 +160,7 @@ def test_lightning(new_run, rank):
     run = marks.restarted(new_run(LIGHTNING), rank)
     assert_private(run)
     assert_restored(run)
-    assert run.values("decided") == [[[48, 3 / 8]]] * 2
+    assert run.values("decided") == [[[56, 3 / 8]]] * 2
 
     # Sums span the 5 + 3 rows. Of any other metric the sites pool only the result.
     assert [each[-1] for each in run.values("counted")] == [8, 8]
@@ -178,5 +178,5 @@ def test_lightning(new_run, rank):
 def test_a_site_that_has_lost_its_save_takes_only_the_decisions(new_run, script):
     run = marks.restarted(new_run(script), loses_save=True)
     assert_private(run)
-    assert run.values("decided") == [[[48, 3 / 8]]] * 2
+    assert run.values("decided") == [[[56, 3 / 8]]] * 2
     assert any("has no local tensors of step 16" in each for each in run.warnings)
