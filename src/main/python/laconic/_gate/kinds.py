@@ -42,6 +42,8 @@ NUMBERS = list_of(NUMBER)
 PAIR = tuple_of(NUMBER, NUMBER)
 FIGURES = dict_of(NUMBER)
 EMPTY = record({})
+REPORT = tuple_of(NAME, dict_of(PAIR))  # of `Figures`
+SUMMARY = record(dict.fromkeys(["shape", "counts", "means", "squares"], NUMBERS))  # of `PooledStatistics`
 
 SITE = record({"name": one_of(NONE, NAME), "weights": one_of(NUMBER, WORD), **numbers("rows", "steps", "batch_size")})
 LOADERS = list_of(record({"rows": EMPTY}, others=NUMBER))
@@ -102,6 +104,11 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
+            "with [`laconic.pooled_statistics`](#pooled-statistics), each column's count of values, mean and variance",
+            "at the start. The pooled ones also when another site returns",
+            {"value statistics N": record({"site": NAME, "own": SUMMARY, "pooled": SUMMARY})},
+        ),
+        Kind(
             "the names, types and shapes of shared tensors, and hashes of the shared buffers and frozen parameters",
             "at the start",
             {
@@ -158,8 +165,9 @@ def kinds(shared: Shared) -> list[Kind]:
             {
                 "number": NUMBER,
                 "field site_note": record({"names": list_of(NAME), "rows": NUMBERS, "score": FIGURES}, others=NUMBER),
-                "value meeting N N": record({"here": NUMBER, "value": PAIR}),
-                **dict.fromkeys(["meeting figures", "meeting monitored"], tuple_of(NUMBER, FIGURES)),
+                "value meeting N N": record({"figures": REPORT, **numbers("here", "gives up")}),
+                "meeting figures": REPORT,
+                "meeting monitored": tuple_of(REPORT, dict_of(PAIR)),
                 "meeting end": list_of(NUMBER, at_most=4),
             },
         ),
@@ -210,6 +218,8 @@ def _state(shared: Shared) -> Shape:
             "sites": list_of(SITE),
             "peaks": FIGURES,
             "loaders": LOADERS,
+            "figures": dict_of(dict_of(one_of(NONE, PAIR))),
+            "statistics": dict_of(SUMMARY),
             "requires_grad": NUMBERS,
             "settings": dict_of(one_of(SETTINGS, list_of(SETTINGS))),
             "buffers": tensors(shared.buffer_names),

@@ -40,10 +40,12 @@ from laconic._gate.site_gate import SiteGate
 from laconic._pace.averages import Averages
 from laconic._pace.common_moments import CommonMoments
 from laconic._pace.equal_steps import EqualSteps
+from laconic._pace.figures import Figures
 from laconic._pace.lanes import Lanes
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.multiples import Multiples
 from laconic._pace.own_pace import OwnPace
+from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.rate_comparison import RateComparison
 from laconic._pace.rate_scale import RateScale
 from laconic._pace.schedules import Schedules
@@ -144,6 +146,7 @@ class Loop:
         self.has_fixed_steps = False  # whether a trainer has `max_steps`
         self.on_longer_epochs: Callable[[LongerEpochs], None] = lambda _: None  # moves a trainer's own counters
         self.multiples, self.first_steps = Multiples(), FirstSteps(connection, self.peers)
+        self.figures, self.statistics = Figures(connection), PooledStatistics(connection, self.peers)
         self.admission = Admission(
             partial(self.peers.publish, "loaders"), partial(self.peers.of_others, "loaders"), self.warn
         )
@@ -190,7 +193,7 @@ class Loop:
         self.connection.site = site.site
         if self.sharing.split not in ("shuffled", "own"):
             self.fail(UsageError(f'data="own" contradicts problem.split = {self.sharing.split}: leave one of them out'))
-        self.sites = Sites(site, self.connection, self.peers)
+        self.sites = self.figures.sites = Sites(site, self.connection, self.peers)
         self.sites.on_longer_epochs = self._lengthen_epochs
         self.connection.sharing = self.sharing._replace(split="own", dealt_to=int(self.sharing.workers > 1))
 
@@ -346,6 +349,8 @@ class Loop:
                 self.admission,
                 self.multiples,
                 yardsticks,
+                self.figures,
+                self.statistics,
                 self.sites,
                 self._find_kept(),
                 self.why_no_return,
@@ -552,6 +557,7 @@ class Loop:
         self.rounds.count_step()
         if self.sites:
             self.sites.steps += 1
+            self.statistics.has_stepped = True
         if self.pace:
             with self.reporting_errors():
                 self.pace.count_step()
