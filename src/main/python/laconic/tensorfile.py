@@ -5,6 +5,7 @@ from __future__ import annotations
 import json
 import math
 import os
+import zlib
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, Protocol
@@ -19,6 +20,9 @@ TYPES = {
     "C64": "<c8",
     "BOOL": "?",
 }
+
+CHECKSUM_KEY, CHECKSUM_BEGIN = "laconic_checksum", "laconic crc32 "
+"""The entry of the metadata with the CRC-32 of the whole file. The sum takes the entry's own eight digits as zeros."""
 
 
 class Array(Protocol):
@@ -45,7 +49,7 @@ def write(
     """
     # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
     ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
-    header: dict[str, Any] = {"__metadata__": dict(metadata)} if metadata else {}
+    header: dict[str, Any] = {"__metadata__": {CHECKSUM_KEY: _checksum(0).decode(), **(metadata or {})}}
     offset = 0
     for name, tensor in ordered:
         size = math.prod(tensor.shape) * tensor.dtype.itemsize
@@ -58,12 +62,18 @@ def write(
         offset += size
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
+    head = len(text).to_bytes(8, "little") + text
     temporary = f"{path}.{os.getpid()}"
     try:
         with open(temporary, "wb") as file:
-            file.write(len(text).to_bytes(8, "little") + text)
+            file.write(head)
+            crc = zlib.crc32(head)
             for _, tensor in ordered:
-                file.write(np.ascontiguousarray(tensor).data)
+                values = np.ascontiguousarray(tensor).data
+                file.write(values)
+                crc = zlib.crc32(values, crc)
+            file.seek(head.index(_checksum(0)))
+            file.write(_checksum(crc))
         os.replace(temporary, path)
     except BaseException:
         if os.path.exists(temporary):
@@ -72,10 +82,30 @@ def write(
 
 
 def read(path: str | Path) -> dict[str, np.ndarray]:
-    """The arrays of a file. Bfloat16 comes as float32, and other types that NumPy lacks come as bytes."""
-    with open(path, "rb") as file:
-        header = json.loads(file.read(int.from_bytes(file.read(8), "little")))
-        data = file.read()
+    """The arrays of a file. Bfloat16 comes as float32, and other types that NumPy lacks come as bytes.
+
+    Raises ValueError if the file is damaged. A file without a checksum, as of another program, may have flipped bits.
+    """
+    content = memoryview(Path(path).read_bytes())
+    try:
+        return _arrays(content)
+    except ValueError:
+        raise ValueError(f"{path} is damaged: it is cut short, or its checksum is wrong") from None
+
+
+def _checksum(crc: int) -> bytes:
+    return f"{CHECKSUM_BEGIN}{crc:08x}".encode()
+
+
+def _arrays(content: memoryview) -> dict[str, np.ndarray]:
+    head_bytes = 8 + int.from_bytes(content[:8], "little")
+    head, data = bytes(content[:head_bytes]), content[head_bytes:]
+    if CHECKSUM_KEY.encode() in head or CHECKSUM_BEGIN.encode() in head:  # One flipped bit cannot hide both.
+        at = head.index(CHECKSUM_BEGIN.encode())
+        stored = head[at : at + len(_checksum(0))]
+        if stored != _checksum(zlib.crc32(data, zlib.crc32(head.replace(stored, _checksum(0), 1)))):
+            raise ValueError
+    header = json.loads(head[8:])
     header.pop("__metadata__", None)
     arrays = {}
     for name, about in header.items():

@@ -191,6 +191,7 @@ class Run:
         self.script.write_text(IMPORTS + dedent(script))
         self.workers, self.codes, self.errors, self.description = {}, {}, {}, {}
         self.warnings, self.understood, self.early, self.answers = [], [], [], []
+        self.damaged = []  # the files that the scripts have named
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         # the replies of all side channels; the workers that have reported all their steps
@@ -390,6 +391,7 @@ class Run:
             ("understood", self.understood),
             ("remark", self.understood),
             ("early", self.early),
+            ("damaged", self.damaged),
         ):
             texts.extend([fields[kind]] if kind in fields else [])
 

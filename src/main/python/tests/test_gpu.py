@@ -228,7 +228,7 @@ def test_saved_moments_wait_on_the_host_and_replace_those_on_the_gpu(gpus, tmp_p
     optimizer = torch.optim.SGD(model.parameters(), 0.1, 0.9)
     model(torch.ones(2, device="cuda")).sum().backward()
     optimizer.step()
-    files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail)
+    files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail, pytest.fail)
     files.save_beside_checkpoint(
         {"round": 1, "states": {**object_states.states_of({"SGD": optimizer}), "own": {"mean": model.bias.detach()}}}
     )

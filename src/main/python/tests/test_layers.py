@@ -7,9 +7,10 @@ from pathlib import Path
 
 ROOT = Path(__file__).parent.parent / "laconic"
 
-BASE = {"errors", "tensorfile"}
+BASE = {"errors", "tensorfile", "_checksums"}
 SHARED = {*BASE, "_device", "_channel", "_data", "_exchange"}
 MAY_USE = {
+    "_checksums": set(),
     "_device": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},
@@ -56,7 +57,8 @@ def test_no_imports_form_a_circle():
 
 def test_a_package_uses_only_those_below_it():
     assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {
-        *MAY_USE.keys() - {"_device"},
+        *MAY_USE.keys() - {"_checksums", "_device"},
+        "_checksums.py",
         "_device.py",
     }
     for module in FILES:

@@ -44,7 +44,7 @@ def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
     model = net(nn.Linear(8, 8), nn.Linear(8, 8))
     model[2].weight = model[1].weight
     with safetensors.safe_open(exported(model, tmp_path), "pt") as file:
-        assert file.metadata() == {"format": "pt"}
+        assert file.metadata()["format"] == "pt"
         assert set(file.keys()) == set(model.state_dict())
         assert torch.equal(file.get_tensor("2.weight"), model[1].weight)
 

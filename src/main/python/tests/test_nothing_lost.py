@@ -123,7 +123,7 @@ def test_without_a_dealer_the_lost_steps_are_counted(finished):
 def test_a_failed_save_leaves_no_file_and_the_next_one_works(tmp_path):
     warnings, state = [], {"round": 3, "states": {"large": torch.zeros(10_000)}}
     files, limits = (
-        StateFiles(str(tmp_path / "worker-0.state"), warnings.append),
+        StateFiles(str(tmp_path / "worker-0.state"), warnings.append, pytest.fail),
         resource.getrlimit(resource.RLIMIT_FSIZE),
     )
     resource.setrlimit(resource.RLIMIT_FSIZE, (1000, limits[1]))

@@ -215,7 +215,7 @@ def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_on
     optimizer, p.grad = torch.optim.Adam([p]), torch.ones(100)
     monkeypatch.setattr(live_state, "COPIED_MAX", 100)
     monkeypatch.setattr(torch, "save", lambda *arguments: has_trained.wait(60) and save(*arguments))
-    files = StateFiles(str(tmp_path / "state"), pytest.fail)
+    files = StateFiles(str(tmp_path / "state"), pytest.fail, pytest.fail)
     files.may_overlap = True
     optimizer.step()
     saved = {"round": 1, "groups": {"Adam": []}, "states": {"Adam": optimizer.state_dict()}}

@@ -156,11 +156,11 @@ def test_the_old_form_keeps_a_workers_scaler_and_head(new_run):
 
 
 def test_a_secret_is_stored_and_all_its_bits_count(tmp_path):
-    identity = site_identity.find(str(tmp_path), None, 2, may_have_moved=False)
+    identity = site_identity.find(str(tmp_path), None, 2, may_have_moved=False, on_damaged=pytest.fail)
     assert (
-        site_identity.find(str(tmp_path), None, 0, may_have_moved=True)
+        site_identity.find(str(tmp_path), None, 0, may_have_moved=True, on_damaged=pytest.fail)
         == identity
-        != site_identity.find(None, None, 2, False)
+        != site_identity.find(None, None, 2, False, pytest.fail)
     )
     drawn = []
     for seed in 5, 5, 5 + 2**200:

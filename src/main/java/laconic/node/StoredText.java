@@ -91,6 +91,11 @@ public final class StoredText {
         return new RunEvent.Warning(text);
     }
 
+    /** Whether a training loop's warning says that it has lost a state which no other worker could give back. */
+    public static boolean isLostState(String warning) {
+        return warning.startsWith("Damaged files in ") || warning.endsWith("own part of state= begin anew.");
+    }
+
     public static ScriptQuestion question(String text) {
         MatchResult it = OF_QUESTION.matcher(text).results().findFirst().orElseThrow();
         Integer worker = it.group(2) == null ? null : Integer.valueOf(it.group(2));

@@ -131,13 +131,13 @@ public final class ModelProcesses implements AutoCloseable {
     }
 
     private StoredStart startIn(Path folder) {
-        return new StoredStart(folder, begun().join(), range());
+        ModelDescription model = begun().join();
+        return new StoredStart(folder, model.dimension(), model.precision(), range());
     }
 
     /** For a run in one JVM whose script builds another x⁰ than before: takes the stored one. Returns whether that is the run's. */
     public synchronized boolean restoreStart(Predicate<StoredVector> isRunsStart) {
-        StoredVector stored = startIn(launcher.states()).read();
-        runStart = stored != null && isRunsStart.test(stored) ? stored : null;
+        runStart = startIn(launcher.states()).read(isRunsStart);
         return runStart != null;
     }
 
@@ -187,8 +187,8 @@ public final class ModelProcesses implements AutoCloseable {
     private CompletableFuture<StoredVector> findStart(TrainingLoop loop) {
         Path folder = loop.folder();
         return CompletableFuture.supplyAsync(
-                        () -> folder == null ? null : startIn(folder).read(), LoopProcesses.THREADS)
-                .thenCompose(stored -> stored != null && isStart.test(stored)
+                        () -> folder == null ? null : startIn(folder).read(isStart), LoopProcesses.THREADS)
+                .thenCompose(stored -> stored != null
                         ? CompletableFuture.completedFuture(stored)
                         : loop.models.fetchStart());
     }

@@ -3,6 +3,7 @@ package laconic.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.NullNode;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Queue;
@@ -24,6 +25,7 @@ import laconic.node.RunEvent;
 import laconic.node.Tally;
 import laconic.node.Validation;
 import laconic.process.channel.JsonChannel;
+import laconic.store.DamagedFiles;
 
 /** Thread-safe store of the values, buffers, timings and user notices that a training loop has published. It outlives the process. */
 final class PublishedState {
@@ -114,6 +116,8 @@ final class PublishedState {
             notices.add(new RunEvent.Remark(fields.get("remark").textValue()));
         } else if (fields.has("warning")) {
             notices.add(new RunEvent.Warning(fields.get("warning").textValue()));
+        } else if (fields.has("damaged")) {
+            DamagedFiles.name(Path.of(fields.get("damaged").textValue()));
         } else if (fields.has("validated")) {
             double accuracy = fields.path("accuracy").asDouble(Double.NaN);
             notices.add(new Validation(

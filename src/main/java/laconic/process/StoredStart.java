@@ -6,15 +6,19 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
+import java.util.function.Predicate;
+import laconic.process.vector.Precision;
 import laconic.process.vector.StoredVector;
+import laconic.store.DamagedFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a run's initial model x⁰ beside its checkpoints, which have only x − x⁰. A corrected script may build another initial model, as
- * when it draws one more random number before. The run's digest verifies the file.
+ * when it draws one more random number before. The run's digest is the file's checksum.
  */
-record StoredStart(Path folder, ModelDescription model, int range) {
+record StoredStart(Path folder, int dimension, Precision precision, int range) {
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.process");
 
@@ -22,10 +26,13 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         return folder.resolve("start");
     }
 
-    /** Does nothing if the file exists. */
+    /** Does nothing if the file has these values. */
     void write(StoredVector start) {
         if (Files.exists(file())) {
-            return;
+            if (has(start)) {
+                return;
+            }
+            DamagedFiles.name(file());
         }
         Path aside = folder.resolve("start-" + ProcessHandle.current().pid() + ".new");
         try {
@@ -44,15 +51,40 @@ record StoredStart(Path folder, ModelDescription model, int range) {
         }
     }
 
+    private boolean has(StoredVector start) {
+        try (InputStream in = Files.newInputStream(file())) {
+            for (byte[] piece : start.encoded().pieces()) {
+                if (!Arrays.equals(piece, in.readNBytes(piece.length))) {
+                    return false;
+                }
+            }
+            return in.read() < 0;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    /** Null if the file is missing, or damaged: it is then named. */
+    StoredVector read(Predicate<StoredVector> isRunsStart) {
+        StoredVector stored = read();
+        if (stored != null && isRunsStart.test(stored)) {
+            return stored;
+        }
+        if (Files.exists(file())) {
+            DamagedFiles.name(file());
+        }
+        return null;
+    }
+
     /** Null if there is no file of this model's size. */
-    StoredVector read() {
-        int bytes = model.precision().bytes();
-        if (file().toFile().length() != (long) bytes * model.dimension()) {
+    private StoredVector read() {
+        int bytes = precision.bytes();
+        if (file().toFile().length() != (long) bytes * dimension) {
             return null;
         }
-        StoredVector start = new StoredVector(model.dimension(), range, model.precision());
+        StoredVector start = new StoredVector(dimension, range, precision);
         try (InputStream in = Files.newInputStream(file())) {
-            for (long from = 0; from < model.dimension(); from += VectorTransfer.BLOCK) {
+            for (long from = 0; from < dimension; from += VectorTransfer.BLOCK) {
                 start.append(in.readNBytes(bytes * VectorTransfer.BLOCK));
             }
             return start;

@@ -532,7 +532,7 @@ public final class Recorder implements Consumer<Report> {
             setbacks = setbacks.and(steps.shortfall());
         }
         setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
-        setbacks = setbacks.withBatches(script.troubles());
+        setbacks = setbacks.withBatches(script.troubles()).withLostStates(script.troubles());
         if (!absent.isEmpty() && (!isDealt || sites().entries().isEmpty())) { // Else the hub has named the sites.
             warnings.add(Warning.absent(trial, absent, isDealt));
         }

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.RunEvent;
+import laconic.node.StoredText;
 
 /**
  * The work that failures have cost a run, and the share of its rows that it has trained.
@@ -49,6 +50,11 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
         add(sums, "Batches were trained twice, because workers were lost", batches(events, false));
         add(sums, "Batches may be missing, because workers were lost", batches(events, true));
         return and(sums);
+    }
+
+    /** With the warnings of states that were damaged or missing, and that no other worker could give back. */
+    Setbacks withLostStates(Collection<RunEvent.Trouble> events) {
+        return and(events.stream().map(RunEvent::text).filter(StoredText::isLostState).toList());
     }
 
     /** With further sentences. */

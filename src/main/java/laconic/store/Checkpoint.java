@@ -302,6 +302,11 @@ public final class Checkpoint implements Closeable {
         synchronized (this) {
             broken = true;
         }
+        try {
+            directory.deleteTemporary(SNAPSHOT_FILE);
+        } catch (IOException stays) { // The next process deletes it.
+            e.addSuppressed(stays);
+        }
         committed.complete(null);
         failed.accept(new IOException("the checkpoint in " + directory + " could not be written: " + e, e));
     }

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Duration;
@@ -151,7 +152,7 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
                 .forEach(File::delete);
     }
 
-    /** A damaged file is passed over, unless all are damaged. */
+    /** A damaged file is named and passed over. The read fails if all are damaged. */
     @Override
     public SavedState read() throws Failure {
         awaitWrites();
@@ -159,7 +160,10 @@ record CheckpointFiles(Path folder, int worker) implements WorkerDisk {
         for (Path file : in(folder)) {
             try (RecordFile in = RecordFile.read(file)) {
                 return in.next("a worker's checkpoint");
+            } catch (NoSuchFileException e) {
+                continue; // A worker that shares the folder has just deleted the file of a former rank.
             } catch (IOException e) {
+                DamagedFiles.name(file);
                 damage = damage == null ? e : damage;
             }
         }

@@ -50,7 +50,12 @@ record OwnedDirectory(Path path, LockFile lock) implements Closeable {
     /** Renames the temporary file to {@code name}. It must be complete and on the disk. */
     void replace(String name) throws IOException {
         Files.move(file(name + TEMPORARY_SUFFIX), file(name), StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel names = FileChannel.open(path, StandardOpenOption.READ)) {
+        forceNames(path);
+    }
+
+    /** Waits until the renames in a directory are on the disk. */
+    static void forceNames(Path directory) {
+        try (FileChannel names = FileChannel.open(directory, StandardOpenOption.READ)) {
             names.force(true);
         } catch (IOException unsupported) {
             // Where a directory cannot be opened (Windows), the file is whole either way.

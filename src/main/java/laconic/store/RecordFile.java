@@ -60,8 +60,13 @@ final class RecordFile implements Closeable {
         Set<StandardOpenOption> options = Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
         FileChannel channel = FileChannel.open(path, options, OwnedDirectory.permissions(path, "rw-------"));
         RecordFile file = new RecordFile(path, channel);
-        file.write(FORMAT.getBytes(StandardCharsets.US_ASCII));
-        file.flush();
+        try {
+            file.write(FORMAT.getBytes(StandardCharsets.US_ASCII));
+            file.flush();
+        } catch (IOException e) {
+            file.close();
+            throw e;
+        }
         return file;
     }
 
@@ -262,6 +267,17 @@ final class RecordFile implements Closeable {
             channel.force(true);
             channel.position(begin);
             return null;
+        }
+    }
+
+    /** Reads the remaining records, and fails where {@link #nextOrRepair} would. Changes nothing. */
+    void check(String what) throws IOException {
+        try {
+            while (!atEnd()) {
+                next(what);
+            }
+        } catch (Unfinished e) {
+            // A crash explains it.
         }
     }
 

@@ -52,8 +52,8 @@ public record RunHead(
     }
 
     /** How many servers have taken the run over; 0 under its first server. */
-    static int term(OwnedDirectory directory) throws IOException, DecodeException {
-        try (RecordFile file = RecordFile.read(directory.file(TERM))) {
+    static int term(Path directory) throws IOException, DecodeException {
+        try (RecordFile file = RecordFile.read(directory.resolve(TERM))) {
             StateReader in = new StateReader(file.next("the term"));
             int term = in.size();
             in.end();

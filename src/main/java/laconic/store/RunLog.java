@@ -114,7 +114,7 @@ public final class RunLog implements Closeable {
         OwnedDirectory directory = OwnedDirectory.open(path);
         boolean taken = false;
         try {
-            int term = Math.addExact(RunHead.term(directory), 1);
+            int term = Math.addExact(RunHead.term(path), 1);
             RunLog log = new RunLog(directory, RunHead.read(path), term);
             log.recover(isLonger);
             RunHead.writeTerm(directory, term);
@@ -182,7 +182,7 @@ public final class RunLog implements Closeable {
     public void adopt(Path folder) throws IOException, DecodeException {
         try (OwnedDirectory kept = OwnedDirectory.open(folder)) {
             recovered = RunRecords.of(kept, RunRecords.LAST).recovered();
-            RunHead.writeTerm(directory, RunHead.term(kept));
+            RunHead.writeTerm(directory, RunHead.term(folder));
         }
         if (recovered == null || recovered.state.format() < SavedState.FORMAT) {
             throw new CheckpointException(folder + " has no state that this release can continue");

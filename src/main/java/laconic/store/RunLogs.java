@@ -3,6 +3,7 @@ package laconic.store;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
@@ -121,6 +122,40 @@ public record RunLogs(Path directory) {
 
     static String name(long session) {
         return HexFormat.of().toHexDigits(session);
+    }
+
+    public boolean hasFolder(long session) {
+        return Files.isDirectory(directory.resolve(name(session)));
+    }
+
+    /** @throws CheckpointException if the run's head or term is damaged or missing */
+    public RunHead head(long session) throws IOException {
+        Path path = directory.resolve(name(session));
+        try {
+            RunHead.term(path);
+            return RunHead.read(path);
+        } catch (NoSuchFileException e) {
+            throw new CheckpointException(e.getFile() + " is missing");
+        } catch (DecodeException e) {
+            throw new CheckpointException(path + ": " + e.getMessage());
+        }
+    }
+
+    /** Whether a server would refuse this run's log or reports. */
+    public boolean isDamaged(long session) throws IOException {
+        Path path = existing(session);
+        return RunRecords.isDamaged(path.resolve(RunRecords.LOG)) || RunRecords.isDamaged(path.resolve(RunRecords.REPORTS));
+    }
+
+    /** Takes a run's log and reports from another directory, and names those that were damaged. The head and the term stay. */
+    public void replaceBy(RunLogs other, long session) throws IOException {
+        for (String name : List.of(RunRecords.REPORTS, RunRecords.LOG)) {
+            Path file = existing(session).resolve(name);
+            if (RunRecords.isDamaged(file)) {
+                DamagedFiles.name(file);
+            }
+            Files.move(other.existing(session).resolve(name), file, StandardCopyOption.ATOMIC_MOVE);
+        }
     }
 
     /** Whether a server could continue this run. Call it when no server has the run open. */

@@ -1,12 +1,10 @@
 package laconic.store;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -178,20 +176,21 @@ public record RunRecord(Path folder) {
 
     /** A damaged record counts as that of an unknown, unfinished run. So nothing is deleted. */
     private Properties read() {
+        Path file = folder.resolve(FILE);
         try {
-            if (!Files.exists(folder.resolve(FILE))) {
+            if (!Files.exists(file)) {
                 return EarlierRecord.read(folder);
             }
-            try (Reader in = Files.newBufferedReader(folder.resolve(FILE))) {
-                Properties fields = new Properties();
-                fields.load(in);
-                state(fields);
-                return fields;
-            }
-        } catch (IOException | IllegalArgumentException e) {
+            Properties fields = new Properties();
+            fields.load(new StringReader(CheckedFile.text(file)));
+            state(fields);
+            return fields;
+        } catch (CheckpointException | IllegalArgumentException e) {
+            DamagedFiles.name(file);
+        } catch (IOException e) {
             LOG.warn("the run's record in {} cannot be read: {}", folder, e.toString());
-            return new Properties();
         }
+        return new Properties();
     }
 
     private void write(Map<String, String> changes) {
@@ -200,9 +199,7 @@ public record RunRecord(Path folder) {
         try {
             StringWriter text = new StringWriter();
             fields.store(text, null);
-            Path temporary = Files.createTempFile(folder, FILE, ".tmp"); // Machines may share the folder.
-            Files.writeString(temporary, text.toString(), StandardOpenOption.SYNC);
-            Files.move(temporary, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+            CheckedFile.write(folder.resolve(FILE), text.toString());
         } catch (IOException e) { // The checkpoints beside the record fail too, and the run warns of that.
             LOG.info("the run's record in {} cannot be written: {}", folder, e.toString());
         }

@@ -36,7 +36,7 @@ final class RunRecords {
     /**
      * Reads both files, and truncates a last record that a crash left unfinished.
      *
-     * @throws CheckpointException if a file is damaged before its end
+     * @throws CheckpointException if a file is damaged before its end, or the log has no whole state
      */
     static RunRecords of(OwnedDirectory directory, String log) throws IOException, DecodeException {
         RunRecords found = new RunRecords();
@@ -52,11 +52,35 @@ final class RunRecords {
     private void read(Path path, String what, Taker taker) throws IOException, DecodeException {
         if (Files.exists(path)) {
             try (RecordFile file = RecordFile.extend(path)) {
+                if (beginsWithState(path)) {
+                    taker.take(new StateReader(file.next(what)));
+                }
                 for (SavedState next = file.nextOrRepair(what); next != null; next = file.nextOrRepair(what)) {
                     taker.take(new StateReader(next));
                 }
                 repaired += file.repaired();
             }
+        }
+    }
+
+    /** A log gets its name only when its first state is on the disk. So no crash explains a log without that state. */
+    private static boolean beginsWithState(Path path) {
+        return !path.endsWith(REPORTS);
+    }
+
+    /** Whether {@link #of} would refuse the checksums of this file. */
+    static boolean isDamaged(Path path) throws IOException {
+        if (!Files.exists(path)) {
+            return false;
+        }
+        try (RecordFile file = RecordFile.read(path)) {
+            if (beginsWithState(path)) {
+                file.next("the state");
+            }
+            file.check("a record");
+            return false;
+        } catch (CheckpointException e) {
+            return true;
         }
     }
 

@@ -25,6 +25,9 @@ public record StoredModels(Path directory) {
         try (RecordFile file = RecordFile.create(directory.resolve(ASIDE))) {
             file.append(new SavedState(content, SavedState.FORMAT, false));
             file.force();
+        } catch (IOException e) {
+            directory.resolve(ASIDE).toFile().delete();
+            throw e;
         }
         Files.move(directory.resolve(ASIDE), file(round), StandardCopyOption.ATOMIC_MOVE);
     }

@@ -176,6 +176,15 @@ public record WorkerFolders(Path root) {
         return !CheckpointFiles.in(folder).isEmpty();
     }
 
+    /** As {@link #hasCheckpoint}, but reads the files, and names those that are damaged. */
+    public static boolean hasSoundCheckpoint(Path folder) {
+        try {
+            return new CheckpointFiles(folder, 0).read() != null;
+        } catch (WorkerDisk.Failure e) {
+            return false;
+        }
+    }
+
     private static Path ofServer(Path folder) {
         return folder.resolve(SERVER).resolve(RunRecords.LAST);
     }

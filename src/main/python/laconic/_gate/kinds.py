@@ -175,7 +175,9 @@ def kinds(shared: Shared) -> list[Kind]:
         Kind(
             "Laconic's own remarks, warnings and refusals, which may name tensors, classes, settings and folders",
             "when they occur",
-            dict.fromkeys(["field early", "field remark", "field understood", "field warning", "refusal"], TEXT),
+            dict.fromkeys(
+                ["field damaged", "field early", "field remark", "field understood", "field warning", "refusal"], TEXT
+            ),
         ),
         Kind(
             "the class of the script's error, without the text",

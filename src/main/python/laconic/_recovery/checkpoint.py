@@ -17,7 +17,7 @@ from typing import Any, Callable
 
 import torch
 
-from laconic import _device
+from laconic import _checksums, _device
 from laconic._channel import group
 from laconic._exchange import sharded
 from laconic._recovery import live_state
@@ -49,7 +49,8 @@ def _read(path: str, devices: Sequence[torch.device], maps: bool) -> SavedState:
 
 
 def _beside_checkpoints(path: str) -> dict[int, str]:
-    return {int(each.rpartition("-")[2]): each for each in glob.glob(f"{glob.escape(path)}-*")}
+    files = {each.rpartition("-")[2]: each for each in glob.glob(f"{glob.escape(path)}-*")}
+    return {int(round): each for round, each in files.items() if round.isdecimal()}
 
 
 def _nearness(saved: SavedState, round: int) -> tuple[bool, int]:
@@ -65,15 +66,22 @@ class StateFiles:
 
     The leader saves. With a sharded model all processes make the same calls, and a file has whole tensors, so that any
     group can read it. The training stands still until the system's cache has the bytes. A thread then waits for the
-    disk, and gives the file its name. If `may_overlap` is set, that thread also writes the bytes of a large state.
+    disk, and gives the file its checksum and its name. If `may_overlap` is set, that thread also writes the bytes of a
+    large state.
     """
 
     def __init__(
-        self, path: str | None, warn: Callable[[str], None], is_sharded: bool = False, any_rank: bool = False
+        self,
+        path: str | None,
+        warn: Callable[[str], None],
+        on_damaged: Callable[[str], None],
+        is_sharded: bool = False,
+        any_rank: bool = False,
     ) -> None:
-        """path: the file of the periodic state; None to save nothing. any_rank: whether the folder's other states may
-        be read."""
+        """path: the file of the periodic state; None to save nothing. on_damaged: gets the path of each file that is
+        passed over. any_rank: whether the folder's other states may be read."""
         self._path, self._warn, self._is_sharded, self._any_rank = path, warn, is_sharded, any_rank
+        self._on_damaged = on_damaged
         self._next = time.monotonic() + EVERY_SECONDS
         self._is_failing = False
         self._seconds = 0.0  # the duration of the last periodic save
@@ -83,8 +91,8 @@ class StateFiles:
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
-        """The folder's newest state up to a round, else a periodic state of a later round. Deletes this worker's states
-        of lost rounds.
+        """The folder's newest sound state up to a round, else a periodic state of a later round. Deletes this worker's
+        states of lost rounds.
 
         A machine may have had another rank before. So any worker's state serves, but this worker's own is preferred.
         """
@@ -106,14 +114,22 @@ class StateFiles:
 
     def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        found: SavedState | None = (
-            _read(path, devices, self._is_sharded) if round not in beside and os.path.exists(path) else None
-        )
+        if round in beside and self._is_sound(beside[round]):
+            return _read(beside[round], devices, self._is_sharded)
+        found = _read(path, devices, self._is_sharded) if os.path.exists(path) and self._is_sound(path) else None
         # At its own pace a loop saves which steps are in the model. So its state from the report of a round still fits
         # that round's model.
-        if beside and not (found and max(beside) < found["round"] <= round + bool(found.get("pace"))):
-            found = _read(beside[max(beside)], devices, self._is_sharded)
+        for earlier in sorted(beside.keys() - {round}, reverse=True):
+            if found and earlier < found["round"] <= round + bool(found.get("pace")):
+                break
+            if self._is_sound(beside[earlier]):
+                return _read(beside[earlier], devices, self._is_sharded)
         return found
+
+    def _is_sound(self, path: str) -> bool:
+        if is_damaged := _checksums.is_damaged(path):
+            self._on_damaged(path)
+        return not is_damaged
 
     def _other_workers(self) -> list[str]:
         """The paths of the other ranks that have states in a cluster's folder."""
@@ -219,7 +235,7 @@ class StateFiles:
 
     def _write_aside(self, saved: SavedState) -> None:
         os.makedirs(os.path.dirname(str(self._path)), 0o700, exist_ok=True)
-        with open(f"{self._path}.new", "wb") as file, _without_checksums():
+        with open(f"{self._path}.new", "wb") as file, _without_zip_checksums():
             torch.save(saved, file)
 
     def _complete(
@@ -231,6 +247,7 @@ class StateFiles:
             if unwritten:
                 with _device.own_streams(self.devices):
                     self._write_aside(unwritten)
+            _checksums.add(f"{self._path}.new")
             with open(f"{self._path}.new", "r+b") as file:
                 os.fsync(file.fileno())
             os.replace(file.name, path)
@@ -254,7 +271,7 @@ class StateFiles:
         self._is_failing = True
 
 
-def _without_checksums() -> AbstractContextManager[Any]:
+def _without_zip_checksums() -> AbstractContextManager[Any]:
     """`torch.load` never reads them. PyTorch before 2.7 always computes them."""
     with suppress(ImportError):
         patch: AbstractContextManager[Any] = import_module("torch.utils.serialization.config").patch(

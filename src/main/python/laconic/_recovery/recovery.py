@@ -15,6 +15,7 @@ from laconic._channel import group
 from laconic._data import generators
 from laconic._recovery import moments, site_identity, site_state
 from laconic._recovery.checkpoint import StateFiles
+from laconic._recovery.damage import Damage
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.peer_states import PeerStates
 from laconic._recovery.saved_state import WITHOUT_RANK, SavedState, position_of
@@ -40,7 +41,9 @@ class Recovery:
         self._objects, self._buffers, self._is_sharded = parts.objects, parts.buffers, parts.is_sharded
         self._sites, self._kept, self._why_no_return = parts.sites, parts.kept, parts.why_no_return
         self.snapshots = Snapshots(parts)
-        self.saves, self.peer_states = Saves(parts, self.snapshots), PeerStates(parts, self.snapshots)
+        self._damage = Damage(parts.connection, has_own_part=parts.kept is not None)
+        self.saves = Saves(parts, self.snapshots, self._damage.name)
+        self.peer_states = PeerStates(parts, self.snapshots)
         self.resumption = self.snapshots.resumption
         # the round for which `prepare` has read the own state, and that state
         self._read: tuple[int, SavedState | None] | None = None
@@ -105,7 +108,7 @@ class Recovery:
         worker, warn = self._connection.sharing.worker, self._connection.warn
         if folder and os.access(folder, os.W_OK):
             path = os.path.join(folder, f"worker-{self._identify(folder, has_begun)}.state")
-            self.saves.files = StateFiles(path, warn, self._is_sharded, any_rank=not self._sites)
+            self.saves.files = StateFiles(path, warn, self._damage.name, self._is_sharded, any_rank=not self._sites)
         else:
             self._identify(os.path.dirname(os.environ.get("LACONIC_LOOP_STATE", "")), may_have_moved=False)
             if folder:
@@ -121,7 +124,9 @@ class Recovery:
         if not self._sites or not self._peers.others:
             return worker
         name = self._sites.options.site
-        identity = group.current.from_leader(lambda: site_identity.find(folder, name, worker, may_have_moved))
+        identity = group.current.from_leader(
+            lambda: site_identity.find(folder, name, worker, may_have_moved, self._damage.name)
+        )
         connection.sharing, self.salt = (
             connection.sharing._replace(seed=identity.secret),
             (site_identity.new_secret(connection.round),),
@@ -161,7 +166,8 @@ class Recovery:
             and (returning or not connection.sampled)
         ):
             connection.warn(
-                f"Worker {worker} has no saved state, so its local tensors and its own part of state= begin anew."
+                f"Worker {worker} has no saved state{f' in {folder}' if folder else ''}, "
+                "so its local tensors and its own part of state= begin anew."
             )
         exact = (
             round == connection.first_round
@@ -191,6 +197,7 @@ class Recovery:
                 if own
                 else f"Worker {worker} begins its training loop anew in round {round}: it has no saved state."
             )
+        self._damage.tell_cost(own, has_state)
         if worker == 0 and self._state.target and not self._read:
             connection.tell({"remark": f"The run goes on from step {self._position.step}, in round {round}."})
         self._state.on_restored()

@@ -18,12 +18,14 @@ from laconic._rounds.worker_state import Phase
 
 
 class Saves:
-    def __init__(self, parts: LoopParts, snapshots: Snapshots) -> None:
+    def __init__(self, parts: LoopParts, snapshots: Snapshots, on_damaged: Callable[[str], None]) -> None:
         self._connection, self._state, self._position = parts.connection, parts.connection.state, parts.position
         self._rounds, self._meetings, self._buffer_rounds = parts.rounds, parts.meetings, parts.buffer_rounds
         self._peers, self._objects, self._is_sharded = parts.peers, parts.objects, parts.is_sharded
         self._snapshots, self._resumption = snapshots, snapshots.resumption
-        self.files = StateFiles(os.environ.get("LACONIC_LOOP_STATE"), parts.connection.warn, self._is_sharded)
+        self.files = StateFiles(
+            os.environ.get("LACONIC_LOOP_STATE"), parts.connection.warn, on_damaged, self._is_sharded
+        )
         self._save_again: SavedState | None = None
         self._kept_round: int | None = None  # of a model checkpoint that still lacks this worker's state of that round
 

@@ -6,12 +6,14 @@ Only rank 0 writes the script's files, and the workers may share no disk.
 from __future__ import annotations
 
 import os
+import sys
 import tempfile
+from contextlib import suppress
 from typing import Any, Callable, NamedTuple
 
 import torch
 
-from laconic import _device
+from laconic import _checksums, _device
 from laconic._channel import group
 from laconic._script.object_states import merged
 from laconic._trainers.trainer_loop import TrainerLoop
@@ -37,7 +39,7 @@ class BestCheckpoint:
             lambda: os.path.join(self._folder.name if self._folder else "", "best.ckpt")
         )
         self.step: int | None = None  # the step of the copy
-        owner.loop.peers.offer_under(topic, lambda: None if self.step is None else self.read())
+        owner.loop.peers.offer_under(topic, lambda: self.read() if self.is_kept() else None)
 
     def keep(self, step: int, content: Callable[[], Any]) -> None:
         """The trainer has a new best checkpoint. A site's saved states get the tensors that no peer could give back."""
@@ -49,8 +51,32 @@ class BestCheckpoint:
             loop.local.at_best = {**loop.local.at_best, self._topic: {"step": step, "tensors": staying}}
 
     def _write(self, step: int, content: Callable[[], Any]) -> None:
-        self.step = step
-        group.current.from_leader(lambda: torch.save(content(), self.path))  # The other processes wait for the file.
+        if group.current.from_leader(lambda: self._save(step, content())):  # The other processes wait for the file.
+            self.step = step
+
+    def _save(self, step: int, content: Any) -> bool:
+        """After a failure, as on a full disk, the earlier copy stays."""
+        aside = f"{self.path}.new"
+        try:
+            with open(aside, "wb") as file:
+                torch.save(content, file)
+            _checksums.add(aside)
+            os.replace(aside, self.path)
+        except (OSError, RuntimeError) as error:  # `torch.save` hides the system's error behind one of its own.
+            with suppress(OSError):
+                os.remove(aside)
+            loop = self._owner.loop
+            loop.warn(f"Worker {loop.sharing.worker} cannot write its best checkpoint, of step {step}, to {self.path}.")
+            print(f"The best checkpoint cannot be written: {error.__context__ or error}", file=sys.stderr)
+            return False
+        return True
+
+    def is_kept(self) -> bool:
+        """Whether this worker has a sound copy. A damaged one is named, and forgotten."""
+        if self.step is not None and (not os.path.exists(self.path) or _checksums.is_damaged(self.path)):
+            self._owner.loop.connection.tell({"damaged": self.path})
+            self.step = None
+        return self.step is not None
 
     def read(self) -> Any:
         return torch.load(self.path, "cpu", weights_only=False)
@@ -63,7 +89,8 @@ class BestCheckpoint:
         complete: adds this worker's own entries to a peer's copy.
         """
         owner = self._owner
-        is_from_disk = step != self.step and from_disk is not None  # A peer's copy beats a file that may be stale.
+        # A peer's copy beats a file that may be stale.
+        is_from_disk = not (self.is_kept() and step == self.step) and from_disk is not None
         if is_from_disk and from_disk and step is not None:
             content = from_disk()
             self._write(step, lambda: content)
@@ -81,9 +108,10 @@ class BestCheckpoint:
                 return True
             if fetched := owner.loop.peers.fetch(holder.worker, self._topic):
                 self._take(wanted, complete(fetched))
-                return True
+                return self.step == wanted
         owner.loop.warn(
-            f"Worker {worker} was restarted, and no other worker has the best checkpoint, of step {wanted}."
+            f"Worker {worker} {'was restarted' if owner.was_restarted else 'has lost its copy'}, "
+            f"and no other worker has the best checkpoint, of step {wanted}."
         )
         return False
 

@@ -140,7 +140,7 @@ class HuggingFaceLoop(TrainerLoop):
         self.loop.admission.accumulation = trainer.args.gradient_accumulation_steps
         self._best = BestCheckpoint(self, "best")
         if trainer.args.load_best_model_at_end:
-            self.loop.end_with(lambda: None if self._best.step is None else self._best.read())
+            self.loop.end_with(lambda: self._best.read() if self._best.is_kept() else None)
         output = self._train_in_run(train, resume_from_checkpoint, scaler, *more, **named)
         return (
             output._replace(training_loss=output.metrics["train_loss"]) if hasattr(output, "training_loss") else output

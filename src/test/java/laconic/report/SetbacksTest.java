@@ -83,6 +83,17 @@ class SetbacksTest {
     }
 
     @Test
+    void aDamagedStateCountsOnlyIfNoOtherHasReplacedIt() {
+        String lost = "Damaged files in /a have cost worker 1 its place in the training: these begin anew.";
+        List<RunEvent.Trouble> events = List.of(
+                new RunEvent.Warning("Worker 0 has found damaged files in /b, and has taken a sound state."),
+                new RunEvent.Warning(lost));
+
+        assertThat(Setbacks.of(events, Map.of(), OptionalDouble.empty()).withLostStates(events).suffered())
+                .containsExactly(lost);
+    }
+
+    @Test
     void repeatedBatchesAreSummedApartFromWhatIsWarnedOf() {
         List<RunEvent.Trouble> events = List.of(new RunEvent.Batches(false, 1, 1), new RunEvent.Batches(false, 2, 3));
         Setbacks warned = Setbacks.of(events, Map.of(), OptionalDouble.empty());

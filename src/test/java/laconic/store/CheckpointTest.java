@@ -187,6 +187,7 @@ class CheckpointTest {
         }
         assertThat(failures).hasSize(1);
         assertThat(failures.get(0)).hasMessageContaining("could not be written").hasMessageContaining("No space left");
+        assertThat(directory().resolve("cut.tmp")).doesNotExist();
         assertThat(newest().round()).isEqualTo(7);
     }
 }

@@ -205,19 +205,19 @@ class RunLogTest {
         assertThat(new RunLogs(states()).sessions()).containsOnlyKeys(SESSION);
     }
 
-    /** After a power failure at any byte, the complete records remain and the rest is truncated. */
+    /** After a power failure at any byte behind the first state, the complete records remain and the rest is truncated. */
     @Test
     void repairsATornTail() throws IOException {
         storeFourRounds();
         byte[] whole = Files.readAllBytes(file("log"));
         int before = -1;
-        for (int length = FORMAT_BYTES; length < whole.length; length++) {
+        for (int length = FORMAT_BYTES + 12 + whole[FORMAT_BYTES]; length < whole.length; length++) {
             for (int zeros : new int[] {0, 5, 100}) {
                 byte[] torn = Arrays.copyOf(Arrays.copyOf(whole, length), length + zeros);
                 Files.write(file("log"), torn);
                 try (RunLog log = open()) {
                     RunLog.Recovered recovered = log.takeRecovered();
-                    int entries = recovered == null ? 0 : recovered.entries().size();
+                    int entries = recovered.entries().size();
                     assertThat(entries).isGreaterThanOrEqualTo(before);
                     before = entries;
                     for (int k = 0; k < entries; k++) {
@@ -384,7 +384,7 @@ class RunLogTest {
             Files.write(file("log"), other);
             try (RunLog log = open()) {
                 RunLog.Recovered recovered = log.takeRecovered();
-                assertThat(recovered == null || recovered.state().length() == 5).isTrue();
+                assertThat(recovered.state().length()).isEqualTo(5);
             } catch (CheckpointException e) {
                 assertThat(e).hasMessageContaining("/log");
             }

@@ -10,6 +10,9 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import laconic.app.training.RunFolder;
 import laconic.cluster.protocol.ClusterException;
+import laconic.experiment.BadInputException;
+import laconic.store.CheckedFile;
+import laconic.store.CheckpointException;
 import laconic.store.Parcel;
 import laconic.store.TemporaryFolder;
 import laconic.store.WorkerFolders;
@@ -62,6 +65,10 @@ record Backup(KeeperClient keeper, WorkerFolders workers, Path scratch) {
         return Optional.of(copy).filter(RunCopy::hasBegun).map(this::folderOf).filter(WorkerFolders::hasCheckpoint);
     }
 
+    boolean hasSoundCheckpoint(RunCopy copy) {
+        return checkpointOf(copy).filter(WorkerFolders::hasSoundCheckpoint).isPresent();
+    }
+
     /** Returns whether the keeper has this machine's checkpoint. */
     synchronized boolean send(Source source, Duration timeout) {
         RunCopy copy = source.copy;
@@ -74,7 +81,7 @@ record Backup(KeeperClient keeper, WorkerFolders workers, Path scratch) {
                                 folder.get(),
                                 name -> source.hasModel && !name.matches(".*(\\.tmp|\\.new|lock)|record"));
                         parcel.add(HISTORY, Path.of(copy.directory()), History.COPIED);
-                        parcel.add(COPY, copy.forKeeper(keeper.invitation()));
+                        parcel.add(COPY, CheckedFile.bytes(copy.forKeeper(keeper.invitation())));
                         keeper.store(Keeper.BACKUP, parcel);
                     }
                 });
@@ -97,8 +104,8 @@ record Backup(KeeperClient keeper, WorkerFolders workers, Path scratch) {
         if (!Files.exists(scratch.resolve(COPY))) {
             return Optional.empty();
         }
-        RunCopy copy = RunCopy.fromKeeper(Files.readAllBytes(scratch.resolve(COPY)), keeper.invitation());
-        if (checkpointOf(copy).isEmpty() && Files.exists(scratch.resolve(WORKERS))) {
+        RunCopy copy = fetchedCopy();
+        if (!hasSoundCheckpoint(copy) && Files.exists(scratch.resolve(WORKERS))) {
             Path folder = folderOf(copy);
             Files.createDirectories(folder.getParent());
             TemporaryFolder.remove(folder);
@@ -108,5 +115,13 @@ record Backup(KeeperClient keeper, WorkerFolders workers, Path scratch) {
         TemporaryFolder.remove(scratch);
         keeper.notices().accept("this machine has fetched the keeper's checkpoint of the unfinished run");
         return Optional.of(copy);
+    }
+
+    private RunCopy fetchedCopy() throws IOException {
+        try {
+            return RunCopy.fromKeeper(CheckedFile.read(scratch.resolve(COPY)), keeper.invitation());
+        } catch (CheckpointException e) {
+            throw new BadInputException("the keeper's file backup/copy is damaged", e);
+        }
     }
 }

@@ -34,7 +34,14 @@ record JoinState(RunFolder folder, boolean isResumed, LockFile lock) implements 
     static JoinState open(RunChoice choice, RunChoice.Meant meant, Clock clock) throws Exception {
         JoinFolders.requireForRun(choice.out() == null ? choice.runs() : choice.out());
         if (meant.resumed() != null) {
-            return locked(meant.resumed(), true);
+            JoinState resumed = locked(meant.resumed(), true);
+            try {
+                ServerRepair.mend(resumed, choice.folders());
+                return resumed;
+            } catch (Exception e) {
+                resumed.lock.close();
+                throw e;
+            }
         }
         Invitation unused = null; // Machines may wait with the token of a run that has not begun.
         for (RunFolder each : meant.replaced()) {
@@ -93,6 +100,10 @@ record JoinState(RunFolder folder, boolean isResumed, LockFile lock) implements 
     }
 
     Path server() {
+        return server(folder);
+    }
+
+    static Path server(RunFolder folder) {
         return folder.checkpoint().resolve("server");
     }
 

@@ -9,7 +9,8 @@ import java.time.Clock;
 import java.util.function.Consumer;
 import laconic.app.training.RunFolder;
 import laconic.cluster.link.KeeperCall;
-import laconic.report.directory.AtomicFile;
+import laconic.store.CheckedFile;
+import laconic.store.CheckpointException;
 import laconic.store.Parcel;
 import laconic.store.TemporaryFolder;
 
@@ -54,12 +55,16 @@ final class Keeper implements KeeperCall {
         if (!invitation.equals(read("invitation", ""))) {
             setAside();
             enter(KeeperStatus.UNFINISHED);
-            AtomicFile.write(folder.resolve("invitation"), invitation);
+            CheckedFile.write(folder.resolve("invitation"), invitation);
         }
     }
 
     private String read(String file, String ifMissing) throws IOException {
-        return Files.exists(folder.resolve(file)) ? Files.readString(folder.resolve(file)) : ifMissing;
+        try {
+            return Files.exists(folder.resolve(file)) ? CheckedFile.text(folder.resolve(file)) : ifMissing;
+        } catch (CheckpointException e) {
+            throw new CheckpointException(e.getMessage() + "; without that file the run counts as unfinished");
+        }
     }
 
     private void setAside() throws IOException {
@@ -87,7 +92,7 @@ final class Keeper implements KeeperCall {
     }
 
     private void enter(KeeperStatus next) throws IOException {
-        AtomicFile.write(folder.resolve("status"), next.text());
+        CheckedFile.write(folder.resolve("status"), next.text());
         status = next;
     }
 

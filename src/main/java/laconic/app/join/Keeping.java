@@ -71,7 +71,7 @@ record Keeping(KeeperClient keeper, Backup backup, Delivery delivery) {
 
     /** For a leader without survivors. The machines may have learnt of the run, but have had no time for a checkpoint. */
     void supplyCheckpoint(RunCopy copy, History history) throws IOException, ClusterException {
-        if (backup.checkpointOf(copy).isEmpty()) {
+        if (!backup.hasSoundCheckpoint(copy)) {
             backup.restore(history, JoinMembers.ofEnvironment().joinTimeout());
         }
     }

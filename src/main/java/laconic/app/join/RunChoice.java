@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.app.training.ClusterRun;
 import laconic.app.training.RunFolder;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 
@@ -44,6 +46,9 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
         List<RunFolder> replaced = new ArrayList<>();
         for (RunFolder each : directories(asked)) {
             if (anew || !JoinState.hasBegun(each)) {
+                if (!anew && !continues && !ClusterRun.isIn(each)) {
+                    refuseUnfinishedRun(each);
+                }
                 replaced.add(each);
                 continue;
             }
@@ -61,6 +66,9 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
                         asked, takeover, each, List.of(), continues ? takeover.sentence(asked.members()) : sentence);
             }
         }
+        if (!anew && !continues) {
+            refuseUnknownDirectories(asked);
+        }
         if (out != null && JoinState.hasBegun(RunFolder.existing(out))) {
             throw new BadInputException("--out " + out + " has an unfinished run"
                     + (anew ? "" : " of another experiment, or with another number of members")
@@ -68,6 +76,32 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
         }
         return new Meant(
                 asked, takeover, null, replaced, continues ? takeover.sentence(asked.members()) : newRun(asked));
+    }
+
+    /** The directory lacks the file with its run's number, as before the run's start and after its end. */
+    private void refuseUnfinishedRun(RunFolder directory) throws IOException {
+        RunLogs logs = new RunLogs(JoinState.server(directory));
+        for (long session : Files.isDirectory(logs.directory()) ? logs.sessions().keySet() : Set.<Long>of()) {
+            Path kept = folders.path(session);
+            if (logs.hasState(session) && kept != null && WorkerFolders.hasCheckpoint(kept) && !new KeptRun(kept).hasEnded()) {
+                throw new BadInputException(ClusterRun.file(directory) + " is missing; " + ServerRepair.remedy(directory.path()));
+            }
+        }
+    }
+
+    /** A directory whose record is damaged or missing may be this command's. Its run must not start over. */
+    private void refuseUnknownDirectories(JoinTraining asked) throws IOException {
+        for (RunFolder each : candidates()) {
+            if (!each.isOfJoin() && JoinState.hasBegun(each) && Files.isDirectory(JoinState.server(each))) {
+                Path folder = folders.path(ClusterRun.of(each).session());
+                KeptRun kept = folder == null ? null : new KeptRun(folder);
+                boolean isKnown = kept != null && !kept.record().command().training().isEmpty();
+                if (!isKnown || fits(kept, asked) && !kept.hasEnded()) {
+                    throw new BadInputException(each.checkpoint().resolve(RunRecord.FILE)
+                            + " is damaged or missing, and this command may mean its run; " + ServerRepair.remedy(each.path()));
+                }
+            }
+        }
     }
 
     /** Whether the run has gone on or ended without this directory. Earlier releases show a takeover only by its members. */
@@ -101,13 +135,17 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
 
     /** The directories of this command that have no successor, the newest first. */
     private List<RunFolder> directories(JoinTraining asked) throws IOException {
+        return candidates().stream()
+                .filter(each -> each.isOfJoin()
+                        && (out != null || each.record().successor().isEmpty()))
+                .filter(each -> isOf(each.record(), asked) || out != null && !JoinState.hasBegun(each))
+                .toList();
+    }
+
+    /** The directory that the user has named, or else all, the newest first. */
+    private List<RunFolder> candidates() throws IOException {
         try (Stream<Path> paths = out != null || !Files.isDirectory(runs) ? Stream.ofNullable(out) : Files.list(runs)) {
-            return paths.sorted(Comparator.reverseOrder())
-                    .map(RunFolder::existing)
-                    .filter(each -> each.isOfJoin()
-                            && (out != null || each.record().successor().isEmpty()))
-                    .filter(each -> isOf(each.record(), asked) || out != null && !JoinState.hasBegun(each))
-                    .toList();
+            return paths.sorted(Comparator.reverseOrder()).map(RunFolder::existing).toList();
         }
     }
 

@@ -1,7 +1,6 @@
 package laconic.app.join;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -9,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import laconic.cluster.rules.Seating;
-import laconic.report.directory.AtomicFile;
+import laconic.store.CheckedFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +30,7 @@ final class ServingMachines implements Seating {
     ServingMachines(Path file, UnaryOperator<String> addressOf) throws IOException {
         this.file = file;
         this.addressOf = addressOf;
-        addresses = new ArrayList<>(Files.exists(file) ? Files.readAllLines(file) : List.of("first"));
+        addresses = new ArrayList<>(CheckedFile.textIfSound(file).orElse("first").lines().toList());
     }
 
     synchronized void setShares(List<Integer> slots) {
@@ -57,7 +56,7 @@ final class ServingMachines implements Seating {
         }
         addresses.set(slots.get(0), address);
         try {
-            AtomicFile.write(file, String.join("\n", addresses));
+            CheckedFile.write(file, String.join("\n", addresses));
         } catch (IOException e) {
             LOG.info("{} cannot be written: {}", file, e.toString());
         }

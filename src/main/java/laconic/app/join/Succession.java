@@ -12,8 +12,8 @@ import laconic.cluster.link.ServerStation;
 import laconic.cluster.member.FormerMembers;
 import laconic.experiment.BadInputException;
 import laconic.report.Recorder;
-import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
+import laconic.store.CheckedFile;
 import laconic.store.FolderProbe;
 import laconic.store.RunLog;
 import laconic.store.RunLogs;
@@ -44,7 +44,7 @@ record Succession(JoinSetup setup, Path pointer, Path out, long term, String add
     /** A machine keeps its directory through its terms. A hub with the model has only one directory. */
     JoinState open(RunCopy before, Optional<RunCopy.Server> server) throws IOException {
         boolean hasModel = server.isPresent() && server.get().hub().state().length == 0;
-        String known = hasModel ? before.directory() : Files.exists(pointer) ? Files.readString(pointer) : "";
+        String known = hasModel ? before.directory() : CheckedFile.textIfSound(pointer).orElse("");
         RunFolder own = RunFolder.existing(Path.of(known));
         boolean isOfRun = server.isPresent()
                 && ClusterRun.isIn(own)
@@ -56,7 +56,7 @@ record Succession(JoinSetup setup, Path pointer, Path out, long term, String add
         RunFolder folder = isOfRun ? own : create();
         RunFolder.makePrivate(folder.checkpoint());
         JoinState state = JoinState.locked(folder, server.isPresent());
-        AtomicFile.write(pointer, folder.path().toAbsolutePath().toString());
+        CheckedFile.write(pointer, folder.path().toAbsolutePath().toString());
         folder.record().describe(setup.command(), RunChoice.portable(setup.experiment()));
         return state;
     }

@@ -1,29 +1,34 @@
 package laconic.app.training;
 
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Properties;
 import laconic.experiment.BadInputException;
-import laconic.report.directory.AtomicFile;
+import laconic.store.CheckedFile;
+import laconic.store.CheckpointException;
 
 /** The file in {@code checkpoint/} that locates a run on a cluster for resuming: its session number and a member's host:port. */
 public record ClusterRun(long session, String cluster) {
 
-    private static final String NAME = "cluster";
+    public static Path file(RunFolder folder) {
+        return folder.checkpoint().resolve("cluster");
+    }
 
     public static boolean isIn(RunFolder folder) {
-        return Files.exists(folder.checkpoint().resolve(NAME));
+        return Files.exists(file(folder));
     }
 
     /** @throws BadInputException if the file is damaged */
     public static ClusterRun of(RunFolder folder) throws IOException {
-        Path file = folder.checkpoint().resolve(NAME);
+        Path file = file(folder);
         Properties properties = new Properties();
-        try (Reader in = Files.newBufferedReader(file)) {
-            properties.load(in);
+        try {
+            properties.load(new StringReader(CheckedFile.text(file)));
+        } catch (CheckpointException e) {
+            throw new BadInputException(file + " is damaged, so the run of " + folder.path() + " is unknown; restore the file from a copy, or move that directory away", e);
         }
         String run = properties.getProperty("run", "");
         String cluster = properties.getProperty("cluster", "");
@@ -37,12 +42,12 @@ public record ClusterRun(long session, String cluster) {
         Files.createDirectories(folder.checkpoint());
         String text = "# The server of this cluster keeps the run; laconic resume goes on with it.\nrun = "
                 + HexFormat.of().toHexDigits(session) + "\ncluster = " + cluster + "\n";
-        AtomicFile.write(folder.checkpoint().resolve(NAME), text);
+        CheckedFile.write(file(folder), text);
     }
 
     /** Deletes the file when there is nothing left to resume. */
     public static void delete(RunFolder folder) throws IOException {
-        Files.deleteIfExists(folder.checkpoint().resolve(NAME));
+        Files.deleteIfExists(file(folder));
         if (!folder.isOfJoin()) {
             Files.deleteIfExists(folder.checkpoint());
         }

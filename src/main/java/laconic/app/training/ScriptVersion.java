@@ -1,14 +1,13 @@
 package laconic.app.training;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import laconic.experiment.Experiment;
 import laconic.process.Script;
-import laconic.report.directory.AtomicFile;
+import laconic.store.CheckedFile;
 
 /** Keeps a hash of a run's script and its modules with the run's state, so that a continued run can say that the script has changed. */
 final class ScriptVersion {
@@ -30,8 +29,8 @@ final class ScriptVersion {
         Path states = folder.isOfJoin() ? folder.checkpoint() : RunFolder.makePrivate(folder.file(Script.STATES));
         file = states.resolve("script");
         String now = Experiment.hash(sources.stream().map(SourceFile::digest).collect(Collectors.joining()));
-        before = Files.exists(file) ? Files.readString(file) : now;
-        AtomicFile.write(file, now);
+        before = CheckedFile.textIfSound(file).orElse(now);
+        CheckedFile.write(file, now);
         return before.equals(now)
                 ? Optional.empty()
                 : Optional.of("The script has changed since the run was stopped (hash " + before + " then, " + now
@@ -41,7 +40,7 @@ final class ScriptVersion {
     /** Undoes {@link #update}, for a script that is refused. */
     void restore() throws IOException {
         if (file != null) {
-            AtomicFile.write(file, before);
+            CheckedFile.write(file, before);
         }
     }
 }

@@ -5,14 +5,10 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
+import laconic.store.CheckedFile;
 
 /** The first machine's identity and the secret of one run. A restarted server reads them again, so its token stays valid. */
 public final class Invitation {
@@ -30,10 +26,12 @@ public final class Invitation {
     }
 
     public static Invitation read(Path file) throws IOException {
-        DataInputStream in = new DataInputStream(new ByteArrayInputStream(Files.readAllBytes(file)));
         try {
+            DataInputStream in = new DataInputStream(new ByteArrayInputStream(CheckedFile.read(file)));
             byte[] secret = in.readNBytes(Token.SECRET_BYTES);
             return new Invitation(Identity.read(in), secret);
+        } catch (FileSystemException e) {
+            throw e;
         } catch (GeneralSecurityException | IOException e) {
             throw new IOException(file + " is damaged; delete it to get a new token", e);
         }
@@ -48,16 +46,7 @@ public final class Invitation {
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
-        Path aside = Files.createTempFile(
-                file.getParent(),
-                "invitation",
-                null,
-                PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        try (FileChannel out = FileChannel.open(aside, StandardOpenOption.WRITE)) {
-            out.write(ByteBuffer.wrap(bytes.toByteArray()));
-            out.force(true);
-        }
-        Files.move(aside, file, StandardCopyOption.ATOMIC_MOVE);
+        CheckedFile.write(file, bytes.toByteArray());
     }
 
     /** @param address at which the other machines reach the first one, as host:port */

@@ -1,7 +1,6 @@
 package laconic.cluster.member;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -9,6 +8,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import laconic.cluster.link.ServerStation;
+import laconic.store.CheckedFile;
 import laconic.timing.Timeouts;
 
 /** The members that a server's predecessor has known, as {@link KnownMembers} stores them in the server's state directory. */
@@ -22,7 +22,7 @@ public record FormerMembers(Path states) {
     }
 
     public void write(List<String> references) throws IOException {
-        Files.write(states.resolve(KnownMembers.FILE), references);
+        CheckedFile.write(states.resolve(KnownMembers.FILE), String.join("\n", references));
     }
 
     /**

@@ -13,9 +13,7 @@ import akka.actor.typed.javadsl.TimerScheduler;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.Cluster;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -28,6 +26,7 @@ import laconic.cluster.protocol.Control;
 import laconic.cluster.protocol.Services;
 import laconic.cluster.tls.PortProbe;
 import laconic.cluster.wire.StationTransport;
+import laconic.store.CheckedFile;
 import laconic.timing.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -197,7 +196,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     static List<String> read(Path states) {
         Path file = states.resolve(FILE);
         try {
-            return Files.exists(file) ? Files.readAllLines(file) : List.of();
+            return CheckedFile.textIfSound(file).orElse("").lines().toList();
         } catch (IOException e) {
             LOG.warn("{} cannot be read, so this server finds members through its seeds only: {}", file, e.toString());
             return List.of();
@@ -206,10 +205,8 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
 
     /** A write error is only logged: a member that is missing from the file finds the server by itself. */
     private void write() {
-        Path aside = states.resolve(FILE + ".tmp");
         try {
-            Files.write(aside, known);
-            Files.move(aside, states.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
+            new FormerMembers(states).write(known);
         } catch (IOException e) {
             LOG.warn("{} cannot be written: {}", states.resolve(FILE), e.toString());
         }

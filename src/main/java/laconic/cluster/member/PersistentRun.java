@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -302,9 +303,12 @@ final class PersistentRun implements NodeActor.StateStore {
         return history.sinceOpen();
     }
 
-    /** Bytes of unfinished records that were cut off the log's end. */
-    long repaired() {
-        return log == null ? 0 : log.repaired();
+    /** A sentence on the unfinished or damaged records that were cut off the log's end; empty for none. */
+    Optional<String> repaired() {
+        return log == null || log.repaired() == 0
+                ? Optional.empty()
+                : Optional.of("the last " + log.repaired() + " bytes of the run's log or reports in " + log.models().directory()
+                        + " are damaged or were not written to their end, and are cut off");
     }
 
     /** Returns the reports of earlier servers, and forgets them. */

@@ -287,10 +287,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         } else {
             run.onDurable(host.metrics()::checkpointed);
         }
-        if (run.repaired() > 0) {
-            notice(new Notice("the last " + run.repaired()
-                    + " bytes of the run's log were not written to their end, and are cut off"));
-        }
+        run.repaired().map(Notice::new).ifPresent(this::notice);
         run.takeReports().forEach(watching);
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import laconic.Damages;
 import laconic.cluster.link.HostPort;
 import laconic.cluster.link.KeeperCall;
 import laconic.cluster.link.SharedInvitation;
@@ -114,6 +115,33 @@ class KeeperTest {
             assertThatThrownBy(() -> keeper.store(Keeper.BACKUP, cut)).isInstanceOf(IOException.class);
         }
         assertThat(restore(keeper)).isPresent();
+    }
+
+    @Test
+    void aKeepersDamagedFilesAreRefusedByName() throws Exception {
+        KeeperClient keeper = install("a");
+        sendBackup(keeper);
+        Damages.each(root.resolve("volume/backup/copy"), 3, damage -> {
+            if (!damage.isDeleted()) {
+                assertThatThrownBy(() -> restore(keeper)).hasMessage("the keeper's file backup/copy is damaged");
+            }
+        });
+        for (Path file : List.of(root.resolve("volume/status"), root.resolve("volume/invitation"))) {
+            Damages.each(file, 3, damage -> {
+                if (!damage.isDeleted()) {
+                    assertThatThrownBy(() -> install("a")).hasMessageStartingWith(file + " is damaged");
+                }
+            });
+        }
+    }
+
+    @Test
+    void theKeepersCheckpointReplacesADamagedOne() throws Exception {
+        KeeperClient keeper = install("a");
+        sendBackup(keeper);
+        Path model = write("new/workers/0000000000000007/worker-1.model", "");
+        restore(keeper);
+        assertThat(model).hasContent("weights".repeat(20_000));
     }
 
     @Test
