@@ -72,6 +72,7 @@ def write(
                 values = np.ascontiguousarray(tensor).data
                 file.write(values)
                 crc = zlib.crc32(values, crc)
+                del values  # before the next tensor is copied from its device
             file.seek(head.index(_checksum(0)))
             file.write(_checksum(crc))
         os.replace(temporary, path)

@@ -188,9 +188,8 @@ public final class ModelProcesses implements AutoCloseable {
         Path folder = loop.folder();
         return CompletableFuture.supplyAsync(
                         () -> folder == null ? null : startIn(folder).read(isStart), LoopProcesses.THREADS)
-                .thenCompose(stored -> stored != null
-                        ? CompletableFuture.completedFuture(stored)
-                        : loop.models.fetchStart());
+                .thenCompose(stored ->
+                        stored != null ? CompletableFuture.completedFuture(stored) : loop.models.fetchStart());
     }
 
     private void takeStart(StoredVector copy) {

@@ -54,7 +54,10 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
     /** With the warnings of states that were damaged or missing, and that no other worker could give back. */
     Setbacks withLostStates(Collection<RunEvent.Trouble> events) {
-        return and(events.stream().map(RunEvent::text).filter(StoredText::isLostState).toList());
+        return and(events.stream()
+                .map(RunEvent::text)
+                .filter(StoredText::isLostState)
+                .toList());
     }
 
     /** With further sentences. */

@@ -49,7 +49,8 @@ public final class CheckedFile {
     /** Replaces the file atomically; after a failure the earlier one stays. Only the owner may read the file. */
     public static void write(Path file, byte[] content) throws IOException {
         Path folder = file.toAbsolutePath().getParent();
-        Path aside = Files.createTempFile(folder, file.getFileName().toString(), ".tmp"); // Machines may share a folder.
+        Path aside =
+                Files.createTempFile(folder, file.getFileName().toString(), ".tmp"); // Machines may share a folder.
         try {
             Files.write(aside, bytes(content));
             try (FileChannel written = FileChannel.open(aside, StandardOpenOption.WRITE)) {
@@ -78,7 +79,10 @@ public final class CheckedFile {
     /** After a power cut a file may have only zeros. */
     private static boolean isOfEarlierRelease(byte[] all) {
         int compared = Math.min(all.length, WORDS.length());
-        return IntStream.range(0, compared).filter(i -> all[i] != 0 && all[i] != WORDS.charAt(i)).count() > 1;
+        return IntStream.range(0, compared)
+                        .filter(i -> all[i] != 0 && all[i] != WORDS.charAt(i))
+                        .count()
+                > 1;
     }
 
     /** @throws CheckpointException if the file is damaged */

@@ -144,7 +144,8 @@ public record RunLogs(Path directory) {
     /** Whether a server would refuse this run's log or reports. */
     public boolean isDamaged(long session) throws IOException {
         Path path = existing(session);
-        return RunRecords.isDamaged(path.resolve(RunRecords.LOG)) || RunRecords.isDamaged(path.resolve(RunRecords.REPORTS));
+        return RunRecords.isDamaged(path.resolve(RunRecords.LOG))
+                || RunRecords.isDamaged(path.resolve(RunRecords.REPORTS));
     }
 
     /** Takes a run's log and reports from another directory, and names those that were damaged. The head and the term stay. */

@@ -19,6 +19,11 @@ class Damage:
             self._paths.append(path)
             self._connection.tell({"damaged": path})
 
+    @property
+    def is_of_state(self) -> bool:
+        """Whether a saved state is damaged, and not only a site's identity."""
+        return any(".state" in os.path.basename(each) for each in self._paths)
+
     def tell_cost(self, own: SavedState | None, has_place: bool) -> None:
         """Call it when the worker has chosen its state. `StoredText.java` knows a loss by its first words.
 
@@ -31,7 +36,7 @@ class Damage:
         lost = [] if has_place else ["its place in the training"]
         if (self._has_own_part or not has_place) and not (own and own["round"] == connection.round):
             lost.append("its moments, and any local tensors and own part of state=")
-        if lost and any(".state" in os.path.basename(each) for each in self._paths):  # Else it is a site's identity.
+        if lost and self.is_of_state:
             fate = f"are those of step {position_of(own).step}" if own else "begin anew"
             connection.warn(f"Damaged files in {folder} have cost worker {worker} {', '.join(lost)}: these {fate}.")
         else:

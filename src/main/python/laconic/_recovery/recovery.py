@@ -161,7 +161,7 @@ class Recovery:
             own = {**own, **WITHOUT_RANK, "model": own.get("model") if own.get("worker") == worker else None}
         if (
             (self._kept or self._buffers.local.patterns)
-            and not own
+            and not (own or self._damage.is_of_state)
             and round > connection.first_round
             and (returning or not connection.sampled)
         ):

@@ -89,7 +89,9 @@ class SetbacksTest {
                 new RunEvent.Warning("Worker 0 has found damaged files in /b, and has taken a sound state."),
                 new RunEvent.Warning(lost));
 
-        assertThat(Setbacks.of(events, Map.of(), OptionalDouble.empty()).withLostStates(events).suffered())
+        assertThat(Setbacks.of(events, Map.of(), OptionalDouble.empty())
+                        .withLostStates(events)
+                        .suffered())
                 .containsExactly(lost);
     }
 

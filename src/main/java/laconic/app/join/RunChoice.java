@@ -81,10 +81,15 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
     /** The directory lacks the file with its run's number, as before the run's start and after its end. */
     private void refuseUnfinishedRun(RunFolder directory) throws IOException {
         RunLogs logs = new RunLogs(JoinState.server(directory));
-        for (long session : Files.isDirectory(logs.directory()) ? logs.sessions().keySet() : Set.<Long>of()) {
+        for (long session :
+                Files.isDirectory(logs.directory()) ? logs.sessions().keySet() : Set.<Long>of()) {
             Path kept = folders.path(session);
-            if (logs.hasState(session) && kept != null && WorkerFolders.hasCheckpoint(kept) && !new KeptRun(kept).hasEnded()) {
-                throw new BadInputException(ClusterRun.file(directory) + " is missing; " + ServerRepair.remedy(directory.path()));
+            if (logs.hasState(session)
+                    && kept != null
+                    && WorkerFolders.hasCheckpoint(kept)
+                    && !new KeptRun(kept).hasEnded()) {
+                throw new BadInputException(
+                        ClusterRun.file(directory) + " is missing; " + ServerRepair.remedy(directory.path()));
             }
         }
     }
@@ -95,10 +100,12 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
             if (!each.isOfJoin() && JoinState.hasBegun(each) && Files.isDirectory(JoinState.server(each))) {
                 Path folder = folders.path(ClusterRun.of(each).session());
                 KeptRun kept = folder == null ? null : new KeptRun(folder);
-                boolean isKnown = kept != null && !kept.record().command().training().isEmpty();
+                boolean isKnown =
+                        kept != null && !kept.record().command().training().isEmpty();
                 if (!isKnown || fits(kept, asked) && !kept.hasEnded()) {
                     throw new BadInputException(each.checkpoint().resolve(RunRecord.FILE)
-                            + " is damaged or missing, and this command may mean its run; " + ServerRepair.remedy(each.path()));
+                            + " is damaged or missing, and this command may mean its run; "
+                            + ServerRepair.remedy(each.path()));
                 }
             }
         }
@@ -145,7 +152,9 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
     /** The directory that the user has named, or else all, the newest first. */
     private List<RunFolder> candidates() throws IOException {
         try (Stream<Path> paths = out != null || !Files.isDirectory(runs) ? Stream.ofNullable(out) : Files.list(runs)) {
-            return paths.sorted(Comparator.reverseOrder()).map(RunFolder::existing).toList();
+            return paths.sorted(Comparator.reverseOrder())
+                    .map(RunFolder::existing)
+                    .toList();
         }
     }
 

@@ -44,7 +44,8 @@ final class ServerRepair {
         TemporaryFolder.remove(scratch);
         Recorder.addWarning(
                 state.folder().path(),
-                "The server's log in " + state.server() + " was damaged or missing. The run has gone on from the workers'"
+                "The server's log in " + state.server()
+                        + " was damaged or missing. The run has gone on from the workers'"
                         + " checkpoints, and rounds.csv lacks the earlier rounds.");
     }
 
@@ -52,7 +53,8 @@ final class ServerRepair {
         try {
             return logs.head(session);
         } catch (CheckpointException e) {
-            throw new BadInputException(e.getMessage() + "; " + remedy(state.folder().path()), e);
+            throw new BadInputException(
+                    e.getMessage() + "; " + remedy(state.folder().path()), e);
         }
     }
 

@@ -30,7 +30,8 @@ final class ServingMachines implements Seating {
     ServingMachines(Path file, UnaryOperator<String> addressOf) throws IOException {
         this.file = file;
         this.addressOf = addressOf;
-        addresses = new ArrayList<>(CheckedFile.textIfSound(file).orElse("first").lines().toList());
+        addresses = new ArrayList<>(
+                CheckedFile.textIfSound(file).orElse("first").lines().toList());
     }
 
     synchronized void setShares(List<Integer> slots) {

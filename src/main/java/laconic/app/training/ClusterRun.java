@@ -28,7 +28,10 @@ public record ClusterRun(long session, String cluster) {
         try {
             properties.load(new StringReader(CheckedFile.text(file)));
         } catch (CheckpointException e) {
-            throw new BadInputException(file + " is damaged, so the run of " + folder.path() + " is unknown; restore the file from a copy, or move that directory away", e);
+            throw new BadInputException(
+                    file + " is damaged, so the run of " + folder.path()
+                            + " is unknown; restore the file from a copy, or move that directory away",
+                    e);
         }
         String run = properties.getProperty("run", "");
         String cluster = properties.getProperty("cluster", "");

@@ -307,8 +307,8 @@ final class PersistentRun implements NodeActor.StateStore {
     Optional<String> repaired() {
         return log == null || log.repaired() == 0
                 ? Optional.empty()
-                : Optional.of("the last " + log.repaired() + " bytes of the run's log or reports in " + log.models().directory()
-                        + " are damaged or were not written to their end, and are cut off");
+                : Optional.of("the last " + log.repaired() + " bytes of the run's log or reports in "
+                        + log.models().directory() + " are damaged or were not written to their end, and are cut off");
     }
 
     /** Returns the reports of earlier servers, and forgets them. */
