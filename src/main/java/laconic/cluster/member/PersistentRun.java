@@ -6,7 +6,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -103,6 +102,12 @@ final class PersistentRun implements NodeActor.StateStore {
      */
     static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
         RunLog log = RunLog.open(states, session, isLonger);
+        if (log.repaired() > 0) {
+            LOG.warn(
+                    "the last {} bytes of the file log or reports in {} are damaged or incomplete, and are not used",
+                    log.repaired(),
+                    log.models().directory());
+        }
         PersistentRun run = new PersistentRun(log.head(), log);
         run.isLonger = isLonger;
         run.recovered = log.takeRecovered();
@@ -301,14 +306,6 @@ final class PersistentRun implements NodeActor.StateStore {
             throw unusable(e);
         }
         return history.sinceOpen();
-    }
-
-    /** A sentence on the unfinished or damaged records that were cut off the log's end; empty for none. */
-    Optional<String> repaired() {
-        return log == null || log.repaired() == 0
-                ? Optional.empty()
-                : Optional.of("the last " + log.repaired() + " bytes of the run's log or reports in "
-                        + log.models().directory() + " are damaged or were not written to their end, and are cut off");
     }
 
     /** Returns the reports of earlier servers, and forgets them. */

@@ -287,7 +287,6 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
         } else {
             run.onDurable(host.metrics()::checkpointed);
         }
-        run.repaired().map(Notice::new).ifPresent(this::notice);
         run.takeReports().forEach(watching);
         if (run.resumes() && program.durability() == Durable.Mode.RELAXED && !program.peerToPeer()) {
             RunEvent back = new WentBack(WentBack.SERVER, run.settledRound(), WentBack.After.LOSS);
