@@ -102,6 +102,12 @@ final class PersistentRun implements NodeActor.StateStore {
      */
     static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
         RunLog log = RunLog.open(states, session, isLonger);
+        if (log.repaired() > 0) {
+            LOG.warn(
+                    "the last {} bytes of the file log or reports in {} are damaged or incomplete, and are not used",
+                    log.repaired(),
+                    log.models().directory());
+        }
         PersistentRun run = new PersistentRun(log.head(), log);
         run.isLonger = isLonger;
         run.recovered = log.takeRecovered();
@@ -300,11 +306,6 @@ final class PersistentRun implements NodeActor.StateStore {
             throw unusable(e);
         }
         return history.sinceOpen();
-    }
-
-    /** Bytes of unfinished records that were cut off the log's end. */
-    long repaired() {
-        return log == null ? 0 : log.repaired();
     }
 
     /** Returns the reports of earlier servers, and forgets them. */
