@@ -11,6 +11,8 @@ import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Numbers;
 import laconic.method.split.SplitRule;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests the dealing of steps under seeded faults, and the effective workers. {@code -Dlaconic.seeds=1000} tries more seeds. */
 class DealerTest {
@@ -94,6 +96,37 @@ class DealerTest {
 
         assertThat(List.of(next(dealer, hand, 0, 1), next(dealer, hand, 0, 1), next(dealer, hand, 1, 3)))
                 .containsExactly(0L, Hand.OVER, 1L);
+    }
+
+    /** Worker 1 has trained the first pass's last number. It falls silent when all numbers of the short second pass are dealt. */
+    @ParameterizedTest
+    @CsvSource({"false, 0", "true, 1"})
+    void aSilentWorkersLastBatchOfAPassIsMissedOnlyIfThatWorkerIsLost(boolean isLost, long missed) {
+        long second = 1L << Integer.SIZE;
+        long late = 20_000_000_000L;
+        Dealer dealer = new Dealer(Numbers.Lane.BATCHES);
+        Hand busy = new Hand(1, Numbers.Lane.BATCHES, Ledger.EMPTY);
+        Hand silent = new Hand(2, Numbers.Lane.BATCHES, Ledger.EMPTY);
+        silent.draw(0, 1);
+        silent.onBoard(dealer.answer(1, silent.note(0), 0));
+        silent.receive(silent.draw(0, 1), 0);
+        silent.closePass(second);
+        silent.onEnded(1, 1);
+        dealer.answer(1, silent.note(0), 0);
+
+        busy.draw(second, second + 1);
+        for (long nanos = late; nanos < late + 3; nanos++) {
+            busy.onBoard(dealer.answer(0, busy.note(nanos), nanos));
+        }
+        if (isLost) {
+            dealer.onLost(1);
+        } else {
+            silent.onMerged(1);
+            dealer.answer(1, silent.note(late + 3), late + 3);
+        }
+        dealer.answer(0, busy.note(late + 4), late + 4);
+
+        assertThat(List.of(dealer.missed(), dealer.lost())).containsOnly(missed);
     }
 
     /** The checkpoint was written when the script had left a pass of ten batches, of which the model had seven. */

@@ -301,6 +301,7 @@ public final class Dealer {
                 pool.remove(number);
                 orphans.remove(number);
             } else if (nanos - beganNanos >= ARRIVAL_NANOS
+                    && !isWithSilentWorker(number, nanos)
                     && seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
                 pool.remove(number);
                 missed += orphans.remove(number) == null ? 0 : 1;
@@ -309,6 +310,11 @@ public final class Dealer {
         while (asker.held.size() < asker.wanted() && next >= asker.note.floor() && give(next, players, fastest)) {
             next = isBeyondItsPass(next + 1) ? Numbers.nextPass(next) : next + 1;
         }
+    }
+
+    /** Such a worker has trained the number, and will claim it unless the worker is lost. */
+    private boolean isWithSilentWorker(long number, long nanos) {
+        return revoked.getOrDefault(number, Set.of()).stream().anyMatch(each -> !each.isLost && each.isSilent(nanos));
     }
 
     private void dealToSites(Seat asker, long nanos) {
