@@ -360,24 +360,25 @@ tests:
     input_series:
       - { series: 'laconic_node_accidents_total{job="laconic", instance="s:9551", node="1", outcome="repaired"}', values: "0 0 2x20" }
       - { series: 'laconic_node_accidents_total{job="laconic", instance="s:9551", node="1", outcome="set_aside"}', values: "0 0 0 0 1x18" }
+      - { series: 'laconic_node_info{job="laconic", instance="s:9551", node="1", name="Pune"}', values: "1x22" }
       - { series: 'laconic_script_loss_alarm{job="laconic", instance="s:9551"}', values: "0x5 1x15" }
     alert_rule_test:
       - { eval_time: 1m, alertname: LaconicAccident }
       - eval_time: 3m
         alertname: LaconicAccident
         exp_alerts:
-          - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", outcome: repaired }
+          - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", name: Pune, outcome: repaired }
             exp_annotations:
               summary: A worker has had an accident.
-              description: An update of worker 1 in the run at s:9551 was not finite or far too large. The model is sound.
+              description: An update of Pune in the run at s:9551 was not finite or far too large. The model is sound.
       - { eval_time: 3m, alertname: LaconicWorkerSetAside }
       - eval_time: 20m
         alertname: LaconicWorkerSetAside
         exp_alerts:
-          - exp_labels: { severity: critical, job: laconic, instance: "s:9551", node: "1", outcome: set_aside }
+          - exp_labels: { severity: critical, job: laconic, instance: "s:9551", node: "1", name: Pune, outcome: set_aside }
             exp_annotations:
               summary: A worker is set aside.
-              description: The run at s:9551 goes on without worker 1, whose accidents have recurred.
+              description: The run at s:9551 goes on without Pune, whose accidents have recurred.
       - { eval_time: 3m, alertname: LaconicRunGoneBad }
       - eval_time: 8m
         alertname: LaconicRunGoneBad

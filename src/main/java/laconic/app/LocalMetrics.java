@@ -2,7 +2,6 @@ package laconic.app;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.BitSet;
 import java.util.Map;
 import java.util.function.Consumer;
 import laconic.cluster.link.HostPort;
@@ -32,18 +31,7 @@ final class LocalMetrics implements AutoCloseable {
 
     /** Returns the consumer of the run's reports. */
     Consumer<Report> follow(Trial trial) {
-        RunOutline outline = RunOutline.of(trial);
-        BitSet lost = new BitSet();
-        return runs.follow(outline).andThen(report -> {
-            if (report instanceof Report.Incident incident && !incident.isEndOfLoop()) {
-                switch (incident.kind()) {
-                    case WORKER_LOST, PEER_LOST -> lost.set(incident.node());
-                    case WORKER_RETURNED, PEER_RETURNED -> lost.clear(incident.node());
-                    default -> {}
-                }
-                runs.lost(outline, lost.cardinality());
-            }
-        });
+        return runs.follow(RunOutline.of(trial));
     }
 
     @Override

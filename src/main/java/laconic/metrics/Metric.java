@@ -4,6 +4,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tag;
 import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
@@ -152,6 +153,7 @@ public enum Metric {
             "Updates of a training loop that were kept from the model, because they were not finite or far too large",
             Metric.NODE,
             "outcome = repaired, set_aside"),
+    NODE_INFO("node.info", "", "1, with the name that the run's messages give a worker", Metric.NODE, "name"),
     NODE_TRAFFIC(
             "node.traffic",
             "bytes",
@@ -229,6 +231,11 @@ public enum Metric {
                 .baseUnit(unit.isEmpty() ? null : unit)
                 .tags(tags(tagValues))
                 .register(registry);
+    }
+
+    /** Registers a gauge whose series come and go. */
+    MultiGauge rows(MeterRegistry registry) {
+        return MultiGauge.builder(id).description(meaning).register(registry);
     }
 
     /** Registers a counter that reads a sum stored elsewhere. */

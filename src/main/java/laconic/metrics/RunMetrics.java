@@ -2,6 +2,8 @@ package laconic.metrics;
 
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
 import io.micrometer.core.instrument.Timer;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -20,6 +22,7 @@ import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
+import laconic.node.WorkerNames;
 
 /** Updates Prometheus meters from the reports of runs. Thread-safe. */
 public final class RunMetrics implements Consumer<Report> {
@@ -84,6 +87,10 @@ public final class RunMetrics implements Consumer<Report> {
     /** Nodes that have gauges of {@link Metric#NODE_TIME}. */
     private final BitSet timed = new BitSet();
 
+    private final MultiGauge names;
+    /** The nodes that the hub has given up. It may notice a loss before the cluster does. */
+    private final BitSet givenUp = new BitSet();
+
     private volatile RunOutline outline = RunOutline.unknown(0, false);
     private volatile Row row = NOTHING;
     private volatile LoopProgress recent = LoopProgress.NONE;
@@ -93,7 +100,8 @@ public final class RunMetrics implements Consumer<Report> {
     private volatile long newestRound;
     private volatile int participants;
     private volatile int responders;
-    private volatile int lost;
+    private volatile int withoutMember;
+    private volatile int givenUpCount;
     private volatile double responseRate = Double.NaN;
     private volatile double compressionRatio = Double.NaN;
     private volatile long incarnation;
@@ -130,6 +138,7 @@ public final class RunMetrics implements Consumer<Report> {
         runs = Metric.RUNS.counters(registry, Report.Outcome.values());
         cancelled = Metric.RUNS.counter(registry, "cancelled");
         incidents = Metric.INCIDENTS.counters(registry, Report.Incident.Kind.values());
+        names = Metric.NODE_INFO.rows(registry);
         Metric.RUN_ACTIVE.gauge(registry, () -> active ? 1 : 0);
         Metric.LOSS.gauge(registry, () -> row.loss());
         Metric.GAP.gauge(registry, () -> row.gap());
@@ -140,7 +149,7 @@ public final class RunMetrics implements Consumer<Report> {
         Metric.COMPRESSION_RATIO.gauge(registry, () -> compressionRatio);
         Metric.PARTICIPANTS.gauge(registry, () -> participants);
         Metric.RESPONDERS.gauge(registry, () -> responders);
-        Metric.WORKERS_LOST.gauge(registry, () -> active ? lost : 0);
+        Metric.WORKERS_LOST.gauge(registry, () -> active ? Math.max(withoutMember, givenUpCount) : 0);
         Metric.RESPONSE_RATE.gauge(registry, () -> active ? responseRate : Double.NaN);
         Metric.STALENESS.gauge(registry, () -> row.stalenessMax());
         Metric.EPOCH.gauge(registry, () -> Math.max(0, row.count(Column.EPOCH)));
@@ -197,7 +206,7 @@ public final class RunMetrics implements Consumer<Report> {
 
     /** This many workers or peers of a run are on no member now. */
     public synchronized void lost(RunOutline of, int count) {
-        lost = of == outline ? count : lost;
+        withoutMember = of == outline ? count : withoutMember;
     }
 
     /** A run is about to begin. */
@@ -209,7 +218,9 @@ public final class RunMetrics implements Consumer<Report> {
         newestRound = 0;
         participants = 0;
         responders = 0;
-        lost = 0;
+        withoutMember = 0;
+        givenUp.clear();
+        givenUpCount = 0;
         hasLossAlarm = false;
         responseRate = Double.NaN;
         compressionRatio = Double.NaN;
@@ -233,6 +244,15 @@ public final class RunMetrics implements Consumer<Report> {
             }
             nodes.add(node);
         }
+        name(WorkerNames.NONE);
+    }
+
+    private void name(WorkerNames now) {
+        List<MultiGauge.Row<?>> rows = new ArrayList<>();
+        for (int node = 0; node < Math.min(nodes.size(), nodesMax); node++) {
+            rows.add(MultiGauge.Row.of(Tags.of("node", Integer.toString(node), "name", now.in("worker " + node)), 1));
+        }
+        names.register(rows);
     }
 
     @Override
@@ -257,6 +277,8 @@ public final class RunMetrics implements Consumer<Report> {
             accidents(report.worker(), accident.isSetAside()).increment();
         } else if (report.event() instanceof RunEvent.LossAlarm alarm) {
             hasLossAlarm = alarm.isOn();
+        } else if (report.event() instanceof WorkerNames now) {
+            name(now);
         }
     }
 
@@ -376,6 +398,7 @@ public final class RunMetrics implements Consumer<Report> {
     /** A worker reports why it drops its replicas before it joins again. */
     private void incident(Report.Incident incident) {
         incidents.get(incident.kind()).increment();
+        followLoss(incident);
         NodeState node = incident.node() >= 0 && incident.node() < nodes.size() ? nodes.get(incident.node()) : null;
         if (incident.kind() == Report.Incident.Kind.JOINED) {
             joins++;
@@ -387,6 +410,15 @@ public final class RunMetrics implements Consumer<Report> {
         } else if (node != null && CAUSES.containsKey(incident.kind())) {
             node.cause = CAUSES.get(incident.kind());
         }
+    }
+
+    private void followLoss(Report.Incident incident) {
+        switch (incident.kind()) {
+            case WORKER_LOST, PEER_LOST -> givenUp.set(incident.node(), !incident.isEndOfLoop());
+            case WORKER_RETURNED, PEER_RETURNED -> givenUp.clear(incident.node());
+            default -> {}
+        }
+        givenUpCount = givenUp.cardinality();
     }
 
     private void finished(Report.Finished finished) {

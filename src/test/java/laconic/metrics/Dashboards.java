@@ -255,6 +255,14 @@ final class Dashboards {
                         "worker {{node}}",
                         "max by (node) (laconic_node_step_share)")
                 .series(
+                        "Accidents",
+                        "Updates that were kept from the model, and whether the training loss has gone bad.",
+                        "short",
+                        "{{name}}: {{outcome}}",
+                        "sum by (name, outcome) (laconic_node_accidents_total * ignoring (outcome, name) group_left (name) laconic_node_info) > 0",
+                        "bad loss",
+                        "max(laconic_script_loss_alarm)")
+                .series(
                         "Who waits",
                         "Share of time that each worker trains.",
                         "percentunit",

@@ -23,6 +23,7 @@ public final class MetricNames {
             Metric.RESYNCS,
             Metric.INCIDENTS,
             Metric.NODE_STEPS,
+            Metric.NODE_ACCIDENTS,
             Metric.NODE_TRAFFIC,
             Metric.NODE_RESPONSES);
 

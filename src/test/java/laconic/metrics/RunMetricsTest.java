@@ -18,6 +18,7 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.node.Stop;
+import laconic.node.WorkerNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a run's reports update the Prometheus meters. */
@@ -199,6 +200,30 @@ class RunMetricsTest {
         assertThat(value(setAside)).isOne();
         assertThat(value(setAside.replace("set_aside", "repaired"))).isOne();
         assertThat(value("laconic_script_loss_alarm")).isOne();
+    }
+
+    @Test
+    void aWorkerHasOnlyItsNewestName() {
+        metrics.begins(RunOutline.unknown(2, false));
+        metrics.accept(new Report.Script(2, 0, new WorkerNames(Map.of(1, new WorkerNames.Name("gpu-b", "Pune")))));
+
+        assertThat(values(registry.scrape()).keySet())
+                .filteredOn(each -> each.startsWith("laconic_node_info"))
+                .containsExactlyInAnyOrder(
+                        "laconic_node_info{name=\"worker 0\",node=\"0\"}",
+                        "laconic_node_info{name=\"Pune\",node=\"1\"}");
+    }
+
+    @Test
+    void aWorkerIsLostFromTheMomentInWhichTheHubGivesItUp() {
+        metrics.begins(RunOutline.unknown(4, false));
+        metrics.accept(progress(0));
+
+        metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_LOST, 2, 5, "it is silent"));
+        assertThat(value("laconic_workers_lost")).isOne();
+
+        metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_RETURNED, 2, 9, ""));
+        assertThat(value("laconic_workers_lost")).isZero();
     }
 
     @Test
