@@ -171,6 +171,9 @@ final class ScriptRecord {
             summary.put(RunReport.WORKER_NAMES, named);
         }
         summary.put(SiteSummary.FIELD, sites.entries());
+        if (!sites.score().isEmpty()) {
+            summary.put(SiteSummary.SCORE_FIELD, sites.score());
+        }
         validations.addTo(summary);
         if (understood != null) {
             summary.put("script", understood);

@@ -124,6 +124,9 @@ final class TrialNotes {
         if (local != null) {
             warnings.add(local);
         }
+        if (experiment.gossips() && experiment.hasScript() && problem.n() == 1) {
+            warnings.add("A single peer has nobody to gossip with, and trains alone.");
+        }
         Settings how = experiment.method().settings();
         double consensus = how.has(MethodKeys.CONSENSUS_STEP)
                 ? how.get(MethodKeys.CONSENSUS_STEP).orElse(1)

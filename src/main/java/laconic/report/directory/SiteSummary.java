@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -14,6 +15,10 @@ import laconic.node.SiteTable;
 public record SiteSummary(List<Entry> entries) {
 
     public static final String FIELD = "sites";
+
+    /** The field with {@link #score}. */
+    public static final String SCORE_FIELD = "sites_score";
+
     private static final String UNKNOWN = "-";
 
     /** As {@link SiteTable.Site}. */
@@ -50,11 +55,15 @@ public record SiteSummary(List<Entry> entries) {
         headings.addAll(metrics());
         List<List<String>> rows = new ArrayList<>(List.of(headings));
         entries.forEach(each -> rows.add(row(each)));
-        Map<String, Double> means = metrics().stream()
-                .filter(name -> entries.stream().allMatch(each -> each.score.containsKey(name)))
-                .collect(Collectors.toMap(name -> name, this::mean));
-        rows.add(row(new Entry("all", sum(Entry::rows), sum(Entry::steps), sum(Entry::skipped), null, means)));
+        rows.add(row(new Entry("all", sum(Entry::rows), sum(Entry::steps), sum(Entry::skipped), null, score())));
         return rows;
+    }
+
+    /** The sites' mean of each figure that all have, weighted by rows. */
+    public Map<String, Double> score() {
+        return metrics().stream()
+                .filter(name -> entries.stream().allMatch(each -> each.score.containsKey(name)))
+                .collect(Collectors.toMap(name -> name, this::mean, (same, again) -> same, TreeMap::new));
     }
 
     private Long sum(Function<Entry, Long> field) {

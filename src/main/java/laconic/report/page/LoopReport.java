@@ -5,6 +5,8 @@ import static laconic.report.page.Page.escape;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
+import java.util.TreeSet;
 import java.util.function.DoubleFunction;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
@@ -248,11 +250,40 @@ final class LoopReport {
             List<LoopProgress.Line> known = lines.stream()
                     .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(y.applyAsDouble(line)))
                     .toList();
-            List<LoopProgress.Line> drawn = thinned(known);
-            if (!drawn.isEmpty() && curves.size() < CURVES_MAX) {
-                curves.add(Plot.curve("worker " + numberAndName(worker), drawn, x, y));
+            if (!known.isEmpty() && curves.size() < CURVES_MAX) {
+                List<Point> points = points(thinned(known), absences(lines), x, y);
+                curves.add(Plot.curve("worker " + numberAndName(worker), points, Point::x, Point::y));
             }
         });
         return curves.isEmpty() ? List.of() : List.of(new Plot(title, across, up, curves));
+    }
+
+    private record Point(double x, double y) {}
+
+    /** The times of the reports that lack the worker of these lines. */
+    private NavigableSet<Double> absences(List<LoopProgress.Line> lines) {
+        NavigableSet<Double> times = new TreeSet<>();
+        progress.lines().forEach(line -> times.add(line.get(Field.TIME_S)));
+        lines.forEach(line -> times.remove(line.get(Field.TIME_S)));
+        return times;
+    }
+
+    /** A point without y interrupts the curve at each absence. */
+    private static List<Point> points(
+            List<LoopProgress.Line> lines,
+            NavigableSet<Double> absences,
+            ToDoubleFunction<LoopProgress.Line> x,
+            ToDoubleFunction<LoopProgress.Line> y) {
+        List<Point> points = new ArrayList<>();
+        double before = lines.get(0).get(Field.TIME_S);
+        for (LoopProgress.Line line : lines) {
+            Double absence = absences.higher(before);
+            before = line.get(Field.TIME_S);
+            if (absence != null && absence < before) {
+                points.add(new Point(x.applyAsDouble(line), Double.NaN));
+            }
+            points.add(new Point(x.applyAsDouble(line), y.applyAsDouble(line)));
+        }
+        return points;
     }
 }

@@ -247,7 +247,9 @@ public final class RunReport {
         for (Map.Entry<String, Object> field : run.summary().entrySet()) {
             boolean isUnlogged =
                     run.hasScript() && run.text("outcome").equals("stopped") && "NaN".equals(field.getValue());
-            if (!isUnlogged && !List.of("warnings", FAULTS, SiteSummary.FIELD).contains(field.getKey())) {
+            if (!isUnlogged
+                    && !List.of("warnings", FAULTS, SiteSummary.FIELD, SiteSummary.SCORE_FIELD)
+                            .contains(field.getKey())) {
                 html.append("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n"
                         .formatted(escape(field.getKey()), escape(run.text(field.getKey()))));
             }

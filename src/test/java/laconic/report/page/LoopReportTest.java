@@ -37,6 +37,18 @@ class LoopReportTest {
     }
 
     @Test
+    void aCurveIsNotDrawnAcrossAnAbsence() {
+        LoopProgress progress = new LoopProgress(
+                List.of(line(5, 0, 0.5), line(5, 1, 0.5), line(8, 0, 1), line(10, 0, 0.5), line(10, 1, 0.5)));
+
+        List<Plot.Curve> losses =
+                new LoopReport(progress, List.of(), List.of()).plots().get(0).curves();
+
+        assertThat(losses.get(0).y()).containsExactly(0.2, 0.125, 0.1);
+        assertThat(losses.get(1).y()).containsExactly(0.2, Double.NaN, 0.1);
+    }
+
+    @Test
     void theTableHasTheWorkersNames() {
         assertThat(report.sections()).contains(">0</th>", ">1 (&lt;Lima&gt;)</th>");
     }
