@@ -13,6 +13,12 @@ from laconic._data import column_summary
 from laconic.errors import UsageError
 
 
+@pytest.fixture(autouse=True)
+def alone(monkeypatch):
+    """Another test may have imported the loop, by which the package knows a worker."""
+    monkeypatch.setattr(laconic, "_is_worker", lambda: False)
+
+
 def test_the_parts_of_a_table_give_its_exact_statistics_in_any_order(monkeypatch):
     monkeypatch.setattr(column_summary, "BLOCK", 35)
     table = np.random.default_rng(1).normal(size=(60, 5)) * [1, 1, 1e-9, 0, np.nan] + [0, 1e9, 0, 0.1, 0]

@@ -72,7 +72,7 @@ def test_a_continued_run_takes_a_new_site_and_more_rows(new_run, length, schedul
     assert run.values("head")[2] == run.values("fresh")[2] != run.values("head")[0][-1:]
     assert run.values("body")[2] == [pytest.approx(common)]
     assert run.sites[2]["names"] == ["Oslo", "Lima", "Pune"] and run.sites[0]["rows"] == [12, 9, 6]
-    assert 72 < run.tallies[0]["reached"] == run.tallies[0]["asked"] <= 108 - 9
+    assert run.tallies[0]["reached"] == run.tallies[0]["asked"] == 18 + 3 * 27  # Only the first epoch was settled.
     assert len(run.values("event")[0]) < 10
 
 

@@ -129,6 +129,11 @@ class Lanes:
         if self[lane].current != number:
             self[lane].current, self[lane].reached = number, 0
 
+    def first_to_deal(self, lane: int, together: int) -> int:
+        """The lowest number that a resumed run trains. Only a dealer deals numbers again."""
+        reached = self[lane].current * PASS + -(-self[lane].reached // together)
+        return self[lane].settled if self._rounds.delay == AUTO else max(self[lane].settled, reached)
+
     def draw(self, lane: int, floor: int, count: int | None, together: int) -> int | None:
         """The next number of the lane's pass, from `floor` on and below `count`; None if the pass or the run is
         over."""

@@ -46,6 +46,8 @@ class LongerEpochs:
         if not clock:
             return
         together = clock.accumulation or 1
+        first = pace.lanes.first_to_deal(FIRST_LOADER, together)
+        left_out = _in_run(self._dealt(first), self.length) - _in_run(first, self.former_length)
         self._move_lane(pace.lanes[FIRST_LOADER], together)
         before = clock.index if clock.is_open else clock.end or 0
         epoch, number = self.place((timeline.first or 0) // self.former_length, before // together)
@@ -56,7 +58,7 @@ class LongerEpochs:
         clock.index = clock.cycle_index = clock.end = number * together
         if clock.is_open or self.keeps_step:
             clock.is_open, clock.end = True, self.length * together
-        timeline.leap(timeline.step_at(clock.index))
+        timeline.leap(timeline.step_at(clock.index), round(left_out / timeline.batches_in_step))
 
     def _move_lane(self, lane: Lane, together: int) -> None:
         settled = lane.settled
@@ -85,3 +87,8 @@ class LongerEpochs:
             ended = counter.at(clock, 0) * (self.length // gap) // max(1, self.former_length // gap)
             counter.origin = counter.origin * self.length // self.former_length
             counter.set(clock, 0, ended)
+
+
+def _in_run(number: int, length: int) -> int:
+    """How many numbers come before a dealer's number, in epochs of this length."""
+    return number // PASS * length + number % PASS

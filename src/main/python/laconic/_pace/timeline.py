@@ -152,9 +152,9 @@ class Timeline:
         """Of the position, and of the schedules in the saved state."""
         return [self._steps, *self.schedules.restored.values()]
 
-    def leap(self, step: int) -> None:
-        """Moves the position over steps that nobody takes."""
-        self.leapt += max(0, step - self._position.step)
+    def leap(self, step: int, left_out: int) -> None:
+        """Moves the position into longer epochs. left_out: how many of the new steps before it nobody takes."""
+        self.leapt += left_out
         self._reach(step)
         self.before = self._position.step
 
