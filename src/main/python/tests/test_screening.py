@@ -84,6 +84,41 @@ def test_a_site_that_is_wrong_from_its_start_is_set_aside(trained):
     assert np.abs(run.x).max() < 2
 
 
+CLIPPED = """
+    laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
+    laconic._recovery.screen.PATIENCE_SECONDS = {patience}
+    torch.manual_seed(1)
+    model = nn.Linear(8, 1)
+    optimizer = torch.optim.SGD(model.parameters(), 0.05)
+    with laconic.sync(model, optimizer, pace="own") as run:
+        for own, step in enumerate(run.steps(160)):
+            inputs = torch.randn(16, 8)
+            targets = inputs[:, :1] * (1000 if {is_wrong} else 1)
+            loss = nn.functional.mse_loss(model(inputs), targets)
+            loss.backward()
+            nn.utils.clip_grad_norm_(model.parameters(), 1)
+            toy.step(optimizer)
+            laconic.log(loss=loss)
+"""
+
+
+def clipped(new_run, is_wrong, patience=0):
+    run = new_run(CLIPPED.format(is_wrong=is_wrong, patience=patience), workers=2, delay=-1, fragments=2)
+    run.start().train(400, screen=True).finish()
+    assert not run.errors
+    return run
+
+
+def test_the_loss_shows_wrong_targets_behind_gradient_clipping(new_run):
+    run = clipped(new_run, "run.rank and step > 60")
+    assert run.warnings[0].startswith("Worker 1 has a loss ") and retired(run) == [1]
+    assert np.linalg.norm(run.x - np.eye(9)[0]) < 0.1
+
+
+def test_a_few_hard_batches_behind_gradient_clipping_raise_no_alarm(new_run):
+    assert clipped(new_run, "step > 60 and step % 7 == 0").warnings == []
+
+
 def test_the_option_lets_such_an_update_pass(trained):
     run = trained(f"if run.rank and step > 50: {RATE} = 10", ADAM, 'pace="own", screen=False')
     assert not alarms(run) and np.abs(run.x).max() > 10

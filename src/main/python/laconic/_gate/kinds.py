@@ -141,8 +141,8 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
-            "three [sizes](screening.md#what-is-measured), each a single number: of the updates,"
-            " of Adam's second moments, and of batch norm's variances",
+            "four [sizes](screening.md#what-is-measured), each a single number: of the updates,"
+            " of Adam's second moments, of batch norm's variances, and of the logged loss",
             "in each round, unless `screen=False`",
             {"field sizes": one_of(NONE, record({"step": NUMBER, "largest": FIGURES, "peaks": FIGURES}))},
         ),

@@ -359,7 +359,7 @@ class Loop:
         self.resumption = self.recovery.resumption
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
         second = SecondMoments(self.trained, exchange.copies.masters)
-        gauge = Gauge(exchange.motion, self.objects, buffers, second.places)
+        gauge = Gauge(exchange.motion, self.objects, buffers, self.logged, second.places)
         self._screen = Screen(connection, peers, rounds, exchange, gauge, yardsticks, self.position)
         self._screen.is_wanted = self.screens
         self._accidents = Accidents(
@@ -463,6 +463,7 @@ class Loop:
             return False
         self._merge_check.cancel()
         self.logged.take()
+        self.logged.last_losses.clear()
         self._tell_tally()
         return True
 

@@ -16,7 +16,7 @@ from laconic import _device
 from laconic._channel import group
 from laconic._channel.deal_channel import DealChannel
 from laconic._exchange.exchange import Exchange
-from laconic._recovery.sizes import MOMENTS, NAMES, STATISTICS, UPDATE, Gauge, Size, Sizes, Yardstick
+from laconic._recovery.sizes import LOSS, MOMENTS, NAMES, STATISTICS, UPDATE, Gauge, Size, Sizes, Yardstick
 from laconic._rounds.connection import Connection
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import Rounds
@@ -25,8 +25,11 @@ from laconic._script.position import Position
 OVER_RECENT, OVER_RECENT_AT_START = 10, 50
 """A size may be so many times the recent one. In a warm-up the sizes grow quickly."""
 
-OVER_PEAK = 4
-"""A size may also be so many times the highest lasting one of the run, as after a warm restart."""
+OVER_PEAK, LOSS_OVER_PEAK = 4, 20
+"""A size may also be so many times the highest lasting one of the run, as after a warm restart.
+
+The loss of a class that the model has forgotten is several times that of an untrained model.
+"""
 
 PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
 """A worker waits so long for witnesses that have not reached its step."""
@@ -34,7 +37,7 @@ PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
 POLL_SECONDS, LATE_SECONDS = 0.1, 0.5
 """A waiting worker asks so often. Its wait holds up the round, so a witness then publishes its sizes so often."""
 
-WORDS = {UPDATE: "an update", MOMENTS: "gradients", STATISTICS: "inputs of batch norm"}
+WORDS = {UPDATE: "an update", MOMENTS: "gradients", STATISTICS: "inputs of batch norm", LOSS: "a loss"}
 
 Witness = dict[str, Any]
 """A worker's highest `step`, and by name its `largest` recent sizes and its `peaks`."""
@@ -135,32 +138,39 @@ class Screen:
 
     def _judge(self, sizes: Sizes) -> str | None:
         self._publish(sizes)
-        # A process's own history means nothing until another worker has confirmed it.
-        suspicious = self._suspicious(sizes) if self._is_compared else [n for n in NAMES if sizes.by_name[n].trimmed]
+        suspicious = self._suspicious(sizes)
+        if not self._is_compared:  # A process's own history means nothing until another worker has confirmed it.
+            suspicious = [name for name in self._judged() if sizes.by_name[name].trimmed]
         excess = self._explosion(sizes) or (self._ask_witnesses(sizes, suspicious) if suspicious else None)
         self.is_in_accident = excess is not None
         if excess:
             self._publish(None)
             return excess
         for name, size in sizes.by_name.items():
-            self._yardsticks[name].add(size.whole)
+            sound = size.trimmed if name == LOSS else size.whole  # The highest loss may be an accident's first.
+            self._yardsticks[name].add(sound)
             if name in suspicious:
-                self._yardsticks[name].vouch(size.whole)
+                self._yardsticks[name].vouch(sound)
         return None
 
     def _is_doubtful(self, sizes: Sizes) -> bool:
         return bool(self._suspicious(sizes) or self._explosion(sizes))
 
+    def _judged(self) -> list[str]:
+        """The sites' losses may have different scales, so a loss needs a history of its own."""
+        return [name for name in NAMES if name != LOSS or self._is_established(LOSS)]
+
     def _suspicious(self, sizes: Sizes) -> list[str]:
         return [
             name
-            for name, each in self._yardsticks.items()
-            if sizes.by_name[name].trimmed > self._limit(name, each.usual, each.peak)
+            for name in self._judged()
+            if sizes.by_name[name].trimmed
+            > self._limit(name, self._yardsticks[name].usual, self._yardsticks[name].peak)
         ]
 
     def _limit(self, name: str, recent: float, peak: float) -> float:
         factor = OVER_RECENT if self._is_established(name) else OVER_RECENT_AT_START
-        return max(factor * recent, OVER_PEAK * peak)
+        return max(factor * recent, (LOSS_OVER_PEAK if name == LOSS else OVER_PEAK) * peak)
 
     def _is_established(self, name: str) -> bool:
         return self._is_compared and self._yardsticks[name].is_established

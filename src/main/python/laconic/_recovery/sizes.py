@@ -5,7 +5,7 @@ from __future__ import annotations
 import math
 from collections import deque
 from collections.abc import Container, Sequence
-from statistics import median_high
+from statistics import median_high, median_low
 from typing import Callable, NamedTuple, TypeVar
 
 import numpy as np
@@ -16,13 +16,14 @@ from laconic._exchange import motion, sharded
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.motion import Motion
 from laconic._exchange.packing import VARIANCE
+from laconic._rounds.logged_metrics import LOSSES, LoggedMetrics
 from laconic._script.saved_objects import SavedObjects
 
 T = TypeVar("T")
 
-UPDATE, MOMENTS, STATISTICS = NAMES = "update", "moments", "statistics"
-"""The sizes: of the script's change to its weights in a step, of the gradients that Adam remembers, and of the inputs
-that batch norm remembers. Adam and batch norm hide wrong inputs from the update, but both sizes reach other workers."""
+UPDATE, MOMENTS, STATISTICS, LOSS = NAMES = "update", "moments", "statistics", "loss"
+"""The sizes: of the script's change to its weights in a step, of the gradients that Adam remembers, of the inputs that
+batch norm remembers, and of the logged loss. Adam, batch norm and clipping hide wrong inputs from the update."""
 
 SECOND_MOMENTS = "exp_avg_sq", "square_avg", "sum"
 
@@ -46,7 +47,7 @@ TURNS, TURNS_MIN = 8, 4
 
 
 class Size(NamedTuple):
-    """A root mean square."""
+    """A root mean square, with and without the largest entries. Of losses, their maximum and their median."""
 
     whole: float
     trimmed: float
@@ -60,9 +61,12 @@ class Sizes(NamedTuple):
 class Gauge:
     """Reads the sizes of this process's tensors."""
 
-    def __init__(self, moved: Motion, objects: SavedObjects, buffers: Buffers, exchanged: Container[int]) -> None:
+    def __init__(
+        self, moved: Motion, objects: SavedObjects, buffers: Buffers, logged: LoggedMetrics, exchanged: Container[int]
+    ) -> None:
         """exchanged: the ids of the tensors whose moments count."""
         self._motion, self._objects, self._buffers, self._exchanged = moved, objects, buffers, exchanged
+        self._logged = logged
 
     def read(self, steps: int, downloads: _device.Downloads, restarts: bool = False) -> Callable[[], Sizes]:
         """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`."""
@@ -70,6 +74,7 @@ class Gauge:
         moments = self.read_moments(downloads)
         names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
         variances = _sampled([self._buffers[name] for name in _spread(names)], downloads)
+        self._logged.download(downloads)
 
         def sizes() -> Sizes:
             before, after = _joined(origin), _joined(now)
@@ -78,7 +83,8 @@ class Gauge:
                 change, weights, growth = squares.sum(), before @ before, after @ after - before @ before
             update = _size(squares / max(1, steps) ** (2 * GROWTH_WITH_STEPS))
             has_exploded = bool(change > EXPLOSION**2 * weights and growth > change / 2)
-            return Sizes({UPDATE: update, MOMENTS: moments(), STATISTICS: _size(_joined(variances))}, has_exploded)
+            others = {STATISTICS: _size(_joined(variances)), LOSS: _size_of_losses(self._logged.last_losses)}
+            return Sizes({UPDATE: update, MOMENTS: moments(), **others}, has_exploded)
 
         return sizes
 
@@ -148,6 +154,12 @@ def _sampled(tensors: Sequence[object], downloads: _device.Downloads) -> list[np
 
 def _joined(arrays: Sequence[np.ndarray]) -> np.ndarray:
     return np.concatenate(arrays, dtype=np.float64) if arrays else np.zeros(0)
+
+
+def _size_of_losses(losses: Sequence[float]) -> Size:
+    """A few hard batches are no accident, and so do not move the median. A loss below zero has no size."""
+    known = [each for each in losses if 0 <= each < math.inf]
+    return Size(max(known, default=0), median_low(known) if len(known) == LOSSES else 0)
 
 
 def _size(squares: np.ndarray) -> Size:

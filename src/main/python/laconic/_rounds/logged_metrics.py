@@ -14,6 +14,9 @@ from laconic import _device
 ROUNDS = 50
 """A rate is averaged over this many rounds, because single rounds vary."""
 
+LOSSES = 8
+"""So many of the last losses are kept for the screening of updates."""
+
 
 class LoggedMetrics:
     """Means of measurements, and rates of counters."""
@@ -22,6 +25,7 @@ class LoggedMetrics:
         self._means: dict[str, list[float]] = {}
         self._on_device: list[tuple[str, torch.Tensor]] = []  # copies, because the script may overwrite its tensor
         self.counts: dict[str, int] = {}
+        self.last_losses: deque[float] = deque(maxlen=LOSSES)
         self._earlier = deque([(time.monotonic(), dict(self.counts))], maxlen=ROUNDS)
 
     def add(self, numbers: dict[str, Any]) -> None:
@@ -36,6 +40,8 @@ class LoggedMetrics:
 
     def _measure(self, name: str, value: Any) -> None:
         self._means.setdefault(name, []).append(float(value))
+        if name == "loss":
+            self.last_losses.append(float(value))
 
     def download(self, downloads: _device.Downloads) -> None:
         """Fetches the values that are on a GPU. `take` has them after `downloads.wait`."""
