@@ -1,6 +1,7 @@
 package laconic.loop.hub;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import laconic.loop.message.Note;
 import laconic.loop.message.SiteNote;
 import laconic.node.RunEvent;
 import laconic.node.SiteTable;
+import laconic.node.Tally;
 
 /**
  * Follows the sites of a run with {@code data="own"}: names those that go and return, and makes their table.
@@ -47,6 +49,9 @@ final class SiteWatch {
     /** For each site that has dropped out and is not back, its trained batches. */
     private final Map<Integer, Long> trainedBefore = new TreeMap<>();
 
+    /** The sites that have had too many accidents. */
+    private final BitSet setAside = new BitSet();
+
     private volatile boolean isStopping;
 
     /** @param canPin whether the workers' checkpoints hold the run's model */
@@ -58,6 +63,8 @@ final class SiteWatch {
     void hear(int worker, Note note) {
         if (note.site() != null) {
             notes.put(note.site().index(), note.site());
+            Tally tally = note.status().tally();
+            setAside.set(note.site().index(), tally != null && tally.isRetired());
         }
         if (!note.hands().isEmpty()) {
             kept.put(worker, note.status().kept());
@@ -142,9 +149,15 @@ final class SiteWatch {
         return turnout == null || turnout.lacking().isEmpty()
                 ? null
                 : turnout.lacking().stream()
-                        .map(site -> name(site)
-                                + (turnout.absent().contains(site) ? " was absent at the end" : " came back too late"))
+                        .map(site -> name(site) + whyLacking(site))
                         .collect(Collectors.joining(" and "));
+    }
+
+    private String whyLacking(int site) {
+        if (setAside.get(site)) {
+            return " was set aside, because its updates were far too large or not finite";
+        }
+        return turnout.absent().contains(site) ? " was absent at the end" : " came back too late";
     }
 
     /** Empty until a site has told the names. */

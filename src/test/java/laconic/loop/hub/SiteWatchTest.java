@@ -9,6 +9,7 @@ import laconic.loop.deal.Ledger;
 import laconic.loop.deal.Turnout;
 import laconic.loop.message.Note;
 import laconic.loop.message.SiteNote;
+import laconic.node.Tally;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -40,6 +41,17 @@ class SiteWatchTest {
         lima(11, 12, false);
         lima(12, 12, false);
         assertThat(said).hasSize(2).endsWith("Lima is back. It has been absent for 12 s in all.");
+    }
+
+    @Test
+    void aRunThatLacksASiteSaysWhetherThatSiteWasSetAside() {
+        watch.follow(new Turnout(List.of(Ledger.Site.NONE, Ledger.Site.NONE), List.of(1), List.of(1), true));
+        assertThat(watch.lack()).isEqualTo("Lima was absent at the end");
+
+        SiteNote lima = new SiteNote(1, List.of("Oslo", "Lima"), List.of(9L, 9L), true, null, Map.of());
+        Note.Status retired = new Note.Status(0, null, new Tally(100, 40, 0, 1, true), null);
+        watch.hear(1, new Note(retired, Map.of(), null, null, lima));
+        assertThat(watch.lack()).startsWith("Lima was set aside, because its updates were far too large");
     }
 
     @Test
