@@ -145,7 +145,7 @@ def test_a_batch_that_spoils_two_workers_is_left_out(trained):
 
 def test_an_explosion_in_all_workers_leaves_the_model_sound(trained):
     run = trained(f"if step > 80: {RATE} = 10", ADAM)
-    assert retired(run) == [0, 1]
+    assert retired(run) == [0, 1] and len(alarms(run)) == 4  # at the beginning and at the end of each series
     assert np.abs(run.x).max() < 2 and loss(run) < GOOD_LOSS
 
 

@@ -105,7 +105,7 @@ class Accidents:
         self._turn.clear()
         if not lanes:
             self.lost_steps += steps
-            self._count(set(), excess, f"its last {steps} steps are lost")
+            self._count(set(), excess, f"its last {steps} steps are lost", is_repeated)
         elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
             self._blames -= 1
             lanes.give_back_all(set(), left_out=bad)
@@ -116,7 +116,7 @@ class Accidents:
         else:
             suspects = culprits or lanes.unsent()
             lanes.give_back_all(suspects, left_out=set())
-            self._count(suspects, excess, "its last steps are dealt again")
+            self._count(suspects, excess, "its last steps are dealt again", is_repeated)
         self._connection.tell({"accident": True, "is_set_aside": self._is_given_up})
         if excess:  # A save between two reports may have spoiled moments, too.
             self._soundness.heal(self._last_saved(), is_finite=True, trusts_saved=not is_repeated)
@@ -126,10 +126,11 @@ class Accidents:
             return False
         return True
 
-    def _count(self, suspects: set[Dealt], excess: str | None, fate: str) -> None:
+    def _count(self, suspects: set[Dealt], excess: str | None, fate: str, is_repeated: bool) -> None:
         """An earlier accident counts once its suspects are settled, and none of them is left out.
 
         excess: the words of `Screen.judge`; None for a state that is not finite.
+        is_repeated: whether the screen has refused the last report, too. Such a series needs only one warning.
         """
         lanes, was_given_up = self.lanes, self._is_given_up
         earlier = [each for each in self._accidents[-BLAMES_MAX:] if not (lanes and each & lanes.left_out)]
@@ -140,9 +141,9 @@ class Accidents:
         )
         what = excess or "a NaN or an infinity in its weights or moments"
         found = f"Worker {self._connection.sharing.worker} has {what} at step {self._position.step}"
-        if not self._is_given_up:
+        if not self._is_given_up and not is_repeated:
             self._connection.warn(f"{found}. It has returned to the common model and to sound moments, and {fate}.")
-        elif not was_given_up:
+        elif self._is_given_up and not was_given_up:
             left_out = "Such updates are" if excess else "Its updates are"
             fate = "It is set aside, and gets no more steps" if self._dealer else f"{left_out} left out from now on"
             self._connection.warn(
