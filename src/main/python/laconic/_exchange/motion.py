@@ -16,8 +16,27 @@ ENTRIES, ENTRIES_OF_TENSOR = 2048, 16
 """The size of the whole sample, and the least that each parameter has in it."""
 
 
-def sample_view(tensor: torch.Tensor, count: int) -> torch.Tensor:
-    """About so many entries of a plain tensor. It is a view in every layout, such as channels_last."""
+class Sample:
+    """Some entries of each of several plain tensors. It holds on to their memory, so that a read is quick."""
+
+    def __init__(self, tensors: Iterable[torch.Tensor], count: int) -> None:
+        """count: about so many entries of each tensor."""
+        self._arrays: list[np.ndarray] = []  # NumPy joins many short views several times faster.
+        self._views: dict[torch.device, list[torch.Tensor]] = {}
+        for view in (_view(each, count) for each in tensors):
+            if _device.is_on_host(view) and view.dtype == torch.float32:
+                self._arrays.append(view.numpy())
+            else:
+                self._views.setdefault(view.device, []).append(view)
+
+    def read(self) -> list[torch.Tensor]:
+        """A copy of the present values in float32, as a few vectors."""
+        on_host = [torch.from_numpy(np.concatenate(self._arrays))] if self._arrays else []
+        return on_host + [torch.cat(each).float() for each in self._views.values()]
+
+
+def _view(tensor: torch.Tensor, count: int) -> torch.Tensor:
+    """It is a view in every layout, such as channels_last."""
     stride = tensor.numel() // count | 1  # odd, so that the sample is not one column
     return tensor.detach().as_strided([(tensor.numel() - 1) // stride + 1], [stride])
 
@@ -30,27 +49,16 @@ def download(tensors: Iterable[torch.Tensor], downloads: _device.Downloads) -> l
     return arrays
 
 
-def joined(views: Iterable[torch.Tensor]) -> list[torch.Tensor]:
-    """A copy of these vectors in float32, as one tensor for each device."""
-    return [torch.cat(each).float() for each in _by_device(views)]
-
-
-def _by_device(tensors: Iterable[torch.Tensor]) -> list[list[torch.Tensor]]:
-    groups: dict[torch.device, list[torch.Tensor]] = {}
-    for tensor in tensors:
-        groups.setdefault(tensor.device, []).append(tensor)
-    return list(groups.values())
-
-
 class Motion:
     """Each parameter has an equal share of the sample. No method waits for a GPU."""
 
     def __init__(self, trained: TrainedParameters) -> None:
         self._trained = trained
+        self._is_sharded = any(map(sharded.is_sharded, trained.parameters))
         self._plain: list[int] = []  # the parameters that can be sampled
         self._addresses: list[int] = []
         self._layouts: list[object] = []
-        self._views: list[list[torch.Tensor]] = []
+        self._sample = Sample([], 0)
         self._origin: list[torch.Tensor] | None = None
         """The sample as it would be without the script's changes. None while nothing is measured."""
         self._is_paused = False
@@ -63,20 +71,20 @@ class Motion:
 
     def stop(self) -> None:
         """Forgets the motion, and lets go of the parameters' memory."""
-        self._origin, self._addresses, self._views = None, [], []
+        self._origin, self._addresses, self._sample = None, [], Sample([], 0)
 
     def _read(self) -> list[torch.Tensor]:
         """A script may give a parameter new memory. If the layout changes too, the measurement stops."""
-        addresses = [sharded.local(self._trained.parameters[index]).data_ptr() for index in self._plain]
+        parameters = [self._trained.parameters[index] for index in self._plain]
+        addresses = [each.data_ptr() for each in (map(sharded.local, parameters) if self._is_sharded else parameters)]
         if addresses != self._addresses:
             tensors = [self._trained.tensor(index) for index in self._plain]
-            layouts: list[object] = [(each.device, each.shape, each.stride()) for each in tensors]
+            layouts: list[object] = [(each.device, each.dtype, each.shape, each.stride()) for each in tensors]
             if layouts != self._layouts:
                 self._origin = None
-            count = max(ENTRIES_OF_TENSOR, ENTRIES // len(tensors))
-            self._views = _by_device(sample_view(each, count) for each in tensors)
+            self._sample = Sample(tensors, max(ENTRIES_OF_TENSOR, ENTRIES // len(tensors)))
             self._addresses, self._layouts = addresses, layouts
-        return [torch.cat(each).float() for each in self._views]
+        return self._sample.read()
 
     @contextmanager
     def paused(self) -> Iterator[None]:

@@ -359,8 +359,8 @@ class Loop:
         self.resumption = self.recovery.resumption
         self._soundness = Soundness(exchange, self.objects, buffers, self.averages)
         second = SecondMoments(self.trained, exchange.copies.masters)
-        gauge = Gauge(exchange.motion, self.objects, buffers, self.logged, second.places)
-        self._screen = Screen(connection, peers, rounds, exchange, gauge, yardsticks, self.position)
+        self._gauge = Gauge(exchange.motion, self.objects, buffers, self.logged, second.places)
+        self._screen = Screen(connection, peers, rounds, exchange, self._gauge, yardsticks, self.position)
         self._screen.is_wanted = self.screens
         self._accidents = Accidents(
             connection, rounds, self._soundness, self._screen, self.recovery.saves.last_saved, self.position
@@ -623,7 +623,7 @@ class Loop:
             if self.pace:
                 self._rates.compare(self.position.step, is_last=True)
             self.meetings.leave(needs_report=self._final_weights is not None and self._final_weights() is not None)
-        self.exchange.motion.stop()
+        self._gauge.release()
         self.common.restore_final()
         self.first_steps.close()
         for hook in self._hooks:

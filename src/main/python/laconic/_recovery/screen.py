@@ -34,7 +34,7 @@ The loss of a class that the model has forgotten is several times that of an unt
 PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
 """A worker waits so long for witnesses that have not reached its step."""
 
-POLL_SECONDS, LATE_SECONDS = 0.1, 0.5
+POLL_SECONDS, LATE_SECONDS = 0.1, 1.5
 """A waiting worker asks so often. Its wait holds up the round, so a witness then publishes its sizes so often."""
 
 WORDS = {UPDATE: "an update", MOMENTS: "gradients", STATISTICS: "inputs of batch norm", LOSS: "a loss"}

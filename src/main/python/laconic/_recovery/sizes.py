@@ -14,7 +14,7 @@ import torch
 from laconic import _device
 from laconic._exchange import motion, sharded
 from laconic._exchange.buffers import Buffers
-from laconic._exchange.motion import Motion
+from laconic._exchange.motion import Motion, Sample
 from laconic._exchange.packing import VARIANCE
 from laconic._rounds.logged_metrics import LOSSES, LoggedMetrics
 from laconic._script.saved_objects import SavedObjects
@@ -66,14 +66,14 @@ class Gauge:
     ) -> None:
         """exchanged: the ids of the tensors whose moments count."""
         self._motion, self._objects, self._buffers, self._exchanged = moved, objects, buffers, exchanged
-        self._logged = logged
+        self._logged, self._moments, self._variances = logged, _Sampler(), _Sampler()
 
     def read(self, steps: int, downloads: _device.Downloads, restarts: bool = False) -> Callable[[], Sizes]:
         """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`."""
         origin, now = (motion.download(each, downloads) for each in self._motion.look(restarts))
         moments = self.read_moments(downloads)
         names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
-        variances = _sampled([self._buffers[name] for name in _spread(names)], downloads)
+        variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads)
         self._logged.download(downloads)
 
         def sizes() -> Sizes:
@@ -88,6 +88,11 @@ class Gauge:
 
         return sizes
 
+    def release(self) -> None:
+        """Lets go of the tensors' memory."""
+        self._motion.stop()
+        self._moments, self._variances = _Sampler(), _Sampler()
+
     def read_moments(self, downloads: _device.Downloads) -> Callable[[], Size]:
         states = [
             state
@@ -95,10 +100,25 @@ class Gauge:
             for p, state in getattr(optimizer, "optim", optimizer).state.items()  # as of a ZeroRedundancyOptimizer
             if id(p) in self._exchanged
         ]
-        arrays = _sampled(
+        arrays = self._moments.read(
             [state[key] for state in _spread(states) for key in SECOND_MOMENTS if key in state], downloads
         )
         return lambda: _size(_joined(arrays))
+
+
+class _Sampler:
+    """Samples tensors that a script may replace, as when it loads a state."""
+
+    def __init__(self) -> None:
+        self._addresses: list[int] = []
+        self._sample = Sample([], 0)
+
+    def read(self, tensors: Sequence[object], downloads: _device.Downloads) -> list[np.ndarray]:
+        own = [sharded.local(each) for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
+        plain = [each for each in own if _device.is_plain(each) and each.is_floating_point()]
+        if self._addresses != (addresses := [each.data_ptr() for each in plain]):
+            self._addresses, self._sample = addresses, Sample(plain, ENTRIES)
+        return motion.download(self._sample.read(), downloads)
 
 
 class Yardstick:
@@ -146,12 +166,6 @@ def _spread(items: Sequence[T]) -> Sequence[T]:
     return items[:: math.ceil(len(items) / TENSORS) or 1]
 
 
-def _sampled(tensors: Sequence[object], downloads: _device.Downloads) -> list[np.ndarray]:
-    own = [sharded.local(each).detach() for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
-    views = [motion.sample_view(each, ENTRIES) for each in own if _device.is_plain(each) and each.is_floating_point()]
-    return motion.download(motion.joined(views), downloads)
-
-
 def _joined(arrays: Sequence[np.ndarray]) -> np.ndarray:
     return np.concatenate(arrays, dtype=np.float64) if arrays else np.zeros(0)
 
@@ -164,7 +178,7 @@ def _size_of_losses(losses: Sequence[float]) -> Size:
 
 def _size(squares: np.ndarray) -> Size:
     """Zero for values that are not finite. `Soundness` finds those."""
-    total = float(squares.sum())
+    total = float(squares.sum()) if len(squares) else 0
     if not 0 < total < math.inf:
         return Size(0, 0)
     kept = len(squares) - min(TRIMMED, len(squares) // TRIMMED_OF)
