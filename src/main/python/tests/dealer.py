@@ -112,25 +112,27 @@ class SiteDealer(Dealer):
     """Gives each site its own numbers at once, so a site may lead by any amount."""
 
     accumulation = 1  # a trainer's
+    ahead = 0  # so many numbers beyond a finished script's last one are settled, as by a dealer that has dealt ahead
 
     def _serve(self, connection, rank):
-        shares, following = None, 0
+        shares, following, end = None, 0, 0
         with connection, connection.makefile("rb") as lines, suppress(ConnectionError):
             for request in self._requests(lines, rank):
                 if request["do"] == "site":
                     shares = Shares(request["site"], request["counts"])
                 elif request["do"] == "close":
                     self.closed.add(rank)
+                elif request["do"] == "leave" and self.ahead:
+                    end = max(request["ended"], request["current"] * PASS) + self.ahead
                 elif request["do"] == "draw":
-                    floor = max(
-                        following, request["floor"], request["current"] * PASS + request["reached"] // self.accumulation
-                    )
+                    reached = request["current"] * PASS + request["reached"] // self.accumulation
+                    floor = max(following, request["floor"], reached, request["settled"] if self.ahead else 0)
                     number = floor - floor % PASS + shares.following(floor % PASS)
                     is_over = 0 <= request["limit"] <= number
                     following = number + (not is_over)
                     _reply(connection, number=-2 if is_over else number, settled=request["ended"])
                 elif request["do"] in ("ledger", "settle"):
-                    _reply(connection, settled=request["ended"])
+                    _reply(connection, settled=max(end, request["ended"]))
 
 
 class Rota(Dealer):

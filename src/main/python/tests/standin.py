@@ -345,6 +345,13 @@ class Run:
         self.x, self.rounds, self._values, self._buffers, self._replies = x, rounds, {}, {}, {}
         return self
 
+    def finish_and_keep(self):
+        """Ends a finished run as on a cluster, so that a longer script can go on."""
+        self.request("keep", last=len(self.rounds))
+        self.finish()
+        self._values, self._buffers, self._replies, self._kept = {}, {}, {}, {}
+        return self
+
     def grow(self, count):
         """Gives a stopped run further workers, as `--continue` does."""
         self.count = self.begin["workers"] = count

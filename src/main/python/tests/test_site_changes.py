@@ -82,6 +82,47 @@ def test_without_continue_a_changed_site_is_refused_with_the_remedy(new_run):
     assert "--continue" in run.errors[1]["error"]
 
 
+def trained_longer(new_run, script, shorter, longer, sites, accumulation=1):
+    """A finished run of `BEFORE`, and the records of the steps with which these sites then train it longer."""
+    run = new_run(SITE + script.replace("LENGTH", "json.load(open(__file__ + '.json'))"), delay=-1, dealer=SiteDealer())
+    run.dealer.accumulation, run.dealer.ahead = accumulation, 7
+    (run.folder / "sites.json").write_text(json.dumps(BEFORE))
+    run.script.with_suffix(".py.json").write_text(str(shorter))
+    rounds = len(run.start().train().finish_and_keep().rounds)
+    (run.folder / "sites.json").write_text(json.dumps(sites))
+    run.script.with_suffix(".py.json").write_text(str(longer))
+    run.grow(len(sites)).start().train(1, continues=True).train().finish()
+    assert set(run.codes.values()) == {0}
+    return [each["step"] for one in run.rounds[rounds:] for own in one.values() for each in own if "step" in each]
+
+
+LOOP = """
+    model = nn.Linear(4, 3)
+    optimizer = torch.optim.SGD(model.parameters(), 0.1)
+    with laconic.sync(model, optimizer, data="own", site=name) as run:
+        for batch in {batches}:
+            toy.record(step=run.step)
+            toy.loss(model, torch.arange(4)).backward()
+            toy.step(optimizer)
+"""
+EPOCHS = "(row for _ in run.epochs(LENGTH) for row in run.shard(DataLoader(range(rows), 1)))"
+
+
+@pytest.mark.parametrize(
+    ("batches", "shorter", "longer", "sites", "steps"),
+    [
+        (EPOCHS, 2, 3, BEFORE, range(36, 54)),
+        (EPOCHS, 2, 3, AFTER, range(54, 81)),
+        ("run.steps(LENGTH)", 20, 40, BEFORE, range(20, 40)),
+    ],
+    ids=["epochs", "epochs with a new site", "steps"],
+)
+def test_a_finished_run_that_trains_longer_loses_no_batch(new_run, batches, shorter, longer, sites, steps):
+    later = sorted(trained_longer(new_run, LOOP.format(batches=batches), shorter, longer, sites))
+    # In a pass of a new length, a site's first batch does not move `run.step` yet.
+    assert len(later) == len(steps) and later[3:] == [*steps[3:]]
+
+
 HUGGING_FACE = """
     from transformers import Trainer, TrainingArguments
     class Model(nn.Linear):
@@ -139,6 +180,14 @@ def test_a_trainer_goes_on_to_the_end_of_its_schedule(new_run, script, length, s
     assert sorted(step for _, step, _ in later if step >= steps - 10) == sorted([*range(steps - 10, steps)] * 2)
     assert [rate for *_, rate in later] == pytest.approx([0.1 * (1 - step / steps) for _, step, _ in later])
     assert 70 <= run.tallies[0]["reached"] <= min(steps, 100)
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("sites", [BEFORE, AFTER], ids=["same sites", "a new site"])
+@pytest.mark.parametrize("script", [HUGGING_FACE, LIGHTNING], ids=["hugging face", "lightning"])
+def test_a_trainer_that_has_finished_within_an_epoch_goes_on_there(new_run, script, sites):
+    later = trained_longer(new_run, script.format(length="max_steps=LENGTH", steps=70), 25, 70, sites, accumulation=2)
+    assert sorted(step for _, step, _ in later) == sorted([*range(25, 70)] * 2)
 
 
 def entry(name, rows, **more):

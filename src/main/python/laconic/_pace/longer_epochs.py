@@ -46,6 +46,7 @@ class LongerEpochs:
         if not clock:
             return
         together = clock.accumulation or 1
+        self._reenter(pace.lanes[FIRST_LOADER], together)
         first = pace.lanes.first_to_deal(FIRST_LOADER, together)
         left_out = _in_run(self._dealt(first), self.length) - _in_run(first, self.former_length)
         self._move_lane(pace.lanes[FIRST_LOADER], together)
@@ -59,6 +60,12 @@ class LongerEpochs:
         if clock.is_open or self.keeps_step:
             clock.is_open, clock.end = True, self.length * together
         timeline.leap(timeline.step_at(clock.index), round(left_out / timeline.batches_in_step))
+
+    def _reenter(self, lane: Lane, together: int) -> None:
+        """A trainer that has finished within an epoch goes on there."""
+        epoch, number = divmod(lane.ended, PASS)
+        if self.keeps_step and lane.current > epoch and 0 < number < self.former_length:
+            lane.current, lane.reached, lane.settled = epoch, number * together, min(lane.settled, lane.ended)
 
     def _move_lane(self, lane: Lane, together: int) -> None:
         settled = lane.settled

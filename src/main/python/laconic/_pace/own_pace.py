@@ -192,8 +192,11 @@ class OwnPace:
             return self._position.step
         # A draw might wait for a site that waits for this one at a meeting.
         if self.lanes.shares and not dealt.deal.is_over:
+            lane = self.lanes[dealt.lane]
+            # A trainer that trains longer enters its last pass again.
+            trained = lane.ended % PASS if dealt.accumulation and lane.ended // PASS == lane.current else 0
             following = self.lanes.shares.following(
-                -(-max(dealt.offset, self.lanes[dealt.lane].reached) // dealt.deal.together)
+                max(trained, -(-max(dealt.offset, lane.reached) // dealt.deal.together))
             )
             end = following * dealt.deal.together
             return max(self._position.step, self.timeline.step_at(dealt.length(min(end, dealt.deal.end or end))))

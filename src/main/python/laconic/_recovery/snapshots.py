@@ -9,7 +9,7 @@ from typing import Any, Callable
 
 from laconic._channel import group
 from laconic._data import admission, generators
-from laconic._pace import earlier_pace
+from laconic._pace import earlier_pace, finished_site
 from laconic._pace.own_pace import OwnPace
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.pass_ends import PassEnds
@@ -151,6 +151,8 @@ class Snapshots:
             self.pace.restore(
                 earlier_pace.converted(saved["pace"], target, "trainer" in saved["states"] and not target.passes)
             )
+            if self._sites and target.unfinished == "nothing":
+                finished_site.reopen(self.pace, target.step)
         self._admitted.restore(
             saved["loaders"] if "loaders" in saved else admission.of_verdicts(target.verdicts, bool(target.batches))
         )
