@@ -110,7 +110,8 @@ public final class FaultSummary {
                 whole = Math.max(whole, returned == null ? Double.POSITIVE_INFINITY : returned.timeS());
             }
         }
-        String absences = parts.isEmpty() ? "no worker counted as lost" : String.join(", and ", parts);
+        String none = fault.kind() == Fault.Kind.SPOIL ? "the warnings name any accident" : "no worker counted as lost";
+        String absences = parts.isEmpty() ? none : String.join(", and ", parts);
         return fault.description() + ": " + absences + speed(at, whole, firstFault) + ".";
     }
 

@@ -256,6 +256,7 @@ class Recovery:
                 saved["states"][name]["state"] = own[name]["state"] if own and name in own else {}
             if self._kept is not None:
                 saved = site_state.completed(saved, stored or self.snapshots.own_part(), self._kept)
+                whose = whose if stored or own else "new"
             self.snapshots.restore(saved)
             self._meetings.restored_step = self._position.step
             self._announce(

@@ -25,6 +25,18 @@ class SiteTableTest {
     }
 
     @Test
+    void theSummaryHasThatLinesScore() {
+        assertThat(sites.score()).isEqualTo(Map.of("loss", 1.25));
+    }
+
+    @Test
+    void aSiteWithSkippedStepsIsNotCalledNeverAbsent() {
+        SiteSummary pinned =
+                SiteSummary.of(new SiteTable(List.of(new SiteTable.Site("Lima", 100L, 18L, 4L, 0.0, Map.of()))));
+        assertThat(pinned.cells().get(1)).containsExactly("Lima", "100", "18", "4", "-");
+    }
+
+    @Test
     void skippedStepsAreAShortfall() {
         assertThat(new StepCount(100, 100, List.of()).without(sites).shortfall())
                 .containsExactly("Only 93 of 100 steps have reached the model: 7 were skipped while Lima was absent.");

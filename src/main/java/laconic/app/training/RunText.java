@@ -156,7 +156,9 @@ final class RunText {
             LoopProgress loops = all.current().without(finished == null ? List.of() : finished.absent());
             if (!loops.lines().isEmpty()) {
                 List<String> parts = LoopText.position(loops, loops, Double.NaN);
-                parts.addAll(LoopText.speeds(loops, all.shares(), recorder.names()));
+                // The shares are by number, and the machines may have had other numbers before the run was continued.
+                parts.addAll(
+                        LoopText.speeds(loops, all.shares(), isClockRestarted ? WorkerNames.NONE : recorder.names()));
                 out.println("  " + String.join(", ", parts));
                 loops.findings()
                         .values()

@@ -30,15 +30,16 @@ final class LossWatch {
     }
 
     void onReport(LoopProgress progress) {
-        double loss = progress.lines().stream()
+        double[] losses = progress.lines().stream()
                 .filter(line -> line.get(Field.WINDOW_S) > 0)
                 .mapToDouble(line -> line.get(Field.TRAIN_LOSS))
                 .filter(Double::isFinite)
-                .average()
-                .orElse(Double.NaN);
-        if (Double.isNaN(loss)) {
+                .sorted()
+                .toArray();
+        if (losses.length == 0) {
             return;
         }
+        double loss = losses[(losses.length - 1) / 2]; // One worker's accident says nothing of the common model.
         first = Double.isNaN(first) ? loss : first;
         lowest = Math.min(lowest, loss);
         // Ratios mean nothing for a loss that can be negative.

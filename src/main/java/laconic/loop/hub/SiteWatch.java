@@ -155,7 +155,7 @@ final class SiteWatch {
 
     private String whyLacking(int site) {
         if (setAside.get(site)) {
-            return " was set aside, because its updates were far too large or not finite";
+            return " was set aside after repeated accidents";
         }
         return turnout.absent().contains(site) ? " was absent at the end" : " came back too late";
     }

@@ -85,11 +85,19 @@ public record SiteSummary(List<Entry> entries) {
                 Objects.toString(site.rows, UNKNOWN),
                 Objects.toString(site.steps, UNKNOWN),
                 Objects.toString(site.skipped, UNKNOWN),
-                site.absent == null ? UNKNOWN : site.absent == 0 ? "never" : NumberText.duration(site.absent)));
+                absence(site)));
         metrics().stream()
                 .map(site.score::get)
                 .forEach(it -> cells.add(it == null ? UNKNOWN : NumberText.number(it, 4)));
         return cells;
+    }
+
+    /** A checkpoint from the beginning of an absence has skipped steps, but no time yet. */
+    private static String absence(Entry site) {
+        if (site.absent == null || site.absent == 0 && site.skipped != null && site.skipped > 0) {
+            return UNKNOWN;
+        }
+        return site.absent == 0 ? "never" : NumberText.duration(site.absent);
     }
 
     /** What the scores are, or how to get them. */

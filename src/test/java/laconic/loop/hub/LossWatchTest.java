@@ -17,12 +17,16 @@ class LossWatchTest {
 
     private void report(double... losses) {
         for (double loss : losses) {
-            watch.onReport(new LoopProgress(List.of(new LoopProgress.Line()
-                    .set(Field.WORKER, 0)
-                    .set(Field.STEP, 400)
-                    .set(Field.WINDOW_S, 5)
-                    .set(Field.TRAIN_LOSS, loss))));
+            watch.onReport(new LoopProgress(List.of(line(0, loss))));
         }
+    }
+
+    private static LoopProgress.Line line(int worker, double loss) {
+        return new LoopProgress.Line()
+                .set(Field.WORKER, worker)
+                .set(Field.STEP, 400)
+                .set(Field.WINDOW_S, 5)
+                .set(Field.TRAIN_LOSS, loss);
     }
 
     @Test
@@ -33,6 +37,14 @@ class LossWatchTest {
 
         report(0.5);
         assertThat(events).hasSize(4).endsWith(new RunEvent.LossAlarm(false));
+    }
+
+    @Test
+    void oneWorkersLossGivesNone() {
+        for (double ofSecond : new double[] {1, 1e6, 1e6, 1e6}) {
+            watch.onReport(new LoopProgress(List.of(line(0, 1), line(1, ofSecond))));
+        }
+        assertThat(events).isEmpty();
     }
 
     @Test

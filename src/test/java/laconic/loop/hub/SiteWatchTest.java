@@ -51,7 +51,7 @@ class SiteWatchTest {
         SiteNote lima = new SiteNote(1, List.of("Oslo", "Lima"), List.of(9L, 9L), true, null, Map.of());
         Note.Status retired = new Note.Status(0, null, new Tally(100, 40, 0, 1, true), null);
         watch.hear(1, new Note(retired, Map.of(), null, null, lima));
-        assertThat(watch.lack()).startsWith("Lima was set aside, because its updates were far too large");
+        assertThat(watch.lack()).isEqualTo("Lima was set aside after repeated accidents");
     }
 
     @Test
