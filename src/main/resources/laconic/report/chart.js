@@ -300,7 +300,8 @@ function nearest(series, target, xScale, yScale) {
 
 function remarks(visible, finite, logX, logY) {
   const sum = f => visible.reduce((total, s) => total + f(s), 0);
-  const unknown = sum(s => s.ys.filter(y => y === null).length);
+  // A point without x and y is a gap in its curve.
+  const unknown = sum(s => s.ys.filter((y, i) => y === null && s.xs[i] !== null).length);
   const belowY = logY ? sum(s => s.ys.filter(y => y !== null && y <= 0).length) : 0;
   const belowX = logX ? sum(s => s.xs.filter((x, i) => x !== null && x < 0 && s.ys[i] !== null).length) : 0;
   const all = sum(s => s.ys.length);

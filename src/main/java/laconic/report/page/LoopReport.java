@@ -268,7 +268,7 @@ final class LoopReport {
         return times;
     }
 
-    /** A point without y interrupts the curve at each absence. */
+    /** A point without x and y interrupts the curve at each absence. */
     private static List<Point> points(
             List<LoopProgress.Line> lines,
             NavigableSet<Double> absences,
@@ -280,7 +280,7 @@ final class LoopReport {
             Double absence = absences.higher(before);
             before = line.get(Field.TIME_S);
             if (absence != null && absence < before) {
-                points.add(new Point(x.applyAsDouble(line), Double.NaN));
+                points.add(new Point(Double.NaN, Double.NaN));
             }
             points.add(new Point(x.applyAsDouble(line), y.applyAsDouble(line)));
         }

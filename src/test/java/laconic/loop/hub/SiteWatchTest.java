@@ -45,7 +45,8 @@ class SiteWatchTest {
 
     @Test
     void aRunThatLacksASiteSaysWhetherThatSiteWasSetAside() {
-        watch.follow(new Turnout(List.of(Ledger.Site.NONE, Ledger.Site.NONE), List.of(1), List.of(1), true));
+        Ledger.Site count = new Ledger.Site(10, 0, 0, 0);
+        watch.follow(new Turnout(List.of(count, count), List.of(1), List.of(1), true));
         assertThat(watch.lack()).isEqualTo("Lima was absent at the end");
 
         SiteNote lima = new SiteNote(1, List.of("Oslo", "Lima"), List.of(9L, 9L), true, null, Map.of());
