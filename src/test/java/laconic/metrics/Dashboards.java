@@ -259,7 +259,7 @@ final class Dashboards {
                         "Updates that were kept from the model, and whether the training loss has gone bad.",
                         "short",
                         "{{name}}: {{outcome}}",
-                        "sum by (name, outcome) (laconic_node_accidents_total * ignoring (outcome, name) group_left (name) laconic_node_info) > 0",
+                        "sum by (name, outcome) (laconic_node_accidents_total * ignoring (outcome, name) group_left (name) laconic_node_info)",
                         "bad loss",
                         "max(laconic_script_loss_alarm)")
                 .series(
