@@ -37,9 +37,9 @@ RATE = "optimizer.param_groups[0]['lr']"
 def trained(new_run):
     def train(change="", optimizer=SGD, options='pace="own"', norm="nn.Identity()", workers=2, fields=(), **settings):
         """The stand-in's witnesses stop two steps after a report. So only a change in all workers waits for them."""
-        patience = settings.pop("patience", 0)
+        patience, steps = settings.pop("patience", 0), settings.pop("steps", STEPS)
         script = SCRIPT.format(
-            patience=patience, change=change, optimizer=optimizer, options=options, norm=norm, steps=STEPS
+            patience=patience, change=change, optimizer=optimizer, options=options, norm=norm, steps=steps
         )
         run = new_run(script, workers=workers, delay=-1, fragments=2, **settings)
         run.start().train(400, **{"screen": True, **dict(fields)}).finish()
@@ -76,6 +76,12 @@ def test_a_worker_with_a_lasting_accident_is_named_and_set_aside(trained, change
     assert run.warnings[0].startswith(f"Worker 1 has {words} ") and "It is set aside" in str(run.warnings)
     assert retired(run) == [1] and sorted(run.dealer.done) == [*range(STEPS)]
     assert loss(run) < GOOD_LOSS
+
+
+def test_after_an_accident_the_peak_excuses_no_update(trained):
+    falling = f"{RATE} = 0.01 if own < 20 else 1e-5"
+    run = trained(f"{falling}; {RATE} *= (1e6 if own == 70 else 1e3) if run.rank and own >= 70 else 1", ADAM, steps=200)
+    assert retired(run) == [1]
 
 
 def test_a_site_that_is_wrong_from_its_start_is_set_aside(trained):

@@ -31,6 +31,9 @@ OVER_PEAK, LOSS_OVER_PEAK = 4, 20
 The loss of a class that the model has forgotten is several times that of an untrained model.
 """
 
+PROBATION_REPORTS = 20
+"""For so many sound reports after an accident no peak counts. A falling rate would soon bring wrong inputs below it."""
+
 PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
 """A worker waits so long for witnesses that have not reached its step."""
 
@@ -64,7 +67,7 @@ class Screen:
         self._read: Callable[[], Sizes] | None = None  # the sizes of the report that is being made
         self._read_shared: Callable[[], Size] | None = None
         self._step = self._steps = self._published_steps = 0  # the highest; those since the last report
-        self._rounds_in_turn = 0
+        self._rounds_in_turn = self._probation = 0
         self._published_at = 0.0
         self._has_asked = self._is_compared = False
         self.is_in_accident = False  # from an accident until the next sound report
@@ -143,6 +146,7 @@ class Screen:
             suspicious = [name for name in self._judged() if sizes.by_name[name].trimmed]
         excess = self._explosion(sizes) or (self._ask_witnesses(sizes, suspicious) if suspicious else None)
         self.is_in_accident = excess is not None
+        self._probation = PROBATION_REPORTS if excess else max(0, self._probation - 1)
         if excess:
             self._publish(None)
             return excess
@@ -170,7 +174,8 @@ class Screen:
 
     def _limit(self, name: str, recent: float, peak: float) -> float:
         factor = OVER_RECENT if self._is_established(name) else OVER_RECENT_AT_START
-        return max(factor * recent, (LOSS_OVER_PEAK if name == LOSS else OVER_PEAK) * peak)
+        over_peak = LOSS_OVER_PEAK if name == LOSS else 0 if self._probation else OVER_PEAK
+        return max(factor * recent, over_peak * peak)
 
     def _is_established(self, name: str) -> bool:
         return self._is_compared and self._yardsticks[name].is_established
