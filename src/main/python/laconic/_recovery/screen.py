@@ -174,8 +174,9 @@ class Screen:
 
     def _limit(self, name: str, recent: float, peak: float) -> float:
         factor = OVER_RECENT if self._is_established(name) else OVER_RECENT_AT_START
-        over_peak = LOSS_OVER_PEAK if name == LOSS else 0 if self._probation else OVER_PEAK
-        return max(factor * recent, over_peak * peak)
+        if name == LOSS:
+            return max(factor * recent, LOSS_OVER_PEAK * peak)
+        return factor * recent if self._probation else max(factor * recent, OVER_PEAK * peak)
 
     def _is_established(self, name: str) -> bool:
         return self._is_compared and self._yardsticks[name].is_established
