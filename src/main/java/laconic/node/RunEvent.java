@@ -113,7 +113,9 @@ public sealed interface RunEvent
             LOSS,
             /** A stop that has cost rounds. */
             HASTY_STOP,
-            ORDERLY_STOP
+            ORDERLY_STOP,
+            /** The last command has ended with an error, but has lost no machine. */
+            FAILURE
         }
 
         @Override

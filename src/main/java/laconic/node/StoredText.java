@@ -34,8 +34,11 @@ public final class StoredText {
     static final String MISSED = "The model may lack batches of a lost worker, whose epoch the others had left: ";
 
     /** In the order of {@link WentBack.After}. */
-    static final List<String> RETURNS =
-            List.of(" lost. The run returns to ", " stopped. The run returns to ", " stopped. The run continues from ");
+    static final List<String> RETURNS = List.of(
+            " lost. The run returns to ",
+            " stopped. The run returns to ",
+            " stopped. The run continues from ",
+            " ended by the last failure. The run returns to ");
 
     private static final String NUMBER = "(\\d{1,9})";
     private static final Pattern OF_SLICE = Pattern.compile(SLICE_LOST.replace("%s", NUMBER));

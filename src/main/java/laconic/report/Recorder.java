@@ -367,6 +367,11 @@ public final class Recorder implements Consumer<Report> {
         return finished;
     }
 
+    /** Whether a warning is from before the run was resumed. */
+    public boolean isEarlier(Warning warning) {
+        return script.isEarlier(warning);
+    }
+
     /** The warnings that neither the run's start nor its end has printed. Valid once this recorder is closed. */
     public synchronized List<Warning> unprintedWarnings() {
         return List.copyOf(warnings.subList(printed, warnings.size()));

@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.LoopProgress;
@@ -42,6 +43,9 @@ final class ScriptRecord {
     /** Each with its text, which has the workers' names of its time. */
     private final Map<RunEvent.Trouble, String> warnings = new LinkedHashMap<>();
 
+    /** The warnings from before the run was resumed. */
+    private final Set<String> earlier;
+
     private WorkerNames names = WorkerNames.NONE;
     final ValidationCsv validations;
     private String understood;
@@ -61,6 +65,7 @@ final class ScriptRecord {
             Files.readAllLines(directory.resolve(WARNINGS))
                     .forEach(line -> warnings.put(StoredText.warning(line), line));
         }
+        earlier = Set.copyOf(warnings.values());
         Path summary = directory.resolve("summary.json"); // left by an interruption
         if (trial.experiment().hasLoop() && !trial.runsScripts() && Files.exists(summary)) {
             understood = (String) SummaryJson.read(summary).get("script");
@@ -99,8 +104,8 @@ final class ScriptRecord {
                     StoredText.withoutChoice(Files.readString(file)) + "# " + chosen.text() + "\n" + chosen.keys());
         } else if (event instanceof LoopProgress) {
             if (!progressBegun) { // An earlier release's file gets the columns that it lacks.
-                String earlier = RunDirectory.progress(directory).text();
-                AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + earlier);
+                String lines = RunDirectory.progress(directory).text();
+                AtomicFile.write(directory.resolve(RunDirectory.PROGRESS), LoopProgress.HEADER + lines);
                 progressBegun = true;
             }
             append(RunDirectory.PROGRESS, event.text());
@@ -118,6 +123,10 @@ final class ScriptRecord {
     /** The run's own warnings, also those from before the run was resumed. */
     Collection<RunEvent.Trouble> troubles() {
         return warnings.keySet();
+    }
+
+    boolean isEarlier(Warning warning) {
+        return earlier.contains(warning.text());
     }
 
     private void append(String name, String text) throws IOException {

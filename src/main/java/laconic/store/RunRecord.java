@@ -49,15 +49,6 @@ public record RunRecord(Path folder) {
         public boolean isOver() {
             return this == FINISHED || this == RETIRED || this == REMOVED;
         }
-
-        /** Why the workers of a continued run return to their checkpoint; null after the run's end. */
-        public WentBack.After returnsAfter() {
-            return switch (this) {
-                case STOPPED -> WentBack.After.ORDERLY_STOP;
-                case INTERRUPTED -> WentBack.After.HASTY_STOP;
-                default -> isOver() ? null : WentBack.After.LOSS;
-            };
-        }
     }
 
     /**
@@ -74,6 +65,21 @@ public record RunRecord(Path folder) {
 
     private static State state(Properties fields) {
         return State.valueOf(fields.getProperty("state", State.BEGUN.name()));
+    }
+
+    /** Why the workers of a continued run return to their checkpoint; null after the run's end. */
+    public WentBack.After returnsAfter() {
+        return switch (state()) {
+            case STOPPED -> WentBack.After.ORDERLY_STOP;
+            case INTERRUPTED -> WentBack.After.HASTY_STOP;
+            case BEGUN -> get("failed").equals("true") ? WentBack.After.FAILURE : WentBack.After.LOSS;
+            default -> null;
+        };
+    }
+
+    /** The command has ended the run with an error. A killed command cannot say so. */
+    public void markFailed() {
+        write(Map.of("failed", "true"));
     }
 
     public Command command() {
@@ -154,6 +160,8 @@ public record RunRecord(Path folder) {
         write(Map.of(
                 "state",
                 State.BEGUN.name(),
+                "failed",
+                "false",
                 "firsts",
                 String.join(" ", firsts),
                 "process",

@@ -78,7 +78,7 @@ current: Loop | None = None
 
 
 SET_ASIDE = (
-    "laconic: {} is set aside after repeated accidents: look at this site's data, its GPU, and the learning rate. "
+    "laconic: {} is set aside after repeated accidents: look at its data, its GPU, and the learning rate. "
     "The first machine's warnings say what was measured."
 )
 
@@ -478,8 +478,7 @@ class Loop:
             self._equal_steps.wait()
         if self._accidents.is_retired and not self.ended:
             self.buffers.withholds_statistics = self._screen.withdraw()
-            if self.sites:  # Only this site's people can look at its rows, and only they read its output.
-                print(SET_ASIDE.format(self.sites.own_name()), file=sys.stderr)
+            print(SET_ASIDE.format(self.sites.own_name() if self.sites else "this machine"), file=sys.stderr)
             self.leave(f"it was set aside after another accident at step {self.position.step}")
 
     def _reported(self) -> None:

@@ -79,12 +79,11 @@ final class Leader {
 
     /** Runs the server until the run ends or this leader is replaced. Returns the exit code. */
     int serve() throws IOException, ClusterException, InterruptedException {
+        PlannedReturn planned = new PlannedReturn(record.returnsAfter());
         record.begin(parts.members.first());
         RunStart start = new RunStart(parts, state);
         JoinServer program = new JoinServer(
-                parts,
-                new PlannedReturn(before.returnsAfter()),
-                parts.network.seating(record.folder().resolve("machines")));
+                parts, planned, parts.network.seating(record.folder().resolve("machines")));
         serving.complete(program);
         ClusterMember hub = ClusterMember.start(parts.members.server(state.server()), Version.text(), program);
         server.complete(hub);
@@ -119,6 +118,8 @@ final class Leader {
             int code = state.isResumed() ? resume(run, client) : submit(run, complete, client);
             if (run.failure().startsWith(StoredText.TRAINING_OVER)) { // The workers have their last checkpoint.
                 record.enter(RunRecord.State.STOPPED);
+            } else if (code != ExitCodes.DONE && phase.get() == Phase.SERVING) {
+                record.markFailed();
             }
             return ended(code, run.failure());
         } catch (Exception e) {
@@ -263,7 +264,7 @@ final class Leader {
     private Control.Dismiss checkpoint() {
         Optional<String> kept = parts.scripts.checkpointAll();
         kept.ifPresent(notices);
-        String cost = kept.map(each -> "; " + each).orElse("");
+        String cost = kept.map(each -> "; on that machine " + each).orElse("");
         record.enter(server.isDone() ? RunRecord.State.ofStop(cost) : before);
         String hint = parts.members.isPersistent() ? ", and the run with it" + cost + "; " + RunFolder.JOIN_HINT : "";
         return new Control.Dismiss(ExitCodes.UNFINISHED, StoredText.FIRST_STOPPED + hint);

@@ -65,6 +65,13 @@ public final class ProgressLine implements Consumer<Report> {
     private final Map<Integer, LoopProgress.Line> stepped = new HashMap<>();
 
     private final Set<LoopProgress.Finding> printed = new HashSet<>();
+
+    /** The workers that were set aside since the last progress. Their last losses are those of their accidents. */
+    private final Set<Integer> setAside = new HashSet<>();
+
+    /** The loops' progress of the last line. A permanent line is not printed twice. */
+    private LoopProgress shownLoops = LoopProgress.NONE;
+
     private WorkerNames names = WorkerNames.NONE;
     private List<String> awaited = List.of();
     private String nodeName = "worker";
@@ -115,6 +122,9 @@ public final class ProgressLine implements Consumer<Report> {
         if (report instanceof Report.Script script) {
             names = script.event() instanceof WorkerNames now ? now : names;
             awaited = script.event() instanceof RunEvent.Awaited now ? now.names() : awaited;
+            if (script.event() instanceof RunEvent.Accident it && it.isSetAside()) {
+                setAside.add(script.worker());
+            }
         }
         if (finished || report instanceof Report.Script && LoopProgress.in(report) == null) {
             return;
@@ -122,6 +132,10 @@ public final class ProgressLine implements Consumer<Report> {
         loops = loops.after(report);
         if (report instanceof Report.Script) {
             reported = LoopProgress.in(report);
+            loops = new LoopProgress(loops.lines().stream()
+                    .filter(each -> !setAside.contains(each.worker()))
+                    .toList());
+            setAside.clear();
             for (LoopProgress.Line each : reported.lines()) {
                 LoopProgress.Line old = stepped.getOrDefault(each.worker(), each);
                 boolean hasStepped = each.steps() > 0 || each.get(Field.STEP) != old.get(Field.STEP);
@@ -150,8 +164,10 @@ public final class ProgressLine implements Consumer<Report> {
             newer = from;
             shown = now;
         }
-        if (now - shown >= interval(now) && !(onlyLoops && loops.lines().isEmpty())) {
+        boolean hasNews = !loops.lines().isEmpty() && (terminal || reported != shownLoops);
+        if (now - shown >= interval(now) && (hasNews || !onlyLoops)) {
             shown = now;
+            shownLoops = reported;
             show(seconds(now));
         }
     }

@@ -23,7 +23,7 @@ public final class PlannedReturn implements UnaryOperator<Report> {
     @Override
     public Report apply(Report report) {
         if (report instanceof Report.Script it && it.event() instanceof WentBack back && returned.add(back.who())) {
-            boolean lacksCheckpoint = back.round() < 0 && after != WentBack.After.LOSS;
+            boolean lacksCheckpoint = back.round() < 0 && (after == null || after == WentBack.After.ORDERLY_STOP);
             RunEvent event = after == null && !lacksCheckpoint
                     ? new RunEvent.Remark("The run had ended, and is trained longer.")
                     : new WentBack(back.who(), back.round(), lacksCheckpoint ? WentBack.After.HASTY_STOP : after);

@@ -68,6 +68,15 @@ final class TimeMeter {
 
         private long round = -1;
         private boolean isLost;
+
+        /** Whether {@link #bits} has those of a return, during which the worker's loop has measured no time. */
+        private boolean hasReturned;
+
+        /** The last report at which {@link #bits} had none. */
+        private long bitsBeganNanos;
+
+        /** The time in which {@link #reportedBits} have travelled. */
+        private double reportedSeconds;
     }
 
     private final LinkClock link = new LinkClock();
@@ -126,6 +135,7 @@ final class TimeMeter {
             worker.roundTrips.removeFirst();
         }
         TimeSpent spent = meter.spent();
+        worker.hasReturned |= worker.isLost;
         worker.isLost = false;
         worker.round = meter.link().round();
         worker.links =
@@ -152,16 +162,22 @@ final class TimeMeter {
                 line.set(WINDOW_S, 0);
             } else {
                 worker.reportedBits = worker.bits;
+                worker.reportedSeconds =
+                        worker.hasReturned ? Math.max(seconds, (nanos - worker.bitsBeganNanos) / 1e9) : seconds;
                 worker.bits = LinkClock.Bits.NONE;
+                worker.hasReturned = false;
             }
             line.set(TIME_S, nanos / 1e9)
-                    .set(SENT_MBIT_PER_S, worker.reportedBits.sent() / 1e6 / seconds)
-                    .set(UPLINK_MBIT_PER_S, worker.reportedBits.uplinks() / 1e6 / seconds)
-                    .set(RECEIVED_MBIT_PER_S, worker.reportedBits.received() / 1e6 / seconds)
+                    .set(SENT_MBIT_PER_S, worker.reportedBits.sent() / 1e6 / worker.reportedSeconds)
+                    .set(UPLINK_MBIT_PER_S, worker.reportedBits.uplinks() / 1e6 / worker.reportedSeconds)
+                    .set(RECEIVED_MBIT_PER_S, worker.reportedBits.received() / 1e6 / worker.reportedSeconds)
                     .set(ROUND, worker.round < 0 ? Double.NaN : worker.round)
                     .set(ROUND_TRIP_S, Collections.min(worker.roundTrips));
         }
-        workers.forEach(each -> each.unreported = TimeSpent.NONE);
+        for (Worker each : workers) {
+            each.unreported = TimeSpent.NONE;
+            each.bitsBeganNanos = each.bits.equals(LinkClock.Bits.NONE) ? nanos : each.bitsBeganNanos;
+        }
         arrivedRound = workers.stream()
                 .mapToLong(each -> each.round)
                 .filter(round -> round >= 0)

@@ -9,6 +9,7 @@ import laconic.cluster.host.PlannedReturn;
 import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.store.RunRecord;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,6 +22,19 @@ class OrderlyStopTest {
                 2, 16, StoredText.warning("All workers were " + how + " their checkpoint of round 16."));
     }
 
+    @Test
+    void aFailureOfTheLastCommandIsNoLossOfMachines(@TempDir Path directory) {
+        Report lost = warning("lost. The run returns to");
+        RunRecord record = new RunRecord(directory);
+        record.begin("first");
+        record.markFailed();
+
+        assertThat(new PlannedReturn(record.returnsAfter()).apply(lost))
+                .isEqualTo(warning("ended by the last failure. The run returns to"));
+        record.begin("first");
+        assertThat(new PlannedReturn(record.returnsAfter()).apply(lost)).isEqualTo(lost);
+    }
+
     @ParameterizedTest
     @CsvSource({
         "the checkpoint of step 9 is written, stopped. The run continues from",
@@ -31,11 +45,11 @@ class OrderlyStopTest {
         Files.writeString(directory.resolve("stopped"), said); // As release d744de27 has stored it.
         RunRecord record = new RunRecord(directory);
 
-        PlannedReturn continued = new PlannedReturn(record.state().returnsAfter());
+        PlannedReturn continued = new PlannedReturn(record.returnsAfter());
         record.begin("first");
 
         assertThat(continued.apply(lost)).isEqualTo(warning(words));
         assertThat(continued.apply(lost)).isEqualTo(lost);
-        assertThat(new PlannedReturn(record.state().returnsAfter()).apply(lost)).isEqualTo(lost);
+        assertThat(new PlannedReturn(record.returnsAfter()).apply(lost)).isEqualTo(lost);
     }
 }
