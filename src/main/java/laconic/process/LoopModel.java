@@ -149,7 +149,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     public boolean isCheckpointPinned() {
-        return processes.loop(worker).isPinned();
+        return processes.loop(worker).script.published.checkpoints.keepsLast();
     }
 
     @Override

@@ -63,6 +63,7 @@ final class PublishedState {
     private volatile String siteName;
     volatile SiteNote site;
     volatile Runnable onDeparted = () -> {};
+    volatile Runnable onFirstJump = () -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
     /** The position in a line, or else its counts. */
@@ -84,7 +85,7 @@ final class PublishedState {
     /** @param machine null for none */
     Note.Status status(String machine) {
         WorkerNames.Name name = machine == null && siteName == null ? null : new WorkerNames.Name(machine, siteName);
-        return new Note.Status(checkpoints.newest().round(), earlyEnd, tally, name);
+        return new Note.Status(checkpoints.newest().round(), checkpoints.jump(), earlyEnd, tally, name);
     }
 
     /** Records a progress line of the loop. */
@@ -112,6 +113,10 @@ final class PublishedState {
             tally = JSON.convertValue(fields.get("tally"), Tally.class);
         } else if (fields.has("accident")) {
             notices.add(new RunEvent.Accident(fields.get("is_set_aside").booleanValue()));
+        } else if (fields.has("jump")) {
+            if (checkpoints.onJump(fields.get("jump").longValue())) {
+                onFirstJump.run();
+            }
         } else if (fields.has("site_note")) {
             site = JSON.convertValue(fields.get("site_note"), SiteNote.class);
         } else if (fields.has("site_name")) {

@@ -65,6 +65,7 @@ final class StopCheckpoint {
         if (checkpoints.isPinned()) {
             return PINNED;
         }
+        checkpoints.expectStop();
         try {
             long round = node.keepNewestModel();
             if (round == 0) {

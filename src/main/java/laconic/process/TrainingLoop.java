@@ -89,6 +89,9 @@ public final class TrainingLoop implements Loop {
     private volatile LoopSettings settings;
     private volatile Node node;
 
+    /** The model from before the last series of jumps. Its export begins while the script still holds the jump's report. */
+    private volatile CompletableFuture<Report.ModelFile> soundModel = CompletableFuture.completedFuture(null);
+
     // When the last request for steps was sent and answered, and how long the round before it took.
     private volatile long askedNanos;
     private volatile long reportedNanos;
@@ -106,6 +109,7 @@ public final class TrainingLoop implements Loop {
         peers = new Peers(machine.workers(), this, local);
         models = new WholeModels(machine, process, peers);
         script.requests.peers = this::request;
+        published.onFirstJump = () -> soundModel = models.newestModel(0);
         ModelDescription model = machine.begun().join();
         if (worker == 0 && model.hasFloat64() && model.precision() != Precision.FLOAT64) {
             published.notices.add(new RunEvent.Warning(
@@ -411,6 +415,7 @@ public final class TrainingLoop implements Loop {
     @Override
     public void onBoard(Board board) {
         published.checkpoints.pin(board.pin());
+        published.checkpoints.follow(board.jumps());
         if (machine.automatic() instanceof SettingsSchedule schedule) {
             schedule.follow(board.decision());
         }
@@ -484,6 +489,11 @@ public final class TrainingLoop implements Loop {
         return replica == null
                 ? models.newestModel(request.after())
                 : models.export(request.rounds(), machine.runStart().plus(replica));
+    }
+
+    @Override
+    public CompletableFuture<Report.ModelFile> soundModel() {
+        return soundModel;
     }
 
     /** Forwards the script's output, notices and hands to the hub. Without a node, only logs the warnings. */

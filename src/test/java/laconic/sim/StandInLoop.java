@@ -324,7 +324,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public Note.Status status() {
         Tally tally = finalModel != null ? new Tally(job.steps, job.steps, 0, 1, false) : null;
-        return new Note.Status(checkpoints.newest().round(), null, tally, null);
+        return new Note.Status(checkpoints.newest().round(), 0, null, tally, null);
     }
 
     @Override
@@ -439,5 +439,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
         return completedFuture(
                 round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(MainJob.file(model.whole())))) : null);
+    }
+
+    @Override
+    public CompletableFuture<Report.ModelFile> soundModel() {
+        return completedFuture(null);
     }
 }

@@ -144,8 +144,15 @@ public final class LoopHub extends NodeWrapper {
         }
     }
 
+    private void finishWithSoundModel(LossWatch.Harm harm) {
+        if (pinnedFile == null) { // Else the run keeps an even earlier model, from before a site has gone.
+            pinnedFile = fetchFile(harm.worker(), new LoopRequest.SoundModel()).thenApply(this::reportPinned);
+        }
+        finish(new Report.Finished(Report.Outcome.DIVERGED, harm.reason(), new double[0]));
+    }
+
     private boolean reportPinned(Report.ModelFile file) {
-        if (file != null && pinnedFile != null) {
+        if (file != null && (pinnedFile != null || board.harm() != null)) {
             host().report(file);
         }
         return file != null;
@@ -183,6 +190,7 @@ public final class LoopHub extends NodeWrapper {
         on(out, () -> {
             if (timer.equals(REPORT) && end == null) {
                 board.report(nanos());
+                Optional.ofNullable(board.harm()).ifPresent(this::finishWithSoundModel);
                 wakeAfter(Math.max(REPORT_NANOS, Math.min(REPORT_NANOS_MAX, nanos() / REPORTS)), REPORT);
             } else if (!calls.onTimer(timer, out) && end == null) {
                 node.onTimer(timer, this);
@@ -282,8 +290,7 @@ public final class LoopHub extends NodeWrapper {
         } else if (pinnedFile != null) {
             pinnedFile.thenAccept(isWritten -> {
                 if (!isWritten) {
-                    warn(
-                            "Only the checkpoint has the last model in which all sites took part: no worker could write its file.");
+                    warn("Only the checkpoint has the model that the run keeps: no worker could write its file.");
                 }
                 endScripts(new LoopRequest.Abort());
             });
@@ -344,11 +351,15 @@ public final class LoopHub extends NodeWrapper {
         if (worker == plan.n()) {
             return CompletableFuture.completedFuture(null);
         }
+        return fetchFile(worker, request)
+                .thenCompose(
+                        file -> file == null ? export(worker + 1, request) : CompletableFuture.completedFuture(file));
+    }
+
+    private CompletableFuture<Report.ModelFile> fetchFile(int worker, LoopRequest<LoopRequest.Bulk> request) {
         Chunks.Spool file = spools.get();
         return calls.call(worker, request, file::append)
-                .thenCompose(model -> model == null
-                        ? export(worker + 1, request)
-                        : CompletableFuture.completedFuture(new Report.ModelFile(model.round(), file.chunks())));
+                .thenApply(model -> model == null ? null : new Report.ModelFile(model.round(), file.chunks()));
     }
 
     private void endScripts(LoopRequest<LoopRequest.Ended> how) {

@@ -1,14 +1,19 @@
 package laconic.loop.hub;
 
+import java.util.HashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
+import laconic.loop.message.Board;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.RunEvent;
 
 /**
- * Warns when the training loss says that a run has gone bad, and tells when it has recovered. It only warns, because some losses rise by
- * design.
+ * Finds a run that has gone bad.
+ *
+ * <p>A bad training loss alone gives a warning, because some losses rise by design. A <b>jump</b> alone is no harm either: all workers may
+ * unfreeze a layer. But a bad loss soon after a jump ends the run, with the model and the checkpoint from before that jump.
  */
 final class LossWatch {
 
@@ -20,7 +25,26 @@ final class LossWatch {
     /** A single report may have a single hard batch. */
     private static final int REPORTS = 2;
 
+    /** A jump has done no harm if so many reports follow without a bad loss. */
+    private static final int SOUND_REPORTS = 6;
+
+    /**
+     * A run that has gone bad after a jump.
+     *
+     * @param worker the first one that has had a jump, and so has the last sound model
+     */
+    record Harm(int worker, String reason) {}
+
     private final Consumer<RunEvent> events;
+
+    /** By worker, the round of its newest jump. */
+    private final Map<Integer, Long> jumps = new HashMap<>();
+
+    /** The first worker whose jump is in doubt; null for none. */
+    private Integer firstInDoubt;
+
+    private int soundReports;
+    private Harm harm;
     private double first = Double.NaN;
     private double lowest = Double.POSITIVE_INFINITY;
     private int badReports;
@@ -29,7 +53,30 @@ final class LossWatch {
         this.events = events;
     }
 
+    /** @param jump as {@link laconic.loop.message.Note.Status#jump} */
+    Board.Jumps hear(int worker, long jump) {
+        if (jump != 0 && jump != jumps.getOrDefault(worker, 0L) && badReports < REPORTS) {
+            firstInDoubt = firstInDoubt == null ? worker : firstInDoubt;
+            soundReports = 0;
+        }
+        jumps.put(worker, jump);
+        return new Board.Jumps(firstInDoubt != null, jump);
+    }
+
+    /** Null unless the run must end. */
+    Harm harm() {
+        return harm;
+    }
+
     void onReport(LoopProgress progress) {
+        followLoss(progress);
+        boolean hasTrained = progress.sum(Field.WINDOW_S) > 0;
+        if (hasTrained && badReports == 0 && harm == null && ++soundReports >= SOUND_REPORTS) {
+            firstInDoubt = null;
+        }
+    }
+
+    private void followLoss(LoopProgress progress) {
         double[] losses = progress.lines().stream()
                 .filter(line -> line.get(Field.WINDOW_S) > 0)
                 .mapToDouble(line -> line.get(Field.TRAIN_LOSS))
@@ -45,12 +92,7 @@ final class LossWatch {
         // Ratios mean nothing for a loss that can be negative.
         boolean isBad = lowest > 0 && loss > OVER_LOWEST * lowest && loss > OVER_FIRST * first;
         if (isBad && ++badReports == REPORTS) {
-            String words =
-                    "The run may have gone bad: its training loss is %.3g at step %.0f. It was %.3g at first, and %.3g at"
-                            + " best. Look at the learning rate and the data before you use this model.";
-            events.accept(new RunEvent.Warning(
-                    String.format(Locale.ROOT, words, loss, progress.position(Field.STEP), first, lowest)));
-            events.accept(new RunEvent.LossAlarm(true));
+            raiseAlarm(loss, progress.position(Field.STEP));
         } else if (!isBad) {
             if (badReports >= REPORTS) {
                 events.accept(new RunEvent.Remark(
@@ -59,5 +101,25 @@ final class LossWatch {
             }
             badReports = 0;
         }
+    }
+
+    private void raiseAlarm(double loss, double step) {
+        String figures = String.format(
+                Locale.ROOT,
+                "training loss is %.3g at step %.0f. It was %.3g at first, and %.3g at best. Look at the learning rate and the data",
+                loss,
+                step,
+                first,
+                lowest);
+        if (firstInDoubt == null) {
+            events.accept(
+                    new RunEvent.Warning("The run may have gone bad: its " + figures + " before you use this model."));
+        } else {
+            harm = new Harm(
+                    firstInDoubt,
+                    "the workers' updates have jumped, and the " + figures
+                            + ". The run keeps the model and the checkpoint from before the jump. If the jump is meant, write screen=False");
+        }
+        events.accept(new RunEvent.LossAlarm(true));
     }
 }

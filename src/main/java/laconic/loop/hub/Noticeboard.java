@@ -91,7 +91,13 @@ final class Noticeboard {
                 activeDealer().map(Dealer::effectiveWorkers).orElse(0.0),
                 calibration == null ? null : calibration.decision(),
                 meter.arrivedRound(),
-                sites.pin(worker));
+                sites.pin(worker),
+                losses.hear(worker, note.status().jump()));
+    }
+
+    /** As {@link LossWatch#harm}. */
+    LossWatch.Harm harm() {
+        return losses.harm();
     }
 
     private void hear(int worker, WorkerNames.Name name) {

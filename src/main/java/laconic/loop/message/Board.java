@@ -11,13 +11,21 @@ import laconic.loop.deal.Hand;
  * @param decision null unless the hub has chosen settings
  * @param arrivedRound the messages of earlier rounds have arrived everywhere, so their times can be summed
  * @param pin null if the hub does not know
+ * @param jumps what the hub knows of {@link Note.Status#jump}s
  */
 public record Board(
         Map<Integer, Hand.Board> hands,
         double effectiveWorkers,
         Calibration.Decision decision,
         long arrivedRound,
-        Pin pin) {
+        Pin pin,
+        Jumps jumps) {
+
+    /**
+     * @param areInDoubt whether a worker's jump may have spoiled the model, so that all workers keep their last checkpoints
+     * @param heard this worker's newest jump that the hub has heard of
+     */
+    public record Jumps(boolean areInDoubt, long heard) {}
 
     /** What a worker does with its checkpoint while the model may lack a site. */
     public enum Pin {

@@ -39,6 +39,9 @@ public sealed interface LoopRequest<R> {
     /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */
     record Export(long after, long rounds) implements OfHub<Bulk> {}
 
+    /** The file of the model from before the worker's {@link Note.Status#jump}. */
+    record SoundModel() implements OfHub<Bulk> {}
+
     /** As {@link laconic.node.gossip.LoopPeerNode#prepareReturn}. */
     record PeerReturn(int epoch, long tick, int source) implements OfHub<Long> {}
 

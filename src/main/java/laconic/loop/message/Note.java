@@ -18,12 +18,14 @@ public record Note(
 
     /**
      * @param kept the round of the worker's newest checkpoint; 0 for none
+     * @param jump the round of the worker's newest update that was far beyond its recent ones, and has gone out because other workers had
+     *     such updates too; 0 for none, or if it has done no harm
      * @param early where and why the script has ended before its last step; else null
      * @param tally null until the script has ended
      * @param name null if neither the machine nor the site has one
      */
-    public record Status(long kept, String early, Tally tally, WorkerNames.Name name) {
-        public static final Status NONE = new Status(0, null, null, null);
+    public record Status(long kept, long jump, String early, Tally tally, WorkerNames.Name name) {
+        public static final Status NONE = new Status(0, 0, null, null, null);
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */

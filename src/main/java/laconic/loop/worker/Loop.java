@@ -86,4 +86,7 @@ public interface Loop {
 
     /** Exports a replica as the model after the request's rounds, or for null the model of the loop's last round. The result may be null. */
     CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica);
+
+    /** As {@link LoopRequest.SoundModel}. The result may be null. */
+    CompletableFuture<Report.ModelFile> soundModel();
 }

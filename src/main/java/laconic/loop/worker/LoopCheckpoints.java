@@ -1,6 +1,7 @@
 package laconic.loop.worker;
 
 import java.util.concurrent.CompletableFuture;
+import laconic.loop.message.Board;
 import laconic.loop.message.Board.Pin;
 
 /** Tracks a training loop's checkpoints, and the request for a last one before a stop. Thread-safe. */
@@ -20,18 +21,50 @@ public final class LoopCheckpoints {
     /** Null until the hub has told it. A process that begins during a pin has no model of the time before. */
     private Pin pin;
 
+    /** As {@link laconic.loop.message.Note.Status#jump}. */
+    private long jump;
+
+    private boolean areJumpsInDoubt;
+    private boolean isStopping;
+
+    /** Returns whether the model was free of doubt until now. */
+    public synchronized boolean onJump(long round) {
+        boolean wasSound = jump == 0;
+        jump = round;
+        return wasSound;
+    }
+
+    public synchronized long jump() {
+        return jump;
+    }
+
+    public synchronized void follow(Board.Jumps ofHub) {
+        areJumpsInDoubt = ofHub.areInDoubt();
+        jump = !areJumpsInDoubt && ofHub.heard() == jump ? 0 : jump;
+    }
+
+    /** Most jumps are meant, so a stop writes its checkpoint in spite of them. */
+    public synchronized void expectStop() {
+        isStopping = true;
+    }
+
+    /** Whether no checkpoint may be written now: the last one is pinned, or a jump may have spoiled the model since. */
+    public synchronized boolean keepsLast() {
+        return isPinned() || !isStopping && (jump != 0 || areJumpsInDoubt);
+    }
+
     /** @param ofHub null changes nothing */
     public synchronized void pin(Pin ofHub) {
         // The checkpoint of a stop stays the last one. The user has read its step, and a site that leaves has it, too.
-        boolean isStopping = isBegun && newest.round <= begunRound;
-        if (ofHub == Pin.NEXT && (pin == null || isStopping)) {
+        boolean isOfStop = isBegun && newest.round <= begunRound;
+        if (ofHub == Pin.NEXT && (pin == null || isOfStop)) {
             pin = Pin.LAST;
         } else if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
             pin = ofHub;
         }
     }
 
-    /** Whether the checkpoint on the disk must stay. */
+    /** Whether the checkpoint on the disk must stay even at a stop, because the model may lack a site. */
     public synchronized boolean isPinned() {
         return pin == Pin.LAST;
     }
@@ -42,6 +75,7 @@ public final class LoopCheckpoints {
             last = new CompletableFuture<>();
         }
         wantedFrom = round;
+        isStopping = true;
         isBegun = false;
         return last.copy();
     }
@@ -67,6 +101,7 @@ public final class LoopCheckpoints {
         CompletableFuture<Kept> requested;
         synchronized (this) {
             newest = kept;
+            isStopping &= kept.round < wantedFrom;
             requested = kept.round >= wantedFrom ? last : null;
         }
         if (requested != null) {

@@ -123,14 +123,20 @@ public final class LoopNode extends NodeWrapper {
         }
         if (request instanceof LoopRequest.Export it) {
             Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;
-            return awaited(loop.export(it, replica == null || replica.length() == 0 ? null : replica)
-                    .thenApply(file -> file == null
-                            ? null
-                            : new LoopRequest.Bulk(file.round(), file.content().arrays())));
+            return asBulk(loop.export(it, replica == null || replica.length() == 0 ? null : replica));
+        }
+        if (request instanceof LoopRequest.SoundModel) {
+            return asBulk(loop.soundModel());
         }
         isStopped |= request instanceof LoopRequest.Abort && loop.site() != null; // The rounds may still go on.
         CompletableFuture<ScriptExit> exit = request instanceof LoopRequest.End it ? end(it) : awaited(loop.abort(""));
         return exit.thenApply(it -> it == null ? null : new LoopRequest.Ended(it, takeNote(null, true)));
+    }
+
+    private CompletableFuture<LoopRequest.Bulk> asBulk(CompletableFuture<Report.ModelFile> export) {
+        return awaited(export.thenApply(file -> file == null
+                ? null
+                : new LoopRequest.Bulk(file.round(), file.content().arrays())));
     }
 
     /** A worker that came too late to train or to get the model counts as missing, and does not fail the run. */

@@ -42,7 +42,10 @@ final class PeerCheckpoints {
         if (tick < 0) {
             schedule.restart(began);
         }
-        boolean due = next != tick && tick >= 0 && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
+        boolean due = next != tick
+                && tick >= 0
+                && !data.isCheckpointPinned()
+                && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
         tick = next;
         if (due && write(next, out)) {
             data.checkpointed();

@@ -40,6 +40,34 @@ class LossWatchTest {
     }
 
     @Test
+    void aBadLossSoonAfterAJumpEndsTheRunWithTheModelOfTheFirstWorkerThatHasJumped() {
+        report(1.8, 0.22);
+        watch.hear(2, 300);
+        watch.hear(1, 301);
+        assertThat(watch.hear(0, 0).areInDoubt()).isTrue();
+
+        report(0.3, 40);
+        assertThat(watch.harm()).isNull();
+        report(43.9);
+        assertThat(watch.harm().worker()).isEqualTo(2);
+        assertThat(watch.harm().reason()).contains("have jumped", "is 43.9 at step 400", "screen=False");
+    }
+
+    @Test
+    void sixSoundReportsAfterTheNewestJumpEndTheDoubt() {
+        watch.hear(0, 300);
+        report(1.8, 1, 1, 1, 1);
+        watch.hear(0, 350);
+        report(1, 1, 1, 1, 1);
+        assertThat(watch.hear(0, 350).areInDoubt()).isTrue();
+
+        report(1);
+        assertThat(watch.hear(0, 350).areInDoubt()).isFalse();
+        report(40, 40);
+        assertThat(watch.harm()).isNull();
+    }
+
+    @Test
     void oneWorkersLossGivesNone() {
         for (double ofSecond : new double[] {1, 1e6, 1e6, 1e6}) {
             watch.onReport(new LoopProgress(List.of(line(0, 1), line(1, ofSecond))));

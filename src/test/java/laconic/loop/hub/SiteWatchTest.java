@@ -50,7 +50,7 @@ class SiteWatchTest {
         assertThat(watch.lack()).isEqualTo("Lima was absent at the end");
 
         SiteNote lima = new SiteNote(1, List.of("Oslo", "Lima"), List.of(9L, 9L), true, null, Map.of());
-        Note.Status retired = new Note.Status(0, null, new Tally(100, 40, 0, 1, true), null);
+        Note.Status retired = new Note.Status(0, 0, null, new Tally(100, 40, 0, 1, true), null);
         watch.hear(1, new Note(retired, Map.of(), null, null, lima));
         assertThat(watch.lack()).isEqualTo("Lima was set aside after repeated accidents");
     }

@@ -2,6 +2,7 @@ package laconic.loop.worker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import laconic.loop.message.Board.Jumps;
 import laconic.loop.message.Board.Pin;
 import org.junit.jupiter.api.Test;
 
@@ -16,6 +17,26 @@ class LoopCheckpointsTest {
         assertThat(checkpoints.isWanted(7)).isTrue();
         checkpoints.pin(Pin.NEXT);
         assertThat(checkpoints.isPinned()).isTrue();
+    }
+
+    @Test
+    void aJumpKeepsTheLastCheckpointUntilTheHubHasHeardOfItAndFoundNoHarm() {
+        assertThat(checkpoints.onJump(30)).isTrue();
+        checkpoints.follow(new Jumps(false, 0));
+        assertThat(checkpoints.keepsLast()).isTrue();
+        checkpoints.follow(new Jumps(true, 30));
+        assertThat(checkpoints.onJump(31)).isFalse();
+
+        checkpoints.follow(new Jumps(false, 31));
+        assertThat(checkpoints.keepsLast()).isFalse();
+    }
+
+    @Test
+    void aStopWritesItsCheckpointInSpiteOfAnotherWorkersJump() {
+        checkpoints.follow(new Jumps(true, 0));
+        assertThat(checkpoints.keepsLast()).isTrue();
+        checkpoints.request(46);
+        assertThat(checkpoints.keepsLast()).isFalse();
     }
 
     @Test
