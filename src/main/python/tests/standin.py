@@ -197,7 +197,7 @@ class Run:
         self.rounds = []  # for each round and worker that took part, what its script recorded
         self.statuses = {rank: [] for rank in range(workers)}  # what each worker has told with each report
         # the replies of all side channels; the workers that have reported all their steps
-        self.pieces, self.departed = [], set()
+        self.pieces, self.departed, self.jumps = [], set(), []
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
         self.sent = None  # if a test sets it to a dict: for each way out of the scripts, all bytes
         self.site_seed = "tests"
@@ -398,6 +398,8 @@ class Run:
             self.tallies[rank] = fields["tally"]
         elif "site_note" in fields:
             self.sites[rank] = fields["site_note"]
+        elif "jump" in fields:
+            self.jumps.append((rank, fields["jump"]))
         elif "departed" in fields:
             self.departed.add(rank)
         elif "trained" in fields:

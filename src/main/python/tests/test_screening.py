@@ -189,6 +189,11 @@ def test_what_all_workers_do_raises_no_alarm(trained, change, optimizer):
     assert alarms(trained(change, optimizer, patience=60)) == []
 
 
+def test_only_a_change_that_the_witnesses_excuse_is_told_as_a_jump(trained):
+    assert not trained(f"{RATE} = 0.01 * min(1, step / 20)", ADAM, patience=60).jumps
+    assert trained(f"{RATE} = 1e-5 if own < 30 else 0.01", ADAM, patience=60).jumps
+
+
 SPARSE = """
     laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
     torch.manual_seed(1)

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 from collections.abc import Iterable, Iterator
 from contextlib import contextmanager
+from typing import Any
 
 import numpy as np
 import torch
@@ -14,6 +15,9 @@ from laconic._exchange.trained_parameters import TrainedParameters
 
 ENTRIES, ENTRIES_OF_TENSOR = 2048, 16
 """The size of the whole sample, and the least that each parameter has in it."""
+
+Vector = Any
+"""A NumPy array for tensors on the host, and else a tensor. NumPy's calls are several times cheaper."""
 
 
 class Sample:
@@ -29,9 +33,9 @@ class Sample:
             else:
                 self._views.setdefault(view.device, []).append(view)
 
-    def read(self) -> list[torch.Tensor]:
+    def read(self) -> list[Vector]:
         """A copy of the present values in float32, as a few vectors."""
-        on_host = [torch.from_numpy(np.concatenate(self._arrays))] if self._arrays else []
+        on_host = [np.concatenate(self._arrays)] if self._arrays else []
         return on_host + [torch.cat(each).float() for each in self._views.values()]
 
 
@@ -41,11 +45,14 @@ def _view(tensor: torch.Tensor, count: int) -> torch.Tensor:
     return tensor.detach().as_strided([(tensor.numel() - 1) // stride + 1], [stride])
 
 
-def download(tensors: Iterable[torch.Tensor], downloads: _device.Downloads) -> list[np.ndarray]:
-    """Returns a list that has the tensors' values after `downloads.wait`."""
+def download(vectors: Iterable[Vector], downloads: _device.Downloads) -> list[np.ndarray]:
+    """Returns a list that has the vectors' values after `downloads.wait`."""
     arrays: list[np.ndarray] = []
-    for tensor in tensors:
-        downloads.add(tensor, lambda values: arrays.append(values.numpy()))
+    for vector in vectors:
+        if isinstance(vector, np.ndarray):
+            arrays.append(vector)
+        else:
+            downloads.add(vector, lambda values: arrays.append(values.numpy()))
     return arrays
 
 
@@ -59,9 +66,10 @@ class Motion:
         self._addresses: list[int] = []
         self._layouts: list[object] = []
         self._sample = Sample([], 0)
-        self._origin: list[torch.Tensor] | None = None
+        self._origin: list[Vector] | None = None
         """The sample as it would be without the script's changes. None while nothing is measured."""
-        self._is_paused = False
+        self._is_paused = self._is_script_waiting = False
+        self._last_read: list[Vector] | None = None  # while it is known to be the present sample
 
     def begin(self) -> None:
         """Call it before each step. The way to the first step may load any weights."""
@@ -71,9 +79,9 @@ class Motion:
 
     def stop(self) -> None:
         """Forgets the motion, and lets go of the parameters' memory."""
-        self._origin, self._addresses, self._sample = None, [], Sample([], 0)
+        self._origin, self._addresses, self._sample, self._last_read = None, [], Sample([], 0), None
 
-    def _read(self) -> list[torch.Tensor]:
+    def _read(self) -> list[Vector]:
         """A script may give a parameter new memory. If the layout changes too, the measurement stops."""
         parameters = [self._trained.parameters[index] for index in self._plain]
         addresses = [each.data_ptr() for each in (map(sharded.local, parameters) if self._is_sharded else parameters)]
@@ -98,15 +106,26 @@ class Motion:
         finally:
             self._is_paused = False
         after = self._read()
+        self._last_read = after if self._is_script_waiting else None
         if self._origin is not None:
-            self._origin = [origin + (new - old) for origin, new, old in zip(self._origin, after, before)]
+            with np.errstate(all="ignore"):
+                self._origin = [origin + (new - old) for origin, new, old in zip(self._origin, after, before)]
 
-    def look(self, restarts: bool) -> tuple[list[torch.Tensor], list[torch.Tensor]]:
+    @contextmanager
+    def without_script(self) -> Iterator[None]:
+        """The script changes nothing in the `with` block, so a look after a merge needs no new sample."""
+        self._is_script_waiting = True
+        try:
+            yield
+        finally:
+            self._is_script_waiting, self._last_read = False, None
+
+    def look(self, restarts: bool) -> tuple[list[Vector], list[Vector]]:
         """The sample before the script's changes, and now. Both are empty while nothing is measured.
 
         restarts: whether the next look measures from here.
         """
-        now = [] if self._origin is None else self._read()
+        now = [] if self._origin is None else self._last_read or self._read()
         origin = self._origin
         if origin is None:
             return [], []

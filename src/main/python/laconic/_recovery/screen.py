@@ -10,6 +10,7 @@ The witnesses' sizes lie in their JVMs, so no script waits for another script's 
 from __future__ import annotations
 
 import time
+from operator import attrgetter
 from typing import Any, Callable
 
 from laconic import _device
@@ -36,6 +37,9 @@ PROBATION_REPORTS = 20
 
 PATIENCE_SECONDS, PATIENCE_AT_START_SECONDS = 10, 3
 """A worker waits so long for witnesses that have not reached its step."""
+
+RISE = 2
+"""A size is published at once if it is so many times the largest recent one."""
 
 POLL_SECONDS, LATE_SECONDS = 0.1, 1.5
 """A waiting worker asks so often. Its wait holds up the round, so a witness then publishes its sizes so often."""
@@ -87,7 +91,8 @@ class Screen:
         """Begins to measure a report. A change without a step is measured with the next step."""
         self._read = self._read_shared = None
         if self.is_on and self._steps:
-            self._read, self._steps = self._gauge.read(self._steps, downloads, restarts=True), 0
+            self._read = self._gauge.read(self._steps, downloads, restarts=True)
+            self._steps = self._published_steps = 0
 
     def on_common_moments(self, downloads: _device.Downloads) -> None:
         """The other sites' moments have replaced those that `collect` has read."""
@@ -136,12 +141,15 @@ class Screen:
 
     def _of_worker(self, read: Callable[[], Sizes]) -> Sizes:
         shards = self._exchange.trained.on_holders(read)
-        largest = {name: max(each.by_name[name] for each in shards) for name in NAMES}
+        if len(shards) == 1:
+            return shards[0]
+        largest = {name: max((each.by_name[name] for each in shards), key=attrgetter("whole")) for name in NAMES}
         return Sizes(largest, any(each.has_exploded for each in shards))
 
     def _judge(self, sizes: Sizes) -> str | None:
-        self._publish(sizes)
         suspicious = self._suspicious(sizes)
+        if suspicious or self._is_news(sizes):
+            self._publish(sizes)
         if not self._is_compared:  # A process's own history means nothing until another worker has confirmed it.
             suspicious = [name for name in self._judged() if sizes.by_name[name].trimmed]
         excess = self._explosion(sizes) or (self._ask_witnesses(sizes, suspicious) if suspicious else None)
@@ -150,12 +158,22 @@ class Screen:
         if excess:
             self._publish(None)
             return excess
+        if any(map(self._is_established, suspicious)):  # The run keeps a sound model until the loss shows no harm.
+            self._connection.tell({"jump": self._connection.round + 1})
         for name, size in sizes.by_name.items():
             sound = size.trimmed if name == LOSS else size.whole  # The highest loss may be an accident's first.
             self._yardsticks[name].add(sound)
             if name in suspicious:
                 self._yardsticks[name].vouch(sound)
         return None
+
+    def _is_news(self, sizes: Sizes) -> bool:
+        """Sizes like the published ones are published only once in a turn. Each line costs processor time."""
+        return (
+            not (self._rounds_in_turn and self._is_established(UPDATE))
+            or self.is_in_accident
+            or any(size.whole > RISE * self._yardsticks[name].largest for name, size in sizes.by_name.items())
+        )
 
     def _is_doubtful(self, sizes: Sizes) -> bool:
         return bool(self._suspicious(sizes) or self._explosion(sizes))
@@ -168,8 +186,7 @@ class Screen:
         return [
             name
             for name in self._judged()
-            if sizes.by_name[name].trimmed
-            > self._limit(name, self._yardsticks[name].usual, self._yardsticks[name].peak)
+            if sizes.by_name[name].exceeds(self._limit(name, self._yardsticks[name].usual, self._yardsticks[name].peak))
         ]
 
     def _limit(self, name: str, recent: float, peak: float) -> float:
@@ -183,9 +200,10 @@ class Screen:
 
     def _explosion(self, sizes: Sizes) -> str | None:
         """No witness can excuse an explosion, so a mistake in all scripts leaves the common model sound, too."""
-        yardstick, size = self._yardsticks[UPDATE], sizes.by_name[UPDATE].trimmed
-        is_beyond = yardstick.is_established and size > self._limit(UPDATE, yardstick.recent, yardstick.peak)
-        return _words(UPDATE, size / yardstick.recent, "its recent ones") if sizes.has_exploded and is_beyond else None
+        yardstick, size = self._yardsticks[UPDATE], sizes.by_name[UPDATE]
+        if not (yardstick.is_established and size.exceeds(self._limit(UPDATE, yardstick.recent, yardstick.peak))):
+            return None
+        return _words(UPDATE, size.trimmed / yardstick.recent, "its recent ones") if sizes.has_exploded else None
 
     def _ask_witnesses(self, sizes: Sizes, names: list[str]) -> str | None:
         is_established = any(map(self._is_established, names))

@@ -47,10 +47,25 @@ TURNS, TURNS_MIN = 8, 4
 
 
 class Size(NamedTuple):
-    """A root mean square, with and without the largest entries. Of losses, their maximum and their median."""
+    """A root mean square over a sample; zero for values that are not finite. `Soundness` finds those."""
 
     whole: float
-    trimmed: float
+    """Of losses, their maximum."""
+    squares: np.ndarray | None = None
+    """In any unit. None for losses."""
+    median: float = 0
+
+    @property
+    def trimmed(self) -> float:
+        """The size without the largest entries. Of losses, their median."""
+        if self.squares is None:
+            return self.median
+        kept = len(self.squares) - min(TRIMMED, len(self.squares) // TRIMMED_OF)
+        return self.whole * math.sqrt(np.partition(self.squares, kept - 1)[:kept].sum() / self.squares.sum())
+
+    def exceeds(self, limit: float) -> bool:
+        """By the trimmed size. Most sizes pass without the cost of trimming."""
+        return self.whole > limit and self.trimmed > limit
 
 
 class Sizes(NamedTuple):
@@ -73,17 +88,17 @@ class Gauge:
         origin, now = (motion.download(each, downloads) for each in self._motion.look(restarts))
         moments = self.read_moments(downloads)
         names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
-        variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads)
+        variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads) if names else []
         self._logged.download(downloads)
 
         def sizes() -> Sizes:
             before, after = _joined(origin), _joined(now)
             with np.errstate(all="ignore"):
                 squares = np.square(after - before)
-                change, weights, growth = squares.sum(), before @ before, after @ after - before @ before
-            update = _size(squares / max(1, steps) ** (2 * GROWTH_WITH_STEPS))
-            has_exploded = bool(change > EXPLOSION**2 * weights and growth > change / 2)
-            others = {STATISTICS: _size(_joined(variances)), LOSS: _size_of_losses(self._logged.last_losses)}
+                change, weights = float(squares.sum()), float(before @ before)
+                has_exploded = change > EXPLOSION**2 * weights and float(after @ after) - weights > change / 2
+            update = _size(squares, change / max(1, steps) ** (2 * GROWTH_WITH_STEPS))
+            others = {STATISTICS: _size_of_squares(variances), LOSS: _size_of_losses(self._logged.last_losses)}
             return Sizes({UPDATE: update, MOMENTS: moments(), **others}, has_exploded)
 
         return sizes
@@ -103,21 +118,23 @@ class Gauge:
         arrays = self._moments.read(
             [state[key] for state in _spread(states) for key in SECOND_MOMENTS if key in state], downloads
         )
-        return lambda: _size(_joined(arrays))
+        return lambda: _size_of_squares(arrays)
 
 
 class _Sampler:
     """Samples tensors that a script may replace, as when it loads a state."""
 
     def __init__(self) -> None:
+        self._plain: list[torch.Tensor] = []
         self._addresses: list[int] = []
         self._sample = Sample([], 0)
 
     def read(self, tensors: Sequence[object], downloads: _device.Downloads) -> list[np.ndarray]:
-        own = [sharded.local(each) for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
-        plain = [each for each in own if _device.is_plain(each) and each.is_floating_point()]
-        if self._addresses != (addresses := [each.data_ptr() for each in plain]):
-            self._addresses, self._sample = addresses, Sample(plain, ENTRIES)
+        if [*map(id, tensors)] != [*map(id, self._plain)]:
+            own = [sharded.local(each) for each in tensors if torch.is_tensor(each) and not _device.is_paged(each)]
+            self._plain = [each for each in own if _device.is_plain(each) and each.is_floating_point()]
+        if self._addresses != (addresses := [each.data_ptr() for each in self._plain]):
+            self._addresses, self._sample = addresses, Sample(self._plain, ENTRIES)
         return motion.download(self._sample.read(), downloads)
 
 
@@ -127,7 +144,7 @@ class Yardstick:
     def __init__(self) -> None:
         self.peak = 0.0  # the highest that `recent` has been
         self._turns: deque[float] = deque(maxlen=TURNS)  # the largest size in each
-        self._in_turn = 0.0
+        self._in_turn = self._median = self._most = 0.0
         self._vouched, self._vouched_turns = 0.0, 0
 
     @property
@@ -136,11 +153,11 @@ class Yardstick:
 
     @property
     def recent(self) -> float:
-        return median_high(self._turns) if self._turns else self._in_turn
+        return self._median if self._turns else self._in_turn
 
     @property
     def largest(self) -> float:
-        return max([*self._turns, self._in_turn])
+        return max(self._most, self._in_turn)
 
     @property
     def usual(self) -> float:
@@ -157,6 +174,7 @@ class Yardstick:
     def end_turn(self) -> None:
         if self._in_turn:
             self._turns.append(self._in_turn)
+            self._median, self._most = median_high(self._turns), max(self._turns)
             self._in_turn, self._vouched_turns = 0.0, max(0, self._vouched_turns - 1)
         if self.is_established:
             self.peak = max(self.peak, self.recent)
@@ -167,20 +185,21 @@ def _spread(items: Sequence[T]) -> Sequence[T]:
 
 
 def _joined(arrays: Sequence[np.ndarray]) -> np.ndarray:
-    return np.concatenate(arrays, dtype=np.float64) if arrays else np.zeros(0)
+    return arrays[0].astype(np.float64) if len(arrays) == 1 else np.concatenate([np.zeros(0), *arrays])
 
 
 def _size_of_losses(losses: Sequence[float]) -> Size:
     """A few hard batches are no accident, and so do not move the median. A loss below zero has no size."""
     known = [each for each in losses if 0 <= each < math.inf]
-    return Size(max(known, default=0), median_low(known) if len(known) == LOSSES else 0)
+    return Size(max(known, default=0), median=median_low(known) if len(known) == LOSSES else 0)
 
 
-def _size(squares: np.ndarray) -> Size:
-    """Zero for values that are not finite. `Soundness` finds those."""
-    total = float(squares.sum()) if len(squares) else 0
-    if not 0 < total < math.inf:
-        return Size(0, 0)
-    kept = len(squares) - min(TRIMMED, len(squares) // TRIMMED_OF)
-    rest = float(np.partition(squares, kept - 1)[:kept].sum())
-    return Size(math.sqrt(total / len(squares)), math.sqrt(max(0, rest) / len(squares)))
+def _size_of_squares(arrays: Sequence[np.ndarray]) -> Size:
+    if not arrays:
+        return Size(0)
+    squares = _joined(arrays)
+    return _size(squares, float(squares.sum()))
+
+
+def _size(squares: np.ndarray, total: float) -> Size:
+    return Size(math.sqrt(total / len(squares)), squares) if 0 < total < math.inf else Size(0)

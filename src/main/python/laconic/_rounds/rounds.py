@@ -142,7 +142,7 @@ class Rounds:
 
     def exchange(self) -> None:
         """Merges the last answer if it is due, and reports the open round if it has all its steps."""
-        with self.waiting():
+        with self.waiting(), self._exchange.motion.without_script():
             aligns = self.delay == AUTO and not self._connection.sharing.dealt_to
             if aligns and self.ahead and self.taken == self.steps:
                 self._wait_budget.wait(self._connection.channel.has_line)
