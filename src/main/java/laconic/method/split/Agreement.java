@@ -63,13 +63,15 @@ final class Agreement {
     /**
      * The largest factor on the sum that the agreement allows. Parallel updates may go as far as the longest of them, so n equal ones get
      * 1/n. The factor grows as the updates part: n unrelated ones of equal length get 2 − 1/n.
+     *
+     * @param share of the workers that have sent these updates. The others will send the parallel part again
      */
-    double limit() {
+    double limit(double share) {
         double lengths = lengths();
         if (ofSum == 0 || lengths == 0) {
             return 1;
         }
-        return Math.sqrt(largest()) / lengths + difference();
+        return share * Math.sqrt(largest()) / lengths + difference();
     }
 
     /** 0 for parallel updates or a single one, and 2 − 2/n for n unrelated ones of equal length. */

@@ -1,5 +1,6 @@
 package laconic.method.split;
 
+import java.util.Arrays;
 import laconic.math.SeededRandomness;
 
 /**
@@ -22,10 +23,28 @@ public abstract class Directions<A> {
     /** The length of a row's projection. */
     public static final int PROJECTION = ENERGY + 1;
 
+    /** A matrix with so few columns or rows has hardly any flat direction. */
+    private static final int NARROW = 16;
+
+    /** The fewest entries from which a large tile learns. */
+    static final int SAMPLE = 1 << 16;
+
+    /** The entries from which on a tile is large. */
+    private static final int LARGE = 200_000;
+
+    /** The fewest rows from which a large tile learns, for each direction. */
+    private static final int SAMPLE_ROWS = 4;
+
     static final double MEMORY = 0.5;
 
     /** A row of the sketch adds no direction if less than this share of its energy is new. */
     static final double NEW_ENERGY_MIN = 1e-8;
+
+    /** Gives some rows of a tile. */
+    interface RowSource<A> {
+        /** @param into has zeros */
+        void read(int first, int count, A into);
+    }
 
     final A sketches;
     final int at;
@@ -47,10 +66,66 @@ public abstract class Directions<A> {
         stride = (columns + 127 & -128) + 64;
     }
 
+    /** The directions that a matrix has; 0 if it is too narrow to be split. */
+    static int rank(int rows, int columns) {
+        int side = Math.min(rows, columns);
+        return side <= NARROW ? 0 : side < 4 * MOST ? FEW : MOST;
+    }
+
+    /** A sample of so many entries takes one in so many blocks of a tile. */
+    static int blocksPerSample(int tileEntries, int entries) {
+        return tileEntries < LARGE ? 1 : Math.max(1, tileEntries / entries);
+    }
+
+    /**
+     * One power iteration with a tile of so many rows, or with a sample of a large one.
+     *
+     * @param rowEnergyMin a tile whose rows have no more energy on average changes nothing
+     */
+    final void learnFrom(int rows, Arithmetic<A> arithmetic, double rowEnergyMin, RowSource<A> source) {
+        int some = FEW * Math.max(1, arithmetic.blockRows(columns) / FEW);
+        int gap = some * blocksPerSample(rows * columns, Math.max(SAMPLE, SAMPLE_ROWS * rank * columns));
+        double[] projected = new double[some * PROJECTION];
+        double energy = 0;
+        int sampled = 0;
+        for (int first = 0; first < rows; first += gap) {
+            int count = Math.min(some, rows - first);
+            A block = arithmetic.zeros(0, some * columns);
+            source.read(first, count, block);
+            project(block, count, projected);
+            addProduct(projected, block, count);
+            for (int row = 0; row < count; row++) {
+                energy += projected[row * PROJECTION + ENERGY];
+            }
+            sampled += count;
+        }
+        if (energy > rowEnergyMin * sampled) {
+            learn(energy);
+        }
+    }
+
     /** Entry j of a fixed pseudo-random vector. It stands in for a row k of the sketch that adds no direction, as at the start. */
     final double standIn(int k, int j) {
         return SeededRandomness.mix((long) k * columns + j + 1) * 0x1p-63;
     }
+
+    /**
+     * For each direction, how many times as far as the steepest one it may go. Only the steepest needs the whole caution of a mean. The
+     * others hold much of what a short fine-tuning must learn.
+     *
+     * @param grade the exponent of the ratio of their energies
+     */
+    final double[] room(double grade) {
+        double[] energies = new double[rank];
+        Arrays.setAll(energies, k -> Math.abs(energy(k)));
+        double most = Arrays.stream(energies).max().orElseThrow();
+        return Arrays.stream(energies)
+                .map(each -> each > 0 ? StrictMath.pow(most / each, grade) : Double.POSITIVE_INFINITY)
+                .toArray();
+    }
+
+    /** The inner product of direction k with its row of the sketch. */
+    abstract double energy(int k);
 
     /** Writes the projections of the first {@code count} rows, one after the other. */
     public abstract void project(A rows, int count, double[] projections);

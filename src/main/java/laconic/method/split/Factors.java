@@ -39,15 +39,21 @@ final class Factors {
     /** Below 1 if some workers have made a large change by hand, and the others' will come in a later turn. */
     private final double presence;
 
+    private final double sendersShare;
+
     /**
+     * A worker that has not sent these entries has trained all the same, and sends them in a later round. So it counts as a worker, and the
+     * rounds of a whole rotation add up to one round with all workers.
+     *
      * @param whole the agreement on all these entries
-     * @param workers the effective workers among the senders
-     * @param allWorkers those of the whole round
+     * @param workers the effective workers of the whole round
+     * @param sendersShare the share of the workers that have sent these entries
      * @param straightness as {@link Straightness#of}
      */
-    Factors(Agreement whole, double workers, double allWorkers, boolean hasOwnData, double straightness) {
+    Factors(Agreement whole, double workers, double sendersShare, boolean hasOwnData, double straightness) {
         this.whole = whole;
         this.workers = workers;
+        this.sendersShare = sendersShare;
 
         outerRate = SplitRule.outerRate(workers);
         double longest = Math.max(1, REACH / (outerRate * workers));
@@ -55,8 +61,8 @@ final class Factors {
         double cancellation = hasOwnData ? whole.cancellation() : 1;
         extrapolation =
                 Math.max(hasOwnData ? EXTRAPOLATION_MIN : 1, Math.min(EXTRAPOLATION_MAX, cancellation * cancellation));
-        mean = 1 / Math.max(workers, whole.workersByLength() / extrapolation);
-        presence = Math.min(1, whole.movers() / allWorkers);
+        mean = 1 / Math.max(workers, whole.workersByLength() / sendersShare / extrapolation);
+        presence = Math.min(1, whole.movers() / (sendersShare * workers));
     }
 
     double unsplit() {
@@ -76,7 +82,7 @@ final class Factors {
     /** The stride raises the guard only as far as the workers' flat parts of the row differ. */
     double flat(double flatMax, Agreement row) {
         double difference = row.difference();
-        return Math.min(flatMax, presence * (row.limit() + 1.5 * (stride - 1) * difference * difference));
+        return Math.min(flatMax, presence * (row.limit(sendersShare) + 1.5 * (stride - 1) * difference * difference));
     }
 
     boolean hasOvershot(Agreement flat) {
@@ -90,6 +96,6 @@ final class Factors {
 
     /** Lowers a factor until a change that all workers have made arrives once. */
     private double guarded(double factor, Agreement agreement) {
-        return Math.min(factor, presence * agreement.limit());
+        return Math.min(factor, presence * agreement.limit(sendersShare));
     }
 }

@@ -23,6 +23,11 @@ final class Float32Directions extends Directions<float[]> {
     }
 
     @Override
+    double energy(int k) {
+        return kernels.dot(sketches, at + k * columns, basis.array(), basis.start(k), columns);
+    }
+
+    @Override
     public void project(float[] rows, int count, double[] projections) {
         float[] products =
                 kernels.project(Rows.of(rows, 0, count, columns), basis).array();

@@ -29,6 +29,15 @@ final class Float64Directions extends Directions<double[]> {
     }
 
     @Override
+    double energy(int k) {
+        double sum = 0;
+        for (int j = 0; j < columns; j++) {
+            sum += sketches[at + k * columns + j] * basis[k * stride + j];
+        }
+        return sum;
+    }
+
+    @Override
     public void project(double[] rows, int count, double[] projections) {
         for (int first = 0; first < rank; first += PROJECTED) {
             project(first, rows, count, projections);

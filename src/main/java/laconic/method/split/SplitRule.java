@@ -21,9 +21,6 @@ import laconic.objective.Layer;
  */
 public final class SplitRule {
 
-    /** A matrix with so few columns, or so few whole rows in the range, has hardly any flat direction. */
-    private static final int NARROW = 16;
-
     /**
      * The part of a layer that lies in the range.
      *
@@ -55,8 +52,7 @@ public final class SplitRule {
             Span span = Span.all(layer.size()).shifted(layer.offset()).and(range);
             if (!span.isEmpty()) {
                 Span rows = span.wholeRows(layer.offset(), layer.cols());
-                int side = Math.min(layer.cols(), rows.length() / layer.cols());
-                int rank = side <= NARROW ? 0 : side < 4 * Directions.MOST ? Directions.FEW : Directions.MOST;
+                int rank = Directions.rank(rows.length() / layer.cols(), layer.cols());
                 pieces.add(new Piece(
                         span.shifted(-range.from()),
                         rank > 0 ? rows.shifted(-range.from()) : Span.EMPTY,
@@ -107,14 +103,13 @@ public final class SplitRule {
         for (Piece piece : pieces) {
             Span span = piece.span.and(sent);
             Span rows = piece.rows.and(span).wholeRows(piece.rows.from(), piece.columns);
-            int senders = all.of(rows).count();
-            if (rows.isEmpty() || senders <= 1) {
+            if (rows.isEmpty() || all.of(rows).count() <= 1) {
                 addUnsplit(all, span, v, rate);
                 continue;
             }
             addUnsplit(all, new Span(span.from(), rows.from()), v, rate);
             // The sum of two updates overshoots in fewer directions.
-            int rank = senders == 2 ? Directions.FEW : piece.rank;
+            int rank = all.count() == 2 ? Directions.FEW : piece.rank;
             Directions<A> directions = all.arithmetic().directions(sketches, piece.sketch, rank, piece.columns);
             new Tile<>(all.of(rows), rows, directions)
                     .addTo(

@@ -1,7 +1,6 @@
 package laconic.method.split;
 
 import static laconic.method.split.Directions.ENERGY;
-import static laconic.method.split.Directions.FEW;
 import static laconic.method.split.Directions.PROJECTION;
 
 import java.util.Arrays;
@@ -15,14 +14,8 @@ import laconic.math.Vectors;
  */
 final class Tile<A> {
 
-    /** The entries from which on a tile is large. */
-    private static final int LARGE = 200_000;
-
-    /** The fewest entries from which a large tile learns. It measures half as many. */
-    private static final int SAMPLE = 1 << 16;
-
-    /** The fewest rows from which a large tile learns, for each direction. */
-    private static final int SAMPLE_ROWS = 4;
+    /** As {@link Directions#room} takes it. A higher one helps a fine-tuning, and harms a training from scratch. */
+    private static final double GRADE = 0.25;
 
     private final Updates<A> updates;
     private final Span span;
@@ -42,43 +35,25 @@ final class Tile<A> {
 
     /** @param caution null unless the workers are sites with data of their own */
     void addTo(A v, double rate, double straightness, Caution caution) {
-        learn();
+        directions.learnFrom(
+                rows, updates.arithmetic(), 0, (first, count, sum) -> updates.addSum(entries(first, count), sum, 0, 1));
         Agreement whole = new Agreement(updates.count());
         Agreement flat = new Agreement(updates.count());
         measure(whole, flat);
         Factors factors = updates.factors(whole, straightness);
         double flatMax = factors.flatMax(flat) * (caution == null ? 1 : caution.after(factors.hasOvershot(flat)));
+        double[] room = directions.room(GRADE);
         ParallelPasses.each(
                 rows, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / columns / blockRows), (from, to) -> {
                     for (int first = from; first < to; first += blockRows) {
-                        add(entries(first, Math.min(blockRows, to - first)), factors, flatMax, v, rate);
+                        add(entries(first, Math.min(blockRows, to - first)), factors, flatMax, room, v, rate);
                     }
                 });
     }
 
-    private void learn() {
-        int some = FEW * Math.max(1, blockRows / FEW);
-        int gap = some * blocksPerSample(Math.max(SAMPLE, SAMPLE_ROWS * directions.rank * columns));
-        double[] projected = new double[some * PROJECTION];
-        double energy = 0;
-        for (int first = 0; first < rows; first += gap) {
-            int count = Math.min(some, rows - first);
-            A sum = zeros(0, some);
-            updates.addSum(entries(first, count), sum, 0, 1);
-            directions.project(sum, count, projected);
-            directions.addProduct(projected, sum, count);
-            for (int row = 0; row < count; row++) {
-                energy += projected[row * PROJECTION + ENERGY];
-            }
-        }
-        if (energy > 0) {
-            directions.learn(energy);
-        }
-    }
-
     /** Adds the energies of the rows, and of their flat parts. */
     private void measure(Agreement whole, Agreement flat) {
-        int gap = blockRows * blocksPerSample(SAMPLE / 2);
+        int gap = blockRows * Directions.blocksPerSample(span.length(), Directions.SAMPLE / 2);
         double[] projected = new double[blockRows * PROJECTION];
         A one = zeros(1, blockRows);
         for (int first = 0; first < rows; first += gap) {
@@ -99,8 +74,10 @@ final class Tile<A> {
         }
     }
 
-    /** Adds a · steep + b · flat of a block, as b · sum + (a − b) · steep. An entry whose sum is zero stays as it is. */
-    private void add(Span block, Factors factors, double flatMax, A v, double rate) {
+    /**
+     * Adds Σ a_k · steep_k + b · flat of a block, as b · sum + Σ (a_k − b) · steep_k. An entry whose sum is zero stays as it is.
+     */
+    private void add(Span block, Factors factors, double flatMax, double[] room, A v, double rate) {
         int count = block.length() / columns;
         A sum = zeros(0, count);
         Agreement[] agreements = new Agreement[count];
@@ -118,7 +95,7 @@ final class Tile<A> {
             double b = Math.max(a, factors.flat(flatMax, whole.without(steepEnergy(projected, row, row + 1))));
             rates[row] = rate * b;
             for (int k = 0; k < directions.rank; k++) {
-                projected[row * PROJECTION + k] *= rate * (a - b);
+                projected[row * PROJECTION + k] *= rate * (Math.min(a * room[k], b) - b);
             }
         }
         directions.addUnlessZero(rates, sum, projected, v, block.from());
@@ -132,11 +109,6 @@ final class Tile<A> {
             }
         }
         return energy;
-    }
-
-    /** A sample of this many entries takes one in so many blocks. */
-    private int blocksPerSample(int entries) {
-        return span.length() < LARGE ? 1 : Math.max(1, span.length() / entries);
     }
 
     private A zeros(int which, int count) {

@@ -20,6 +20,9 @@ final class Updates<A> {
     /** NaN for sites without a dealer, whose shares of the steps the server does not know. */
     private final double effectiveWorkers;
 
+    /** The workers of the round, with those that have sent none of these updates. */
+    private final int workers;
+
     private final boolean hasOwnData;
     private final Arithmetic<A> arithmetic;
 
@@ -30,6 +33,7 @@ final class Updates<A> {
         this.effectiveWorkers = Double.isNaN(effectiveWorkers) && !hasOwnData
                 ? messages.size()
                 : Math.min(effectiveWorkers, messages.size());
+        workers = messages.size();
         this.hasOwnData = hasOwnData;
         this.arithmetic = arithmetic;
     }
@@ -37,11 +41,12 @@ final class Updates<A> {
     private Updates(Updates<A> all, Span span) {
         updates = all.updates.stream().filter(each -> each.covers(span)).toList();
         effectiveWorkers = all.effectiveWorkers;
+        workers = all.workers;
         hasOwnData = all.hasOwnData;
         arithmetic = all.arithmetic;
     }
 
-    /** The updates of the workers that have sent some of a span. One with a slow uplink often has not. */
+    /** The updates of the workers that have sent some of a span. One with a slow uplink often has not, nor one that was not asked. */
     Updates<A> of(Span span) {
         return new Updates<>(this, span);
     }
@@ -57,8 +62,9 @@ final class Updates<A> {
 
     /** The factors for entries on which these updates have this agreement. */
     Factors factors(Agreement agreement, double straightness) {
-        double workers = Double.isNaN(effectiveWorkers) ? agreement.workersByLength() : effectiveWorkers;
-        return new Factors(agreement, Math.min(workers, count()), workers, hasOwnData, straightness);
+        double share = (double) count() / workers;
+        double effective = Double.isNaN(effectiveWorkers) ? agreement.workersByLength() / share : effectiveWorkers;
+        return new Factors(agreement, effective, share, hasOwnData, straightness);
     }
 
     Arithmetic<A> arithmetic() {

@@ -95,13 +95,16 @@ class SplitRuleTest {
                 .toArray();
     }
 
-    /** The numbers are from a prototype in PyTorch, with torch.linalg.qr. It gives these updates 1/4 of the steep part and 1.5 of the rest. */
+    /**
+     * The numbers are from a prototype in PyTorch, with torch.linalg.qr. It gives these updates 1/4 of the steepest direction, more of the
+     * others by their energies, and 1.5 of the rest.
+     */
     @Test
     void threeTurnsGiveTheNumbersOfPyTorch() {
         double[][] entriesAndEnergy = {
-            {-0.04763256839, 0.4429541856, -1.475484459, 777.798691},
-            {1.493511662, 0.3401029635, -0.1594779848, 775.6416646},
-            {-0.03273279819, 0.5395567189, 1.271787941, 766.6946424}
+            {-0.05235993472, 0.4408331019, -1.491360287, 781.5131925},
+            {1.498601257, 0.3399853586, -0.1670843093, 783.5502882},
+            {-0.03475262847, 0.5627937495, 1.235826847, 776.7354302}
         };
         takeMatrix(24, 64);
         Vectors.axpy(0.01, lehmer(7, 8 * 64), sketch);
@@ -276,6 +279,30 @@ class SplitRuleTest {
         Vectors.add(combined(3, List.of(none, none, made)), result);
 
         assertThat(result).containsExactly(change, within(1e-9));
+    }
+
+    /** So the four rounds of a rotation give what one round with all 16 workers would give. */
+    @Test
+    void fourSendersOfSixteenLoseNoProgress() {
+        takeMatrix(200, 800);
+        double[] direction = normal(800);
+        double[] weights = normal(200);
+        double[] steep = vector(200 * 800, j -> weights[j / 800] * direction[j % 800]);
+        double[] flat = new double[steep.length];
+        List<Payload> messages = new ArrayList<>();
+        for (int sender = 0; sender < 4; sender++) {
+            double[] update = normal(steep.length);
+            Vectors.add(update, flat);
+            Vectors.axpy(0.3, steep, update);
+            messages.add(sent(update));
+        }
+        messages.addAll(Collections.nCopies(
+                12, Payload.nothing(steep.length, messages.get(0).draw())));
+
+        double[] result = combined(16, messages);
+
+        assertThat(Vectors.dot(result, steep) / Vectors.squaredNorm(steep)).isCloseTo(0.3 / 4, within(0.01));
+        assertThat(Vectors.dot(result, flat) / Vectors.squaredNorm(flat)).isBetween(1.2, 1.5);
     }
 
     @Test
