@@ -26,6 +26,24 @@ def test_a_ring_takes_a_killed_peer_back_and_ends_with_one_model(tmp_path):
     assert "has closed its connection" in next(job.first.folder.glob("state/logs/*")).read_text()
 
 
+def test_peers_may_come_later_and_have_one_model_at_each_meeting(tmp_path):
+    with Job(tmp_path, 3, [HERE / "averaging_loop.py", HERE / "task.py"], members="2..4", padding=0.15) as job:
+        job.first_words[:0] = ["--gossip", "ring"]
+        job.inject([again(0, 1), steps(10), again(2), steps(10)])
+        for machine in job.machines:
+            machine.pad(0.02)
+        job.await_end(job.machines)
+        result = job.finish()
+
+    assert result.exit_codes == [0, 0, 0]
+    assert result.models == 3 * [result.model_file]
+    assert result.loss < task.GOOD_LOSS + 0.1  # The network overfits. Chance is 1.39.
+    assert len({tuple((each.folder / "meetings").read_text().split()[-3:]) for each in job.machines}) == 1
+    assert float((job.first.folder / "arrived").read_text()) == pytest.approx(1, abs=0.25)
+    assert "aggregation = split" in job.first.printed()
+    assert "were missing" not in job.first.printed()
+
+
 @pytest.mark.slow
 def test_after_a_short_cut_a_worker_returns_with_its_running_script(tmp_path):
     (tmp_path / "cut.conf").write_text("faults.partition = [{ nodes = [worker-2], at = 25s, back = 32s }]")

@@ -1,6 +1,6 @@
 package laconic.experiment;
 
-/** The key {@code method.aggregation}: how the server combines the workers' updates after local steps. */
+/** The key {@code method.aggregation}: how the server or the peers combine the workers' updates after local steps. */
 public final class AggregationConfig {
 
     /** The values of the key. */
@@ -18,6 +18,9 @@ public final class AggregationConfig {
             "of the updates after local steps; split: their mean in steep directions, else their sum; auto: split for a script with"
                     + " pace=\"own\"; default mean");
 
+    /** How an experiment's text with the automatic settings names the split rule. */
+    public static final String SPLIT_LINE = "method.aggregation = split\n";
+
     private AggregationConfig() {}
 
     /** @param method the section {@code method} */
@@ -32,7 +35,7 @@ public final class AggregationConfig {
     /** Whether the method could split, and takes the mean only because no rule is named. */
     public static boolean isLeftOut(Experiment experiment) {
         Settings method = experiment.method().settings();
-        return method.has(KEY) && method.get(KEY) == null && !experiment.isAutomatic();
+        return method.has(KEY) && method.get(KEY) == null && !experiment.isAutomatic() && !experiment.gossips();
     }
 
     /** Replaces {@code auto}. */
@@ -47,11 +50,15 @@ public final class AggregationConfig {
         return experiment.with(experiment.settings().with(ExperimentKeys.METHOD, method.with(chosen), null));
     }
 
-    static void check(Settings experiment) {
+    static void check(Settings experiment, boolean gossips, boolean hasFragments) {
         Settings method = experiment.get(ExperimentKeys.METHOD).settings();
         if (of(method) == Rule.SPLIT && experiment.get(ExperimentKeys.LOCAL) == null) {
             throw method.place(KEY)
                     .refuse("= split needs local steps, such as local.steps = 8: it adds up steps, not gradients");
+        }
+        if (of(method) != Rule.MEAN && gossips && !hasFragments) {
+            throw method.place(KEY)
+                    .refuse("needs fragments in gossip, such as fragments = 8, and a script's training loop");
         }
     }
 }

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.stream.Stream;
 import laconic.loop.choice.AutomaticChoice;
 import laconic.loop.choice.GossipRule;
 import laconic.loop.choice.ServerRule;
@@ -26,7 +27,7 @@ final class AutomaticSettings {
     /** The only key of {@code method} that leaves the other settings automatic. */
     private static final String AGGREGATION = AggregationConfig.KEY.name();
 
-    /** The same in gossip. */
+    /** In gossip this one does, too. */
     private static final String CONSENSUS_STEP = MethodKeys.CONSENSUS_STEP.name();
 
     /** In one JVM a checkpoint has the whole state of all peers. On a cluster each peer writes its model more often. */
@@ -42,7 +43,9 @@ final class AutomaticSettings {
         boolean gossips = value(root, "topology") != null;
         boolean method = value(root, "method") != null
                 && !(value(root, "method") instanceof Map<?, ?> keys
-                        && keys.keySet().equals(Set.of(gossips ? CONSENSUS_STEP : AGGREGATION)));
+                        && !keys.isEmpty()
+                        && (gossips ? Set.of(AGGREGATION, CONSENSUS_STEP) : Set.of(AGGREGATION))
+                                .containsAll(keys.keySet()));
         if (!auto && (method || steps != null || !script)) {
             return root;
         }
@@ -61,8 +64,8 @@ final class AutomaticSettings {
         boolean wide = "float64".equals(value(root, "precision", "wire"));
         String fragments = "fragments = auto\n" + (wide ? "" : "precision.model = float32\n");
         if (gossips) {
-            String choco = new AutomaticChoice(1, 1, 1).method(new GossipRule(OptionalDouble.empty(), 1));
-            return root.withFallback(parsed(GOSSIP_KEYS + fragments + choco));
+            GossipRule rule = new GossipRule(OptionalDouble.empty(), 1, isOfGossipOption(root));
+            return root.withFallback(parsed(GOSSIP_KEYS + fragments + new AutomaticChoice(1, 1, 1).method(rule)));
         }
         boolean splits = splits(root, place);
         Config file = root.toConfig().withoutPath("method");
@@ -93,6 +96,13 @@ final class AutomaticSettings {
                 .root();
     }
 
+    /** Whether the command line asks for gossip. An experiment file or a stored run has Choco-SGD as published, unless it names a rule. */
+    private static boolean isOfGossipOption(ConfigObject root) {
+        return Stream.of("local.steps", "topology.type")
+                .allMatch(path -> root.toConfig().hasPath(path)
+                        && root.toConfig().getValue(path).origin().description().startsWith(Place.SET));
+    }
+
     /** A run with known layers but without the key has begun with the mean, perhaps in an earlier release. */
     private static boolean splits(ConfigObject root, Place place) {
         if (value(root, "method", AGGREGATION) == null) {
@@ -103,11 +113,12 @@ final class AutomaticSettings {
         return AggregationConfig.KEY.kind().parse(given, at) != AggregationConfig.Rule.MEAN;
     }
 
-    /** What an experiment's text must say of its automatic method: the consensus step, or the rule unless {@link #splits} finds it without the key. */
+    /** What an experiment's text must say of its automatic method: the consensus step, and the rule unless the text gives it without the key. */
     static String methodText(Experiment experiment) {
         if (experiment.gossips()) {
             return "method." + CONSENSUS_STEP + " = "
-                    + experiment.method().settings().textOf(CONSENSUS_STEP) + "\n";
+                    + experiment.method().settings().textOf(CONSENSUS_STEP) + "\n"
+                    + (AggregationConfig.splits(experiment) ? AggregationConfig.SPLIT_LINE : "");
         }
         boolean splits = AggregationConfig.splits(experiment);
         return splits == experiment.needsScript()

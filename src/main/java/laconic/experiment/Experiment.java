@@ -105,7 +105,7 @@ public final class Experiment {
 
     private void checkParts() {
         LocalConfig.check(settings);
-        AggregationConfig.check(settings);
+        AggregationConfig.check(settings, gossips(), fragments() != 0);
         ParticipationConfig.checkSenders(settings);
         Settings evaluate = settings.get(ExperimentKeys.EVALUATE);
         if (!hasScript() && evaluate.get(ExperimentKeys.SEND_MODEL) != null) {

@@ -39,7 +39,16 @@ final class GossipMethods {
                     "choco-sgd",
                     "SGD without a server, with compressed gossip",
                     "Koloskova et al. 2019, arXiv:1907.09356, algorithm 1; arXiv:1902.00340, algorithm 2",
-                    List.of(STEP, GOSSIP, CONSENSUS_STEP, ORDER, MOMENTUM, NESTEROV, WEIGHT_DECAY, REPLICAS),
+                    List.of(
+                            STEP,
+                            GOSSIP,
+                            CONSENSUS_STEP,
+                            ORDER,
+                            MOMENTUM,
+                            NESTEROV,
+                            WEIGHT_DECAY,
+                            REPLICAS,
+                            AggregationConfig.KEY),
                     "step = 0.1, gossip { type = top-k, ratio = 0.25 }",
                     r -> r.hasFragments() ? inFragments(r) : choco(r, r.givenSteps())),
             entry(
@@ -127,8 +136,12 @@ final class GossipMethods {
         if (!r.hasLoop()) {
             throw r.refuse("with fragments needs a script with a training loop; this one serves its model");
         }
-        Stream shown = Stream.edge("xHat", r.sharedX0(), Fold.add(1), r.inFragments(GOSSIP, Stream.Way.EDGE));
-        return new FragmentChoco(r.practicalConsensusStep(), r.roundsModel() ? shown.inFloat32(true) : shown);
+        Stream shown = Stream.edge("xHat", r.dimension(), Fold.add(1), r.inFragments(GOSSIP, Stream.Way.EDGE));
+        return new FragmentChoco(
+                r.practicalConsensusStep(),
+                r.roundsModel() ? shown.inFloat32(true) : shown,
+                r.peerRule(),
+                r.isAutomatic());
     }
 
     /** With fragments the script's optimizer takes the steps, and some keys have only one value. */

@@ -83,7 +83,8 @@ public final class LocalConfig {
         if (experiment.gossipsInFragments()) {
             return new GossipRule(
                     experiment.method().settings().get(MethodKeys.CONSENSUS_STEP),
-                    Topologies.period(experiment.topology(), experiment.workers()));
+                    Topologies.period(experiment.topology(), experiment.workers()),
+                    AggregationConfig.splits(experiment));
         }
         return AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin());
     }

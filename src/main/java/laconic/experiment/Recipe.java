@@ -17,12 +17,14 @@ import laconic.compress.Tiling;
 import laconic.compress.Wire;
 import laconic.loop.choice.RoundSettings;
 import laconic.loop.choice.UplinkFactors;
+import laconic.math.FloatProductKernels;
 import laconic.math.Span;
 import laconic.method.Aggregation;
 import laconic.method.DoubleSqueeze;
 import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
+import laconic.method.split.PeerRule;
 import laconic.method.split.SplitRule;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
@@ -172,6 +174,13 @@ public final class Recipe {
         return splits() ? Aggregation.split(new SplitRule(layers, range(), script.hasOwnData())) : mean;
     }
 
+    /** Null for Choco-SGD as published. */
+    PeerRule peerRule() {
+        FloatProductKernels kernels =
+                isAutomatic() ? FloatProductKernels.of(problem.dimension()) : FloatProductKernels.PLAIN;
+        return splits() ? new PeerRule(layers, n(), kernels) : null;
+    }
+
     private boolean splits() {
         return AggregationConfig.of(settings) == AggregationConfig.Rule.SPLIT;
     }
@@ -183,6 +192,10 @@ public final class Recipe {
 
     private Span range() {
         return Span.all(problem.dimension()).shifted(offset);
+    }
+
+    int dimension() {
+        return problem.dimension();
     }
 
     boolean hasFragments() {

@@ -22,7 +22,7 @@ final class WorkerRange {
     static ConfigObject completed(ConfigObject root) {
         long workers = number(root, ExperimentKeys.WORKERS, 1);
         long least = number(root, ExperimentKeys.WORKERS_MIN, workers);
-        if (least >= workers) {
+        if (least >= workers || root.containsKey(ExperimentKeys.TOPOLOGY.name())) { // Gossip has no quorum.
             return root;
         }
         double quorum = Math.min(USUAL_QUORUM, quorumMax(least, workers));
@@ -47,9 +47,13 @@ final class WorkerRange {
         if (least > workers) {
             throw place.refuse("= " + least + " is more than workers = " + workers);
         }
+        if (experiment.gossipsInFragments()) {
+            return;
+        }
         if (experiment.gossips()) {
-            throw place.refuse("= " + least + ", as from a range of --members, needs a method with a server; "
-                    + experiment.methodName() + " has none");
+            throw place.refuse(
+                    "= " + least + ", as from a range of --members, needs --gossip or a method with a server; "
+                            + experiment.methodName() + " has none");
         }
         if (experiment.participation().quorum() * workers > least) {
             throw settings.place(ExperimentKeys.PARTICIPATION)

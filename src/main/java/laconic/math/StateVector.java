@@ -111,6 +111,19 @@ public final class StateVector {
         }
     }
 
+    /** Copies no packed vector. */
+    public double squaredDistance(StateVector other) {
+        if (!isPacked() || !other.isPacked()) {
+            return Vectors.squaredDistance(doubles(), other.doubles());
+        }
+        double sum = 0;
+        for (int j = 0; j < packed.length; j++) {
+            double difference = (double) packed[j] - other.packed[j];
+            sum += difference * difference;
+        }
+        return sum;
+    }
+
     /** Visits the entries {@code from} … {@code to} − 1 in their order. */
     void each(int from, int to, Ranges.Visitor visitor) {
         if (!isPacked()) {

@@ -2,9 +2,12 @@ package laconic.method;
 
 import java.util.BitSet;
 import laconic.compress.FragmentCompressor;
+import laconic.math.FloatProductKernels;
+import laconic.math.FloatSource;
 import laconic.math.ParallelPasses;
 import laconic.math.Span;
 import laconic.math.StateVector;
+import laconic.method.split.PeerRule;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
@@ -19,8 +22,11 @@ import laconic.topology.MixingMatrix;
  * adds only that last sum to its model.
  *
  * @param stream of x̂_i, with a {@link FragmentCompressor}. It starts at zero, as every script's model does
+ * @param rule lengthens the loop's progress before it is compressed; null for Choco-SGD as published
+ * @param isFloat32 whether a packed model's steps are computed in float32, where a message's last bits depend on the processor
  */
-public record FragmentChoco(double consensusStep, Stream stream) implements GossipMethod {
+public record FragmentChoco(double consensusStep, Stream stream, PeerRule rule, boolean isFloat32)
+        implements GossipMethod {
 
     /** γ ‖I − W‖₂ of the practical step. With signs a small network mixed at 1.07, and diverged at 1.33. */
     private static final double STABLE_GAIN = 0.8;
@@ -29,6 +35,10 @@ public record FragmentChoco(double consensusStep, Stream stream) implements Goss
     private static final double ASSUMED_BETA = 1.6;
 
     private static final int BLOCK = 2048;
+
+    public FragmentChoco(double consensusStep, Stream stream) {
+        this(consensusStep, stream, null, false);
+    }
 
     /** A consensus step for signs, or for any finer compressor. The theory's step is about ten thousand times smaller. */
     public static double practicalStep(Mixing mixing) {
@@ -55,18 +65,39 @@ public record FragmentChoco(double consensusStep, Stream stream) implements Goss
         private final PeerEnds ends;
         private final Writer xHat;
         private final StateVector x;
-        private final double[] scratch = new double[stream.width()];
+
+        /** Null without a rule. */
+        private final PeerRule.Steps steps;
+
+        /** Null where the steps are computed in float32. */
+        private final double[] scratch;
 
         Half(PeerEnds ends) {
             this.ends = ends;
             xHat = ends.show();
             x = ends.state(xHat.state().zeros());
+            steps = rule == null ? null : rule.at(ends::state);
+            scratch = isFloat32 && x.isPacked() ? null : new double[stream.width()];
         }
 
         @Override
         public void step(long tick, Oracle oracle) {
-            oracle.gradientAt(x, scratch);
             Span span = ((FragmentCompressor) stream.compressor()).span().apply(tick);
+            if (scratch == null) {
+                stepInFloat32(tick, span, oracle.gradientAt(x));
+                return;
+            }
+            oracle.gradientAt(x, scratch);
+            if (steps == null) {
+                takeProgressAndUnsent(span);
+            } else {
+                takeProgressWithExtra(span);
+            }
+            xHat.write(tick, scratch);
+        }
+
+        /** Subtracts the scratch vector from x, and replaces it by x − x̂. */
+        private void takeProgressAndUnsent(Span span) {
             inBlocks(span, (from, count, model, shown, unused) -> {
                 xHat.state().read(from, count, shown, 0);
                 for (int j = 0; j < count; j++) {
@@ -74,7 +105,44 @@ public record FragmentChoco(double consensusStep, Stream stream) implements Goss
                     scratch[from + j] = model[j] - shown[j];
                 }
             });
-            xHat.write(tick, scratch);
+        }
+
+        /** The loop has its own progress already, and must get only the extra. */
+        private void takeProgressWithExtra(Span span) {
+            inBlocks(span, (from, count, model, first, second) -> {
+                for (int j = 0; j < count; j++) {
+                    model[j] -= scratch[from + j];
+                }
+            });
+            ends.beforeChange(x, span);
+            steps.take(span, StateVector.of(scratch)::read, (piece, progress, extra) -> {
+                for (int j = 0; j < piece.length(); j++) {
+                    scratch[piece.from() + j] = extra == null ? 0 : extra[j];
+                }
+            });
+            takeProgressAndUnsent(span);
+        }
+
+        /** Needs no array of the model's length. The gradient of a piece is gone once x has changed there. */
+        private void stepInFloat32(long tick, Span span, FloatSource gradient) {
+            FloatProductKernels kernels = FloatProductKernels.of(x.length());
+            PeerRule.Mover mover = (piece, progress, extra) -> {
+                kernels.add(-1, progress, 0, piece.length(), x.floats(), piece.from());
+                if (extra != null) {
+                    ends.beforeChange(x, piece);
+                    kernels.add(-1, extra, 0, piece.length(), x.floats(), piece.from());
+                }
+            };
+            if (steps == null) {
+                PeerRule.movePlainly(span, gradient, mover);
+            } else {
+                steps.take(span, gradient, mover);
+            }
+            FloatSource unsent = (from, count, into, at) -> {
+                x.read(from, count, into, at);
+                kernels.add(-1, xHat.state().floats(), from, count, into, at);
+            };
+            xHat.write(tick, unsent);
         }
 
         /** Only coordinates that both ends have just sent flow. A second flow from the same x̂ would overshoot. */
@@ -91,6 +159,9 @@ public record FragmentChoco(double consensusStep, Stream stream) implements Goss
         }
 
         private void flow(double weight, Span span, StateVector mine, StateVector theirs) {
+            if (steps != null) {
+                steps.onFlow(span, mine, theirs);
+            }
             ends.beforeChange(x, span);
             inBlocks(span, (from, count, model, own, other) -> {
                 mine.read(from, count, own, 0);
@@ -128,6 +199,13 @@ public record FragmentChoco(double consensusStep, Stream stream) implements Goss
         public void restore(double[] model) {
             ends.beforeChange(x, Span.all(x.length()));
             x.set(StateVector.of(model));
+        }
+
+        @Override
+        public void onModelReplaced() {
+            if (steps != null) {
+                steps.onModelReplaced();
+            }
         }
     }
 

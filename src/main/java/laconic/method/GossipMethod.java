@@ -127,6 +127,11 @@ public non-sealed interface GossipMethod extends Method {
             Vectors.copy(xHat, model());
         }
 
+        /** Called after the peer has overwritten {@link #state} with the peers' mean, or with another peer's model. */
+        default void onModelReplaced() {
+            // By default no other state depends on the model.
+        }
+
         /** Called when the set of participants changes, from the next step on. All participants are notified at the same tick. */
         default void renew() {
             // By default a peer's state does not depend on who takes part.

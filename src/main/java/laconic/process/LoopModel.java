@@ -58,6 +58,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         processes.loop(worker).turnRounds = (int) fields.get("fragments");
         fields.put("delay", plan.delay());
+        processes.loop(worker).gossips = plan.gossips();
         fields.put("gossip", plan.gossips());
         fields.put("screen", plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0);
         if (checkpointed) {

@@ -58,6 +58,9 @@ public final class TrainingLoop implements Loop {
     /** One parameter's residual at 100 Mbit/s, or its checkpoint with Adam's moments at 40 MB/s. */
     private static final long STOP_NANOS_PER_PARAMETER = 320;
 
+    /** The peers' mean takes at most as long as so many turns. */
+    private static final int MEAN_TURNS = 16;
+
     /** A field of the first request for steps of a command with {@code --continue}. */
     private static final String CONTINUES = "continues";
 
@@ -70,6 +73,8 @@ public final class TrainingLoop implements Loop {
 
     /** The rounds in which this worker reports every coordinate once. */
     volatile long turnRounds;
+
+    volatile boolean gossips;
 
     private final int worker;
     private final ModelProcesses machine;
@@ -91,6 +96,12 @@ public final class TrainingLoop implements Loop {
 
     /** The model from before the last series of jumps. Its export begins while the script still holds the jump's report. */
     private volatile CompletableFuture<Report.ModelFile> soundModel = CompletableFuture.completedFuture(null);
+
+    /** The round before which the peers take their mean for a stop; null for none. */
+    private volatile Long stopRound;
+
+    /** The file of that mean, until it is taken. The peers drift apart again in the later rounds. */
+    private final AtomicReference<CompletableFuture<Report.ModelFile>> stopModel = new AtomicReference<>();
 
     // When the last request for steps was sent and answered, and how long the round before it took.
     private volatile long askedNanos;
@@ -220,14 +231,23 @@ public final class TrainingLoop implements Loop {
     public void requestCheckpoints() {
         if (writesCheckpoints() && !published.away && !isPinned()) {
             long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
+            if (gossips) {
+                stopRound = round;
+                wantMean(round);
+            }
             CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
-            long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + 3 * roundNanos);
+            long rounds = 3 + (gossips ? MEAN_TURNS * turnRounds : 0);
+            long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + rounds * roundNanos);
             StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, patience), all);
             if (published.checkpoints.begun() != null) {
                 StopCheckpoint.within(
                         Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, stopNanos() - patience), all);
             }
         }
+    }
+
+    private CompletableFuture<Boolean> wantMean(long round) {
+        return peers.call(machine.workers(), new LoopRequest.WantMean(round));
     }
 
     @Override
@@ -278,6 +298,9 @@ public final class TrainingLoop implements Loop {
             measure(times, (now - reportedNanos) / 1e9);
         }
         models.onRound(steps.round(), x);
+        if (stopRound != null && stopRound == steps.round()) {
+            stopModel.set(models.newestModel(0));
+        }
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
         answer.thenAccept(this::onReport);
         return models.afterCopy(answer, x);
@@ -316,6 +339,7 @@ public final class TrainingLoop implements Loop {
                 peers.first(new LoopRequest.Gather(value, fields.path("brief").asBoolean()));
             case "values" -> peers.values(value);
             case "stop" -> peers.all(new LoopRequest.StopEarly()).thenApply(replies -> null);
+            case "common model" -> wantMean(round).thenApply(noted -> null);
             case "mean" -> peers.mean(round, Buffers.Which.AWAITED);
             case "post moments" -> {
                 List<Long> weights = new ArrayList<>();
@@ -486,6 +510,10 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
+        CompletableFuture<Report.ModelFile> ofStop = stopModel.getAndSet(null);
+        if (ofStop != null && request.rounds() == 0) {
+            return ofStop;
+        }
         return replica == null
                 ? models.newestModel(request.after())
                 : models.export(request.rounds(), machine.runStart().plus(replica));

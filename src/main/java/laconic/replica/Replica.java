@@ -431,6 +431,12 @@ public class Replica implements Reader {
         renumber(snapshot.version());
     }
 
+    /** Lets the caller overwrite entries of the state. Call it anew before each change. */
+    public final StateVector overwrite() {
+        beforeReplacing();
+        return state;
+    }
+
     /** Replaces the state, whatever version this copy had. */
     public final void restore(CatchUp.Snapshot snapshot) throws DecodeException {
         check(snapshot.state());

@@ -88,6 +88,13 @@ public record Stream(
         return of(name, Way.EDGE, 1, start, fold, compressor, Purpose.GOSSIP);
     }
 
+    /** The same for a vector that starts at zero, without an array of its length. */
+    public static Stream edge(String name, int dimension, Fold fold, Compressor compressor) {
+        StartVector zeros = new StartVector(dimension);
+        return new Stream(
+                name, Way.EDGE, 1, Mode.LOG, zeros, dimension, fold, compressor, Purpose.GOSSIP, false, WHOLE);
+    }
+
     /** The same stream, whose readers may read the state before the newest increment (MCM's ŵ = H + Ω). */
     public Stream lookingBack() {
         return new Stream(name, way, copies, mode, origin, width, fold, compressor, purpose, true, range);

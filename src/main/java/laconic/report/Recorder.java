@@ -299,7 +299,8 @@ public final class Recorder implements Consumer<Report> {
     }
 
     private boolean isVacancy(Report.Incident incident) {
-        return incident.kind() == Report.Incident.Kind.WORKER_LOST
+        return (incident.kind() == Report.Incident.Kind.WORKER_LOST
+                        || incident.kind() == Report.Incident.Kind.PEER_LOST)
                 && !incident.isEndOfLoop()
                 && new Absences(marks).isVacancy(incident, trial.experiment().workersMin());
     }

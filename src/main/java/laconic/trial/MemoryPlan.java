@@ -7,6 +7,7 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.compress.Payload;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Recipe;
@@ -82,7 +83,7 @@ record MemoryPlan(
         int d = problem.dimension();
         int n = problem.n();
         if (experiment.gossipsInFragments()) {
-            return ofFragmentGossip(d, n, mixing, experiment.roundsModel() ? Float.BYTES : STATE);
+            return ofFragmentGossip(experiment, d, n, mixing);
         }
         if (!RangeRules.isPossible(experiment)) {
             int shared = method instanceof ServerMethod server ? copies(server) : n;
@@ -158,15 +159,21 @@ record MemoryPlan(
                 dimension, workers.size() * (dimension / served), n, ranged, server, worker, shared, packed);
     }
 
-    /** A peer has x, x̂, its retained increments, its neighbours' x̂ and a scratch vector. At a return, whole vectors travel on its edges. */
-    private static MemoryPlan ofFragmentGossip(int d, int n, Mixing mixing, int entryBytes) {
+    /**
+     * A peer has x, x̂, its neighbours' x̂, and with the split rule its last step. Fixed settings and float64 need a scratch vector. A
+     * checkpoint is read into a further vector.
+     */
+    private static MemoryPlan ofFragmentGossip(Experiment experiment, int d, int n, Mixing mixing) {
         int degree = IntStream.range(0, n)
                 .map(i -> mixing.neighbours(i).length)
                 .max()
                 .orElseThrow();
-        double lasting = entryBytes * (degree + 3) + STATE;
-        Need peer = new Need(lasting, lasting, lasting + STATE + degree * (STATE + 2 * entryBytes));
-        return new MemoryPlan(d, 0, n, false, new Need(2 * STATE, 3 * STATE, 3 * STATE), peer, 0, false);
+        int entryBytes = experiment.roundsModel() ? Float.BYTES : STATE;
+        double lasting = entryBytes * (degree + 2)
+                + (AggregationConfig.splits(experiment) ? Short.BYTES + SKETCHES / 2 : 0)
+                + (experiment.isAutomatic() && experiment.roundsModel() ? 0 : STATE);
+        Need peer = new Need(lasting, lasting, lasting + entryBytes);
+        return new MemoryPlan(d, 0, n, false, new Need(0, 0, 0), peer, 0, false);
     }
 
     private static int copies(ServerMethod method) {

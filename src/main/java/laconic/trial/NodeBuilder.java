@@ -140,9 +140,14 @@ final class NodeBuilder {
                 trial.storage().folder().get(),
                 nanos -> experiment.faults().spoiling(number, nanos));
         return new LoopNode(
-                node, plan(), number, process, returning, slices != null, (whole, calls) -> script.processes()
-                        .loop(number)
-                        .joinRun(whole, calls, settings));
+                node,
+                plan(),
+                number,
+                process,
+                returning,
+                slices != null,
+                OpenFile::temporary,
+                (whole, calls) -> script.processes().loop(number).joinRun(whole, calls, settings));
     }
 
     private Node worker(int number, long process, boolean returning, UnaryOperator<Gradients> watch) {
@@ -239,6 +244,7 @@ final class NodeBuilder {
                         false,
                         trial.isAlone() ? RemoteEvaluation.Files.ALL : RemoteEvaluation.Files.KEPT,
                         experiment.gossips()
+                                && !experiment.gossipsInFragments()
                                 && trial.dimension()
                                         <= RangeRules.LARGE, // The report compares the model with the peers' distance.
                         OpenFile::temporary,

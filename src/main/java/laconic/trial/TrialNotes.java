@@ -97,11 +97,20 @@ final class TrialNotes {
         String gossip = "gossip = " + experiment.methodName() + ", topology "
                 + experiment.topology().name()
                 + (method.has(MethodKeys.CONSENSUS_STEP) ? ", consensus step " + method.textOf(step) : "");
-        return experiment.hasOwnData()
-                ? List.of(
-                        gossip,
-                        "with data=\"own\", gossip lacks the split rule, and keeps no earlier model if a site is absent; each site's model reaches its neighbours")
-                : List.of(gossip);
+        String rule = AggregationConfig.splits(experiment)
+                ? "aggregation = split (each peer lengthens its flat steps; method.aggregation = mean gives Choco-SGD as published)"
+                : "aggregation = mean (Choco-SGD as published)";
+        List<String> notes = new ArrayList<>(List.of(gossip));
+        if (experiment.gossipsInFragments()) {
+            notes.add(rule);
+        }
+        if (experiment.hasOwnData()) {
+            notes.add("with data=\"own\", each site's model reaches its neighbours"
+                    + (experiment.gossipsInFragments()
+                            ? ""
+                            : ", and the run keeps no earlier model if a site is absent"));
+        }
+        return notes;
     }
 
     /** As {@link Trial#warnings}. */

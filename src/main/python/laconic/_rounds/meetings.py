@@ -94,6 +94,7 @@ class Meetings:
                 self._wait_for_others(leaves)
             else:
                 self._send_owed(leaving=0)
+            rounds.average_peers()
             if not connection.ended:
                 self.on_met(False)
             rounds.take_common()

@@ -78,7 +78,6 @@ class Rounds:
         """None unless the model has the residual, and this process began with the run."""
         self._request: Request = {}
         self._has_common = False  # whether `take_common` came after the last step
-        self._has_met = False
         self._logged: Numbers = {}
         self._reported_at = time.monotonic()
         self._timer, self._wait_budget = RoundTimer(), WaitBudget()
@@ -181,13 +180,15 @@ class Rounds:
             self._report()
             self.merge()
 
+    def average_peers(self) -> None:
+        """In gossip, takes a further round, after which all peers hold their mean. Call it only when `owed` is 0."""
+        connection = self._connection
+        if self._request.get("gossip") and connection.sharing.workers > 1 and connection.next_round():
+            connection.call({"ask": "common model", "round": connection.round + 1})
+            self.exchange_now()
+
     def take_common(self) -> None:
         """Gives the script the common parameters. Call it only when `owed` is 0."""
-        if self._request.get("gossip") and not self._has_met:
-            self._connection.tell(
-                {"remark": "The peers meet, but in gossip each keeps its own parameters until the training ends."}
-            )
-        self._has_met = True
         if self._exchange.merges and not self._connection.ended:
             self._exchange.restart(keep_residual=self._request["residual"])
         self._has_common = True

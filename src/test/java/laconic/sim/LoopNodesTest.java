@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import laconic.coding.Chunks;
 import laconic.compress.Wire;
 import laconic.loop.deal.Hand;
 import laconic.loop.deal.Ledger;
@@ -78,7 +79,7 @@ class LoopNodesTest {
     @Test
     void aWorkerThatReturnsAfterTheLastRoundDoesNotHoldUpTheEnd() {
         StandInLoop loop = new StandInLoop(new MainJob(1), 1, 7);
-        Node worker = new LoopNode(WITHOUT_ROUNDS, PLAN, 1, 7, true, true, (node, calls) -> loop);
+        Node worker = new LoopNode(WITHOUT_ROUNDS, PLAN, 1, 7, true, true, Chunks::inMemory, (node, calls) -> loop);
         worker.onMessage(
                 HUB, new Message.Join(0), out); // A message of the hub does not mean that a slice knows the worker.
 

@@ -341,7 +341,9 @@ final class MainJob {
             return loop;
         };
         return new Machine(
-                new LoopNode(node, plan, number, process, returning, graph == null, connect), loop, !returning);
+                new LoopNode(node, plan, number, process, returning, graph == null, Chunks::inMemory, connect),
+                loop,
+                !returning);
     }
 
     private record Evaluation(long round, double[] model) implements AsyncEvaluator.Pending {
@@ -580,8 +582,15 @@ final class MainJob {
         require(
                 fate != Fate.NOTHING && sites.needsAll && end.reason().contains("all sites took part"),
                 "the run has " + end.ending());
-        sites.checkAllTookPart(last(Report.ModelFile.class).numbers(), "the kept model");
-        sites.checkAllTookPart(checkpoints.lastEntry().getValue(), "the newest checkpoint");
+        sites.checkAllTookPart(asCounts(last(Report.ModelFile.class).numbers()), "the kept model");
+        sites.checkAllTookPart(asCounts(checkpoints.lastEntry().getValue()), "the newest checkpoint");
+    }
+
+    /** A peer has only its share of each step. */
+    private double[] asCounts(double[] model) {
+        return graph == null
+                ? model
+                : Arrays.stream(model).map(share -> n * share < 0.1 ? 0 : 1).toArray();
     }
 
     private void checkFate(long rounds) {
@@ -590,8 +599,11 @@ final class MainJob {
                     loops.stream().allMatch(each -> each.metInRound == loops.get(0).metInRound),
                     "the workers meet in different rounds");
             require(
-                    graph != null || stepsWith(loops.get(0).atMeeting, steps / 2, times -> times >= 1) == steps / 2,
+                    stepsWith(asCounts(loops.get(0).atMeeting), steps / 2, times -> times >= 1) == steps / 2,
                     "the meeting lacks steps");
+            require(
+                    loops.stream().allMatch(each -> Arrays.equals(each.atMeeting, loops.get(0).atMeeting)),
+                    "the workers have different models at the meeting");
             require(rounds < 60 || !told(RunEvent.Chosen.class).isEmpty(), "no settings are chosen");
             require(
                     fragments.values().stream().filter(each -> each.size() > 1).count() <= rounds / 4,

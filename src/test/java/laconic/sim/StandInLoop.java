@@ -2,8 +2,6 @@ package laconic.sim;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -11,7 +9,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.coding.Chunks;
 import laconic.compress.Payload;
@@ -75,6 +72,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     private CompletableFuture<double[]> report;
     private CompletableFuture<byte[]> gathered;
     private CompletableFuture<Void> reported = completedFuture(null);
+    private CompletableFuture<Boolean> meanRequest = completedFuture(null);
     private Hand hand;
     private Ranges model;
     private long asked;
@@ -113,6 +111,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
         if (gathered != null) {
             meet(gathered.join());
+        }
+        if (!meanRequest.isDone()) {
+            return;
         }
         boolean isIdle = isAtMeeting || isDeparting || met == MEETINGS || !step();
         tellSite();
@@ -166,6 +167,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             if (++met == 1) {
                 metInRound = round;
                 atMeeting = model.whole().clone();
+                if (job.graph != null) {
+                    meanRequest = peers.node().orElseThrow().call(job.n, new LoopRequest.WantMean(round + 1));
+                }
             }
         }
     }
@@ -188,6 +192,9 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
         round = asked;
         model = x;
+        if (job.graph != null && met == 1 && round == metInRound + 1) {
+            atMeeting = x.whole().clone();
+        }
         report = new CompletableFuture<>();
         job.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
         while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
@@ -404,20 +411,6 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
         owesLastState = hasTrained();
-        if (job.graph != null) {
-            ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * DIMENSION).order(ByteOrder.LITTLE_ENDIAN);
-            return peers.node()
-                    .orElseThrow()
-                    .call(job.n, new LoopRequest.FinalModel(false), bytes::put)
-                    .thenApply(whole -> {
-                        finalModel = whole == null
-                                ? null
-                                : IntStream.range(0, DIMENSION)
-                                        .mapToDouble(j -> bytes.getFloat(Float.BYTES * j))
-                                        .toArray();
-                        return whole != null;
-                    });
-        }
         finalModel = replica == null ? null : replica.whole().clone();
         return completedFuture(replica != null);
     }

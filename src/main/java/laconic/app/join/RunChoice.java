@@ -11,6 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.app.training.ClusterRun;
 import laconic.app.training.RunFolder;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.store.RunLogs;
@@ -167,8 +168,11 @@ record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew, boole
             boolean wasFixed =
                     directory.followsScriptText() || !asked.read().faults().none();
             Experiment former = wasFixed ? asked.options(List.of()).ifServed() : null;
+            // Up to release 6ea7c4b2, --gossip meant Choco-SGD as published.
+            String typed = portable(asked.read());
+            boolean wasPlain = asked.read().gossips() && stored.equals(typed.replace(AggregationConfig.SPLIT_LINE, ""));
             return directory.command().members().equals(asked.members().toString())
-                    && (stored.equals(portable(asked.read())) || former != null && stored.equals(portable(former)));
+                    && (stored.equals(typed) || wasPlain || former != null && stored.equals(portable(former)));
         } catch (BadInputException e) {
             return false;
         }

@@ -12,13 +12,13 @@ public final class GossipOption {
 
     /** Matches an override that needs a server, or that fixes what the run chooses. */
     private static final String CONTRADICTING =
-            "\\s*(method(?!\\.consensus-step\\b)|local|fragments|mode|participation|slices?|topology\\.type)\\b.*";
+            "\\s*(method(?!\\.(?:consensus-step|aggregation)\\b)|local|fragments|mode|participation|slices?|topology\\.type)\\b.*";
 
     @Option(
             names = "--gossip",
             paramLabel = "TOPOLOGY",
             description =
-                    "Trains a script without a server, by Choco-SGD on a graph such as ring. The run chooses the other settings.")
+                    "Trains a script without a server, by Choco-SGD with the peers' split rule, on a graph such as ring. The run chooses the other settings.")
     private String topology;
 
     public ExperimentOptions applyTo(ExperimentOptions typed) {
@@ -35,8 +35,9 @@ public final class GossipOption {
         }
         for (String each : typed.overrides()) {
             if (each.matches(CONTRADICTING)) {
-                throw new BadInputException("--gossip contradicts --set " + each
-                        + ": the run chooses its rounds, and of the method only method.consensus-step may be set");
+                throw new BadInputException(
+                        "--gossip contradicts --set " + each
+                                + ": the run chooses its rounds, and of the method only method.consensus-step and method.aggregation may be set");
             }
         }
         List<String> all = new ArrayList<>(List.of("local.steps=auto", "topology.type=" + topology));

@@ -19,7 +19,7 @@ final class SenderRules {
     }
 
     /**
-     * Assignments, grants, evaluations and relayed calls come from the hub only.
+     * Assignments, grants and evaluations come from the hub only. A worker's call counts as its own, whatever caller it names.
      *
      * @param message null for a report, which the receiver would pass on as its own
      */
@@ -34,6 +34,8 @@ final class SenderRules {
                 || bare instanceof Message.Heartbeat
                 || bare instanceof Message.NodeFailure
                 || bare instanceof Message.Gossip
+                || message instanceof Message.Call
+                || message instanceof Message.Reply
                 || bare instanceof SliceMessage.Transfer
                 || bare instanceof SliceMessage.Ahead;
     }

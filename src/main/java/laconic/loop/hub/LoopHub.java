@@ -75,6 +75,8 @@ public final class LoopHub extends NodeWrapper {
     /** Whether the run's model file is that of the pinned checkpoint; null without a pin. */
     private volatile CompletableFuture<Boolean> pinnedFile;
 
+    private CompletableFuture<Boolean> pinnedMean = CompletableFuture.completedFuture(null);
+
     /** Whether the newest evaluation was of a worker's replica. */
     private boolean evaluatedReplica;
 
@@ -101,11 +103,11 @@ public final class LoopHub extends NodeWrapper {
                 plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
         silence = new SilenceWatch(plan.n());
         meter = new TimeMeter(plan.n());
-        sites = new SiteWatch(hub instanceof SlicedHubNode, this::tell);
+        sites = new SiteWatch(hub instanceof SlicedHubNode || hub instanceof LoopCoordinatorNode, this::tell);
         mixing = new MixingWatch(hub instanceof Coordinator peers ? peers::spread : () -> Spread.NONE, this::tell);
         board = new Noticeboard(plan.n(), meter, calibration, sites, mixing, this::tell);
         if (hub instanceof LoopCoordinatorNode coordinator) {
-            coordinator.connect(new RemotePeers(calls, spools));
+            coordinator.connect(new RemotePeers(calls, spools), process);
         }
     }
 
@@ -120,6 +122,10 @@ public final class LoopHub extends NodeWrapper {
                 followPin();
             }
             return answer;
+        }
+        if (request instanceof LoopRequest.WantMean it && node instanceof LoopCoordinatorNode peers) {
+            peers.wantMean(it.round());
+            return true;
         }
         if (request instanceof LoopRequest.Refuse it && end == null) {
             refusal = new ScriptFailure(worker, it.reason());
@@ -138,10 +144,18 @@ public final class LoopHub extends NodeWrapper {
         } else if (pinnedFile == null) {
             pinnedFile = sites.isPinInherited()
                     ? CompletableFuture.completedFuture(true)
-                    : export(0, new LoopRequest.Export(0, 0)).thenApply(this::reportPinned);
+                    : exportPinned().thenApply(this::reportPinned);
         } else if (sites.hasFailed()) {
             finish(withoutSite());
         }
+    }
+
+    /** Gossiping peers first take their mean, unless the run ends before that. */
+    private CompletableFuture<Report.ModelFile> exportPinned() {
+        pinnedMean = node instanceof LoopCoordinatorNode peers
+                ? RemotePeers.future(peers.wantMean(0))
+                : CompletableFuture.completedFuture(null);
+        return pinnedMean.thenCompose(taken -> export(0, new LoopRequest.Export(0, end == null ? 0 : rounds)));
     }
 
     private void finishWithSoundModel(LossWatch.Harm harm) {
@@ -288,6 +302,7 @@ public final class LoopHub extends NodeWrapper {
             boolean isKept = hasFinalModel() && node.keepModel(modelRound, this);
             endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
         } else if (pinnedFile != null) {
+            pinnedMean.complete(null);
             pinnedFile.thenAccept(isWritten -> {
                 if (!isWritten) {
                     warn("Only the checkpoint has the model that the run keeps: no worker could write its file.");

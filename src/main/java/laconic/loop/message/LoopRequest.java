@@ -2,6 +2,8 @@ package laconic.loop.message;
 
 import java.util.List;
 import laconic.node.Devices;
+import laconic.node.gossip.MeanTree;
+import laconic.node.gossip.PeerCalls;
 
 /** All calls between training loops and their hub. R is the type of the result, which is null if the callee has none or is lost. */
 public sealed interface LoopRequest<R> {
@@ -10,13 +12,16 @@ public sealed interface LoopRequest<R> {
     record Bulk(long round, List<byte[]> pieces) {}
 
     /** From a worker to the hub. */
-    sealed interface ToHub<R> extends LoopRequest<R> permits Note, Refuse, FinalModel {}
+    sealed interface ToHub<R> extends LoopRequest<R> permits Note, Refuse, FinalModel, WantMean {}
 
     /** Fails the run, because the script cannot be trained. */
     record Refuse(String reason) implements ToHub<Void> {}
 
     /** The hub's final model, as little-endian numbers. */
     record FinalModel(boolean isFloat64) implements ToHub<Bulk> {}
+
+    /** As {@link laconic.node.gossip.LoopCoordinatorNode#wantMean}. The result comes at once. */
+    record WantMean(long round) implements ToHub<Boolean> {}
 
     /** From the hub to a worker. */
     sealed interface OfHub<R> extends LoopRequest<R> {}
@@ -43,7 +48,21 @@ public sealed interface LoopRequest<R> {
     record SoundModel() implements OfHub<Bulk> {}
 
     /** As {@link laconic.node.gossip.LoopPeerNode#prepareReturn}. */
-    record PeerReturn(int epoch, long tick, int source) implements OfHub<Long> {}
+    record PeerReturn(long order, int epoch, long tick, int source) implements OfHub<Long> {}
+
+    /** As {@link laconic.node.gossip.LoopPeerNode#copy}. */
+    record PeerCopy(long order, List<Integer> neighbours) implements OfHub<Boolean> {}
+
+    /** As {@link laconic.node.gossip.LoopPeerNode#average}. */
+    record PeerAverage(MeanTree tree) implements OfHub<PeerCalls.Averaged> {}
+
+    /** From a gossiping peer to another. It takes the way of their increments, and the hub does not relay it. */
+    sealed interface ToNeighbour<R> extends LoopRequest<R> {}
+
+    record PartOfMean(PeerCalls.MeanPart request) implements ToNeighbour<byte[]> {}
+
+    /** As {@link PeerCalls#shown}. The digest takes the place of the result's round. */
+    record Shown(long heldDigest) implements ToNeighbour<Bulk> {}
 
     /** A gossiping peer's own model, as little-endian numbers. */
     record PeerModel() implements LoopRequest<Bulk> {}

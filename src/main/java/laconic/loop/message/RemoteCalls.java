@@ -33,7 +33,8 @@ import laconic.node.Plan;
 import laconic.node.Timer;
 
 /**
- * Remote procedure calls between the nodes of a run with training loops, independent of rounds. The hub relays calls between workers.
+ * Remote procedure calls between the nodes of a run with training loops, independent of rounds. The hub relays calls between workers, except
+ * those {@link LoopRequest.ToNeighbour}.
  *
  * <p>A caller retries its {@link Message.Call} until the {@link Message.Reply} arrives, and fetches a long result in pieces. The result is
  * null if the callee has none, is unreachable, or is silent for two minutes. Other threads than the node's may use only {@link #call}, {@link #wake} and {@link #cutOff}.
@@ -60,6 +61,7 @@ public final class RemoteCalls {
 
     private static final class Outgoing {
         private final int callee;
+        private final boolean isDirect;
         private final byte[] request;
         private final Consumer<byte[]> sink;
         private final List<byte[]> received = new ArrayList<>();
@@ -68,14 +70,16 @@ public final class RemoteCalls {
         private long sent;
         private long lastReplyNanos;
 
-        Outgoing(int callee, byte[] request, Consumer<byte[]> sink) {
+        Outgoing(int callee, LoopRequest<?> request, Consumer<byte[]> sink) {
             this.callee = callee;
-            this.request = request;
+            this.request = Records.encode(LoopRequest.class, request);
+            isDirect = request instanceof LoopRequest.ToNeighbour;
             this.sink = sink == null ? received::add : sink;
         }
     }
 
-    private record Caller(int node, long id) {}
+    /** @param via the node from which the call has come: the caller, or the hub */
+    private record Caller(int node, int via, long id) {}
 
     private static final class Incoming {
         private final Class<?> kind;
@@ -136,7 +140,7 @@ public final class RemoteCalls {
 
     /** @param sink gets the pieces of a {@link Bulk}, which the result then lacks */
     public <R> CompletableFuture<R> call(int node, LoopRequest<R> request, Consumer<byte[]> sink) {
-        Outgoing call = new Outgoing(node, Records.encode(LoopRequest.class, request), sink);
+        Outgoing call = new Outgoing(node, request, sink);
         CompletableFuture<R> result = call.result.thenApply(bytes -> decoded(resultOf(request), bytes));
         unsent.add(call);
         wake();
@@ -228,7 +232,7 @@ public final class RemoteCalls {
         call.sent = out.nanos();
         byte[] request = call.index == 0 ? call.request : NO_BYTES;
         int peer = isHub ? plan.hub() : call.callee;
-        out.send(isHub ? call.callee : plan.hub(), new Message.Call(id, peer, request, call.index));
+        out.send(isHub || call.isDirect ? call.callee : plan.hub(), new Message.Call(id, peer, request, call.index));
     }
 
     /** Retries or times out pending calls. Returns whether the timer belongs to remote calls. */
@@ -266,7 +270,7 @@ public final class RemoteCalls {
     public boolean onMessage(int from, Message message, Outbox out) {
         if (message instanceof Message.Call call) {
             if (!isHub || call.peer() == plan.hub()) {
-                answer(new Caller(isHub ? from : call.peer(), call.id()), call, out);
+                answer(new Caller(from == plan.hub() ? call.peer() : from, from, call.id()), call, out);
             } else if (call.peer() < plan.n() && reachable.get(call.peer())) {
                 out.send(call.peer(), new Message.Call(call.id(), from, call.request(), call.index()));
             } else {
@@ -274,7 +278,7 @@ public final class RemoteCalls {
             }
         } else if (message instanceof Message.Reply reply) {
             if (!isHub || reply.peer() == plan.hub()) {
-                onReply(isHub ? from : reply.peer(), reply, out);
+                onReply(from == plan.hub() ? reply.peer() : from, reply, out);
             } else if (reply.peer() < plan.n()) {
                 out.send(
                         reply.peer(), new Message.Reply(reply.id(), from, reply.count(), reply.index(), reply.piece()));
@@ -320,7 +324,7 @@ public final class RemoteCalls {
         int count = call.replyPending ? Message.Reply.PENDING : result == null ? Message.Reply.NONE : result.size();
         byte[] piece = index >= count ? NO_BYTES : result.get(index);
         int peer = isHub ? plan.hub() : caller.node;
-        out.send(isHub ? caller.node : plan.hub(), new Message.Reply(caller.id, peer, count, index, piece));
+        out.send(caller.via, new Message.Reply(caller.id, peer, count, index, piece));
     }
 
     private void onReply(int author, Message.Reply reply, Outbox out) {

@@ -1,10 +1,11 @@
 package laconic.loop.message;
 
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.coding.Chunks;
+import laconic.node.gossip.MeanTree;
 import laconic.node.gossip.PeerCalls;
 import laconic.node.gossip.PeerReply;
 
@@ -15,27 +16,35 @@ public record RemotePeers(RemoteCalls calls, Supplier<Chunks.Spool> spools) impl
     public PeerReply<Model> model(int peer) {
         Chunks.Spool file = spools.get();
         return reply(calls.call(peer, new LoopRequest.PeerModel(), file::append)
-                .thenApply(whole -> whole == null ? null : model(whole.round(), file.chunks())));
-    }
-
-    private static Model model(long tick, Chunks numbers) {
-        return new Model(tick, sum -> add(numbers, sum));
-    }
-
-    private static void add(Chunks numbers, double[] sum) {
-        boolean isFloat64 = numbers.length() == (long) Double.BYTES * sum.length;
-        int j = 0;
-        for (byte[] piece : numbers.arrays()) {
-            ByteBuffer bytes = ByteBuffer.wrap(piece).order(ByteOrder.LITTLE_ENDIAN);
-            while (bytes.hasRemaining()) {
-                sum[j++] += isFloat64 ? bytes.getDouble() : bytes.getFloat();
-            }
-        }
+                .thenApply(whole -> whole == null
+                        ? null
+                        : new Model(whole.round(), file.chunks().arrays())));
     }
 
     @Override
-    public PeerReply<Long> prepareReturn(int peer, int epoch, long tick, int source) {
-        return reply(calls.call(peer, new LoopRequest.PeerReturn(epoch, tick, source)));
+    public PeerReply<Long> shown(int peer, long heldDigest, Consumer<byte[]> sink) {
+        return reply(calls.call(peer, new LoopRequest.Shown(heldDigest), sink)
+                .thenApply(whole -> whole == null ? null : whole.round()));
+    }
+
+    @Override
+    public PeerReply<byte[]> meanPart(int peer, MeanPart request) {
+        return reply(calls.call(peer, new LoopRequest.PartOfMean(request)));
+    }
+
+    @Override
+    public PeerReply<Long> prepareReturn(int peer, long order, int epoch, long tick, int source) {
+        return reply(calls.call(peer, new LoopRequest.PeerReturn(order, epoch, tick, source)));
+    }
+
+    @Override
+    public PeerReply<Boolean> copy(int peer, long order, List<Integer> neighbours) {
+        return reply(calls.call(peer, new LoopRequest.PeerCopy(order, neighbours)));
+    }
+
+    @Override
+    public PeerReply<Averaged> average(int peer, MeanTree tree) {
+        return reply(calls.call(peer, new LoopRequest.PeerAverage(tree)));
     }
 
     private static <T> PeerReply<T> reply(CompletableFuture<T> call) {

@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import laconic.coding.Chunks;
 import laconic.loop.message.LinkClock;
 import laconic.loop.message.LoopRequest;
@@ -82,6 +83,7 @@ public final class LoopNode extends NodeWrapper {
 
     /**
      * @param process a number that no other process of this worker has
+     * @param spools hold the model that a returning peer fetches
      * @param connect gives the worker's loop at the first event
      */
     public LoopNode(
@@ -91,6 +93,7 @@ public final class LoopNode extends NodeWrapper {
             long process,
             boolean returning,
             boolean isSliced,
+            Supplier<Chunks.Spool> spools,
             BiFunction<Node, RemoteCalls, Loop> connect) {
         super(node);
         this.plan = plan;
@@ -100,23 +103,18 @@ public final class LoopNode extends NodeWrapper {
         calls = new RemoteCalls(plan, worker, process, this::answer);
         peer = find(node, LoopPeerNode.class);
         if (peer != null) {
-            peer.connect(new RemotePeers(calls, Chunks::inMemory));
+            peer.connect(new RemotePeers(calls, spools));
         }
     }
 
     private CompletableFuture<?> answer(int from, LoopRequest<?> request) {
-        if (request instanceof LoopRequest.PeerModel) {
-            Ranges model = peer == null ? null : peer.liveModel();
-            return CompletableFuture.completedFuture(
-                    model == null ? null : RemoteCalls.model(peer.tick(), model, !model.isPacked()));
+        if (PeerAnswers.isForPeer(request, from == plan.hub())) {
+            return peer == null || isStopped && !(request instanceof LoopRequest.PeerModel)
+                    ? CompletableFuture.completedFuture(null)
+                    : PeerAnswers.answer(peer, request, this);
         }
         if (from != plan.hub()) {
             return loop.peers().answer(request);
-        }
-        if (request instanceof LoopRequest.PeerReturn it) {
-            return isStopped
-                    ? CompletableFuture.completedFuture(null)
-                    : RemotePeers.future(peer.prepareReturn(it.epoch(), it.tick(), it.source(), this));
         }
         if (request instanceof LoopRequest.CheckpointAll) {
             return loop.checkpointAll();
@@ -153,7 +151,9 @@ public final class LoopNode extends NodeWrapper {
     }
 
     private void lookForFinalModel() {
-        Ranges replica = ending.isReplica() ? node.heldModel(ending.rounds()) : null;
+        Ranges replica = peer != null
+                ? peer.commonModel(ending.rounds())
+                : ending.isReplica() ? node.heldModel(ending.rounds()) : null;
         if ((replica != null || !isSliced)
                 && loop.hasTrained()
                 && (ending.isKept() || node.keepModel(ending.rounds(), this))) {

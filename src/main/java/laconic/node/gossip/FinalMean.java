@@ -1,61 +1,55 @@
 package laconic.node.gossip;
 
-import java.util.List;
-import java.util.Objects;
+import java.util.BitSet;
+import java.util.SortedMap;
 import laconic.math.Ranges;
 import laconic.node.HubModel;
+import laconic.node.gossip.PeerCalls.Averaged;
 
-/** The model of a {@link LoopCoordinatorNode}. During the run each peer's own model stands for it. At the end it is the peers' mean. */
+/**
+ * The model of a {@link LoopCoordinatorNode}, which only the peers hold. During the run each peer's own model stands for it. At the end it
+ * is the peers' mean.
+ */
 final class FinalMean implements HubModel {
 
-    private final int dimension;
-    private List<PeerReply<PeerCalls.Model>> fetches = List.of();
-    private Ranges mean = Ranges.NONE;
+    /** The peers that hold the mean. */
+    final BitSet holders = new BitSet();
 
-    FinalMean(int dimension) {
-        this.dimension = dimension;
-    }
+    /** Whether the run has come to its end, and needs the mean. */
+    boolean isRequested;
 
-    void fetch(List<PeerReply<PeerCalls.Model>> models, Runnable whenDone) {
-        fetches = models;
-        models.forEach(each -> each.whenDone(() -> {
-            if (models.stream().allMatch(PeerReply::isDone)) {
-                whenDone.run();
-            }
-        }));
-    }
+    private long digest;
 
-    boolean isRequested() {
-        return !fetches.isEmpty();
-    }
-
-    /** Averages the models that have arrived, in the order of the peers. Returns null if none has. */
-    Spread average() {
-        var models = fetches.stream()
-                .map(PeerReply::value)
-                .filter(Objects::nonNull)
-                .map(PeerCalls.Model::addTo)
-                .toList();
-        if (models.isEmpty()) {
-            return null;
-        }
-        double[] values = new double[dimension];
-        mean = Ranges.of(values);
-        return Spread.of(models, values);
+    /** Returns how far the peers were apart. */
+    Spread take(SortedMap<Integer, Averaged> results) {
+        results.keySet().forEach(holders::set);
+        Averaged first = results.get(results.firstKey());
+        digest = first.digest();
+        double distance = results.values().stream()
+                .filter(Averaged::hasCounted)
+                .mapToDouble(Averaged::distance)
+                .average()
+                .orElse(0);
+        return new Spread(distance, first.moved());
     }
 
     @Override
     public Ranges ranges() {
-        return mean;
+        return Ranges.NONE;
+    }
+
+    @Override
+    public long digest() {
+        return digest;
     }
 
     @Override
     public boolean isCommon() {
-        return mean.length() > 0;
+        return !holders.isEmpty();
     }
 
     @Override
     public boolean isHeldBy(int node) {
-        return !isCommon();
+        return !isCommon() || holders.get(node);
     }
 }

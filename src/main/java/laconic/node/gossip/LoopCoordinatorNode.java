@@ -1,10 +1,13 @@
 package laconic.node.gossip;
 
+import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import laconic.coding.DecodeException;
 import laconic.coding.SavedState;
@@ -14,6 +17,7 @@ import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.node.Column;
 import laconic.node.Epoch;
+import laconic.node.Fault;
 import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
@@ -24,11 +28,12 @@ import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.node.Schedule;
 import laconic.node.Timer;
+import laconic.node.gossip.PeerCalls.Averaged;
 import laconic.topology.Mixing;
 
 /**
  * Coordinates {@link LoopPeerNode}s. It grants one tick at a time, because the scripts' meetings need all peers in one round. The scripts
- * train on meanwhile. No model reaches this node before the end.
+ * train on meanwhile. No model reaches this node: between two ticks the peers themselves compute their mean, for a meeting or the end.
  *
  * <p>An absent peer is admitted when it has prepared its return. If no peer is live, those with the newest models go on from their tick.
  * Later peers take that model. So the run first waits for each unreachable peer that may have a newer one.
@@ -37,7 +42,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     private static final Timer RETRY = new Timer(Timer.Cause.RETRY, 0);
     private static final Timer PREPARED = new Timer(Timer.Cause.FUTURE_DONE, 0);
-    private static final Timer FETCHED = new Timer(Timer.Cause.FUTURE_DONE, 1);
+    private static final Timer ANSWERED = new Timer(Timer.Cause.FUTURE_DONE, 1);
 
     private static final int LAST_TICKS = 16;
 
@@ -51,6 +56,14 @@ public final class LoopCoordinatorNode extends Coordinator {
     /** Whether {@link #returns} were requested while a peer was live. */
     private boolean haveReturnsSource;
 
+    private final MeanRequests means = new MeanRequests();
+
+    /** The open order before an epoch with returning peers, and those peers; null for none. */
+    private Order<Boolean> copying;
+
+    private BitSet admitting;
+    private long orders;
+    private boolean hasStarted;
     private PeerCalls calls;
     private Spread spread = Spread.NONE;
     private long granted;
@@ -66,7 +79,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** @param mixing the mixing weights of the whole graph */
     public LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing) {
-        this(plan, schedule, method, mixing, new FinalMean(method.stream().width()));
+        this(plan, schedule, method, mixing, new FinalMean());
     }
 
     private LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, FinalMean model) {
@@ -75,9 +88,19 @@ public final class LoopCoordinatorNode extends Coordinator {
         paused.set(0, plan.n());
     }
 
-    /** Call it before the first event. */
-    public void connect(PeerCalls toPeers) {
+    /**
+     * Call it before the first event.
+     *
+     * @param term higher than that of each earlier coordinator
+     */
+    public void connect(PeerCalls toPeers, long term) {
         calls = toPeers;
+        orders = term << Integer.SIZE;
+    }
+
+    /** Has the live peers take their mean before this round, or else before the next one. The reply comes when they hold it. */
+    public PeerReply<Boolean> wantMean(long round) {
+        return means.want(round);
     }
 
     @Override
@@ -115,7 +138,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     @Override
     public boolean lacksNodes() {
-        return !hub.finished() && !hub.isEnding() && live().isEmpty();
+        return !hub.finished() && !hub.isEnding() && live().isEmpty() && copying == null;
     }
 
     @Override
@@ -142,6 +165,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     @Override
     public void onStart(Outbox out) {
+        hasStarted = true;
         out.wakeAfter(plan.retryNanos(), RETRY);
         if (live().isEmpty()) {
             followAbsent(out);
@@ -155,16 +179,128 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** The live peers have paused. Grants the next tick, unless an evaluation or the end is due. */
     private void evaluate(Outbox out) {
-        last = model.isRequested() ? last : present();
+        last = model.isRequested ? last : present();
         Row row = counts(last, out).set(Column.CONSENSUS_DISTANCE, spread.distance());
         if (hub.continues(granted, row, evaluators(), out)) {
             if (last.cardinality() == plan.n()) { // An absent peer's state cannot be saved.
                 hub.checkpointer().ifDue(granted, this::save, out);
             }
-            admit(preparedFrom(0), out);
-            nextTick(out);
+            goOnWith(preparedFrom(0), out);
         } else if (!hub.finished() && !hub.isEvaluating()) {
-            model.fetch(last.stream().mapToObj(calls::model).toList(), () -> out.wakeAfter(0, FETCHED));
+            model.isRequested = true;
+            beginMean(out);
+        }
+    }
+
+    /** At the end a peer gets the mean even if its model does not count. */
+    private BitSet membersOfMean() {
+        return model.isRequested ? hosted : live();
+    }
+
+    private void beginMean(Outbox out) {
+        BitSet members = membersOfMean();
+        BitSet counted = (BitSet) members.clone();
+        counted.and(model.isRequested ? last : members);
+        if (counted.isEmpty()) {
+            giveUpMean("all peers were lost before they had their mean", out);
+            return;
+        }
+        MeanTree tree = MeanTree.of(++orders, granted, mixing, plan.n(), members, counted);
+        means.begin(new Order<>(members, peer -> calls.average(peer, tree), () -> out.wakeAfter(0, ANSWERED)));
+    }
+
+    /** @param mayRetry whether an attempt that has failed is repeated now. Mostly the loss of a peer is about to be noticed */
+    private void followMean(boolean mayRetry, Outbox out) {
+        SortedMap<Integer, Averaged> results = means.results();
+        if (results != null) {
+            means.close(granted);
+            if (model.isRequested) {
+                takeFinalMean(results, out);
+            }
+            afterMean(out);
+        } else if (means.hasLostPeer(membersOfMean())) {
+            beginMean(out);
+        } else if (mayRetry && means.hasFailed()) {
+            if (means.mayRetry()) {
+                beginMean(out);
+            } else {
+                giveUpMean("the peers have failed again and again to compute their mean", out);
+            }
+        }
+    }
+
+    private void takeFinalMean(SortedMap<Integer, Averaged> results, Outbox out) {
+        spread = model.take(results);
+        List<Integer> lacking = last.stream()
+                .filter(peer -> !results.containsKey(peer) || !results.get(peer).hasCounted())
+                .boxed()
+                .toList();
+        if (!lacking.isEmpty()) {
+            warn("The final mean lacks the last model of " + Fault.names(lacking) + ", lost at the very end.", out);
+        }
+    }
+
+    private void giveUpMean(String why, Outbox out) {
+        means.close(granted);
+        if (model.isRequested) {
+            hub.finish(Report.Outcome.FAILED, why, out);
+            return;
+        }
+        warn("The scripts have got no common model in round " + granted + ": " + why + ".", out);
+        afterMean(out);
+    }
+
+    private void afterMean(Outbox out) {
+        if (model.isRequested || !live().isEmpty()) {
+            evaluate(out);
+        }
+    }
+
+    private void warn(String text, Outbox out) {
+        out.report(new Report.Script(plan.hub(), granted, new RunEvent.Warning(text)));
+    }
+
+    /** Grants the next tick. Returning peers and their neighbours first copy each other's x̂. */
+    private void goOnWith(BitSet returning, Outbox out) {
+        BitSet members = live();
+        members.or(returning);
+        IntFunction<List<Integer>> lacked = peer -> Arrays.stream(mixing.neighbours(peer))
+                .filter(other -> members.get(other) && (returning.get(peer) || returning.get(other)))
+                .boxed()
+                .toList();
+        BitSet copiers = new BitSet();
+        members.stream()
+                .filter(peer -> !returning.isEmpty() && !lacked.apply(peer).isEmpty())
+                .forEach(copiers::set);
+        long order = ++orders;
+        admitting = returning;
+        copying = new Order<>(
+                copiers, peer -> calls.copy(peer, order, lacked.apply(peer)), () -> out.wakeAfter(0, ANSWERED));
+        followCopies(out);
+    }
+
+    /** After a failure the live peers go on alone, and the others prepare their return anew. */
+    private void followCopies(Outbox out) {
+        BitSet ready = preparedFrom(0);
+        ready.or(live());
+        boolean hasFailed = copying.hasFailed()
+                || !copying.isWithin(ready)
+                || !admitting.stream().allMatch(ready::get);
+        if (!hasFailed && copying.results() == null) {
+            return;
+        }
+        copying = null;
+        if (hasFailed) {
+            returns.keySet().removeIf(admitting::get);
+            admitting.clear();
+        }
+        if (!admitting.isEmpty() || !live().isEmpty()) {
+            boolean hasHadLivePeer = !live().isEmpty();
+            admit(admitting, out);
+            nextTick(out);
+            if (!hasHadLivePeer) {
+                followAbsent(out);
+            }
         }
     }
 
@@ -194,7 +330,7 @@ public final class LoopCoordinatorNode extends Coordinator {
         if (!lost.isEmpty() && mixing.parts(members).size() > 1) {
             String text = "The lost peers have divided the graph. The parts " + mixing.parts(members)
                     + " train without each other until a peer between them returns.";
-            out.report(new Report.Script(plan.hub(), granted, new RunEvent.Warning(text)));
+            warn(text, out);
         }
         returns.keySet().removeIf(returning::get);
         beginEpoch(granted, processes, returning, out);
@@ -217,10 +353,13 @@ public final class LoopCoordinatorNode extends Coordinator {
         reachable.stream()
                 .filter(peer -> !live.get(peer) && !returns.containsKey(peer))
                 .forEach(peer -> {
-                    returns.put(peer, calls.prepareReturn(peer, epoch.number(), granted, source));
+                    returns.put(peer, calls.prepareReturn(peer, ++orders, epoch.number(), granted, source));
                     returns.get(peer).whenDone(() -> out.wakeAfter(0, PREPARED));
                 });
-        if (live.isEmpty() && !reachable.isEmpty() && preparedFrom(0).equals(reachable)) {
+        if (live.isEmpty()
+                && copying == null
+                && !reachable.isEmpty()
+                && preparedFrom(0).equals(reachable)) {
             onAllPrepared(out);
         }
     }
@@ -261,9 +400,7 @@ public final class LoopCoordinatorNode extends Coordinator {
         granted = tick;
         checkpointTick = Math.min(checkpointTick, tick);
         hub.abandon();
-        admit(preparedFrom(granted - 1), out);
-        nextTick(out);
-        followAbsent(out);
+        goOnWith(preparedFrom(granted - 1), out);
     }
 
     @Override
@@ -297,7 +434,8 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     private void closeIfComplete(Outbox out) {
         BitSet live = live();
-        if (hub.isEvaluating() || live.isEmpty() || !live.stream().allMatch(paused::get)) {
+        boolean isBusy = hub.isEvaluating() || means.isOpen() || copying != null;
+        if (isBusy || live.isEmpty() || !live.stream().allMatch(paused::get)) {
             return;
         }
         if (granted % Sketch.EVERY == 0) {
@@ -307,13 +445,21 @@ public final class LoopCoordinatorNode extends Coordinator {
             spread = Spread.of(all, new double[Sketch.BUCKETS]);
         }
         out.report(new Report.RoundClosed(granted - 1, plan.n(), live.stream().toArray(), 0, 0, gossipBits()));
-        evaluate(out);
+        if (means.isDue(granted)) {
+            beginMean(out);
+        } else {
+            evaluate(out);
+        }
     }
 
     @Override
     void onMembershipChange(Outbox out) {
-        if (model.isRequested()) {
+        if (!hasStarted && !live().isEmpty()) { // With a range of members, some peers have not come.
+            return;
+        }
+        if (model.isRequested) {
             hub.onPeers(evaluators(), out);
+            followOrders(false, out);
             return;
         }
         if (live().isEmpty()) {
@@ -323,19 +469,37 @@ public final class LoopCoordinatorNode extends Coordinator {
         followAbsent(out);
         grant(out);
         closeIfComplete(out);
+        followOrders(false, out);
+    }
+
+    private void followOrders(boolean mayRetry, Outbox out) {
+        if (means.isOpen()) {
+            followMean(mayRetry, out);
+        } else if (copying != null) {
+            followCopies(out);
+        }
     }
 
     /** After a criterion has ended the run, a peer that is not live can still evaluate the mean. */
     @Override
     BitSet evaluators() {
         BitSet usual = super.evaluators();
-        return usual.isEmpty() && model.isCommon() ? reachable : usual;
+        if (!model.isCommon()) {
+            return usual;
+        }
+        usual.and(model.holders);
+        if (usual.isEmpty()) {
+            usual.or(hosted);
+            usual.and(model.holders);
+        }
+        return usual;
     }
 
     /** The peers have left in place of taking the granted tick. */
     @Override
     void end(Outbox out) {
-        if (!model.isRequested()) {
+        if (!model.isRequested) {
+            copying = null;
             granted--;
             evaluators().stream()
                     .filter(peer -> endsWithRun(statuses[peer].tick(), granted))
@@ -356,25 +520,17 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     @Override
     void retry(Timer timer, Outbox out) {
-        if (timer.equals(FETCHED)) {
-            onFetched(out);
-        } else if (!model.isRequested()) {
-            if (timer.equals(RETRY)) {
+        boolean isRetry = timer.equals(RETRY);
+        if (isRetry) {
+            out.wakeAfter(plan.retryNanos(), RETRY);
+        }
+        followOrders(isRetry, out);
+        if (!model.isRequested && !hub.finished() && !timer.equals(ANSWERED)) {
+            if (isRetry) {
                 returns.values().removeIf(held -> held.isDone() && held.value() == null);
                 grant(out);
-                out.wakeAfter(plan.retryNanos(), RETRY);
             }
             followAbsent(out);
-        }
-    }
-
-    private void onFetched(Outbox out) {
-        Spread exact = model.average();
-        if (exact == null) {
-            hub.finish(Report.Outcome.FAILED, "all peers were lost before their final models had arrived", out);
-        } else {
-            spread = exact;
-            evaluate(out);
         }
     }
 }

@@ -1,7 +1,10 @@
 package laconic.node.gossip;
 
 import java.util.List;
+import java.util.function.Consumer;
 import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.math.StateVector;
 import laconic.method.GossipMethod;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -10,22 +13,20 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.RunEvent.WentBack;
 import laconic.node.Timer;
-import laconic.replica.CatchUp;
+import laconic.replica.Replica;
 import laconic.topology.Mixing;
 
 /**
  * A peer whose training loop gossips in fragments. It reports a {@link Sketch} in place of its model.
  *
  * <p>After an absence the peer takes a live peer's model, while the others train. Its own old model would pull the others back. If no peer
- * is live, it keeps its own model or reads its checkpoint.
+ * is live, it keeps its own model or reads its checkpoint. Then it and its neighbours copy each other's x̂.
  */
 public final class LoopPeerNode extends PeerNode {
 
     private static final Timer POLL = new Timer(Timer.Cause.STEP, 0);
     private static final long POLL_NANOS = 100_000_000;
-
-    /** A whole vector takes as long as 30 turns with signs. It is resent only after so many of the plan's time-outs. */
-    private static final int OPENING_TIMEOUTS = 16;
+    private static final long NO_TICK = -1;
 
     /** An open request of the coordinator. */
     private static final class Return {
@@ -44,7 +45,18 @@ public final class LoopPeerNode extends PeerNode {
 
     private final Gradients data;
     private PeerCalls calls;
+
+    /** The number of the newest order. The work on it is in one of the next three fields, or in none. */
+    private long order = -1;
+
     private Return open;
+    private Averaging averaging;
+
+    /** The order whose copies may still be written. */
+    private Long copying;
+
+    /** The tick of the common model, while this peer holds that. */
+    private long commonTick = NO_TICK;
 
     /** The newest epoch that is known to go on without this peer. */
     private int missedEpoch = -1;
@@ -57,7 +69,7 @@ public final class LoopPeerNode extends PeerNode {
         super(method, plan, mixing, peer, data, process);
         this.data = data;
         for (TickingEdge edge : edges) {
-            edge.openingTimeoutNanos = OPENING_TIMEOUTS * plan.timeoutNanos();
+            edge.isCopiedAhead = true;
         }
     }
 
@@ -77,14 +89,38 @@ public final class LoopPeerNode extends PeerNode {
 
     @Override
     public Ranges heldModel(long rounds) {
-        return isPaused() && tick == rounds ? liveModel() : null;
+        return commonTick != rounds && isPaused() && tick == rounds ? liveModel() : commonModel(rounds);
+    }
+
+    /** The peers' mean after so many rounds; null unless this peer holds that. */
+    public Ranges commonModel(long rounds) {
+        return commonTick == rounds ? Ranges.of(List.of(half.state())) : null;
+    }
+
+    @Override
+    boolean forgetsIncrements() {
+        return true;
     }
 
     /** The script saves its last state under the run's last round. */
     @Override
     public boolean keepModel(long rounds, Outbox out) {
-        tick = LoopCoordinatorNode.endsWithRun(tick, rounds) ? rounds : tick;
+        tick = commonTick == rounds || LoopCoordinatorNode.endsWithRun(tick, rounds) ? rounds : tick;
         return super.keepModel(rounds, out);
+    }
+
+    private void accept(long newerOrder) {
+        order = newerOrder;
+        abandonOrder();
+    }
+
+    private void abandonOrder() {
+        close(null);
+        copying = null;
+        if (averaging != null) {
+            averaging.cancel();
+            averaging = null;
+        }
     }
 
     /**
@@ -94,12 +130,12 @@ public final class LoopPeerNode extends PeerNode {
      * @param source a live peer, or {@link PeerCalls#NO_SOURCE}
      * @return the tick of this peer's model; null if the source has given no model, or if the request is outdated
      */
-    public PeerReply<Long> prepareReturn(int epoch, long runsTick, int source, Outbox out) {
-        if (epoch < missedEpoch || epoch() != null && epoch < epoch().number()) {
+    public PeerReply<Long> prepareReturn(long number, int epoch, long runsTick, int source, Outbox out) {
+        if (epoch < missedEpoch || epoch() != null && epoch < epoch().number() || number <= order) {
             return PeerReply.of(null);
         }
+        accept(number);
         missedEpoch = epoch;
-        close(null);
         withdraw();
         if (source != PeerCalls.NO_SOURCE && broken == null) {
             open = new Return(runsTick, source);
@@ -107,9 +143,9 @@ public final class LoopPeerNode extends PeerNode {
             return open.result;
         }
         if (lacksModel) {
-            CatchUp.Snapshot stored = checkpoints == null ? null : checkpoints.read(out);
+            PeerCheckpoints.Stored stored = checkpoints == null ? null : checkpoints.read(out);
             if (stored != null) {
-                take(stored.version(), stored.state());
+                take(stored.tick(), model -> model.set(stored.model()));
             }
             lacksModel = false;
             wentBack = new WentBack(WentBack.PEERS, stored == null ? -1 : tick, WentBack.After.LOSS);
@@ -124,10 +160,15 @@ public final class LoopPeerNode extends PeerNode {
         }
     }
 
-    private void take(long ofTick, double[] model) {
-        half.restore(model);
-        own.take(new CatchUp.Snapshot(ofTick, model, null));
+    private void take(long ofTick, Consumer<StateVector> overwrite) {
+        StateVector model = half.state();
+        steps.beforeChange(model, Span.all(model.length()));
+        overwrite.accept(model);
+        half.onModelReplaced();
+        own.overwrite().set(model);
+        own.renumber(ofTick);
         tick = ofTick;
+        commonTick = NO_TICK;
         lacksModel = false;
         wentBack = null;
     }
@@ -143,11 +184,69 @@ public final class LoopPeerNode extends PeerNode {
         }
         PeerCalls.Model fetched = open.model.value();
         if (fetched != null) {
-            double[] model = new double[half.state().length()];
-            fetched.addTo().accept(model);
-            take(fetched.tick(), model);
+            PieceWriter writer = new PieceWriter();
+            take(fetched.tick(), model -> fetched.pieces().forEach(piece -> writer.write(piece, model)));
         }
         close(fetched == null ? null : tick);
+    }
+
+    /** Fetches these neighbours' x̂ into this peer's copies, before an epoch in which either end returns. The ticks wait meanwhile. */
+    public PeerReply<Boolean> copy(long number, List<Integer> neighbours) {
+        if (number <= order) {
+            return PeerReply.of(null);
+        }
+        accept(number);
+        copying = number;
+        PeerReply<Boolean> all = PeerReply.of(true);
+        for (int neighbour : neighbours) {
+            PeerReply<Boolean> one = fetchShown(number, neighbour);
+            all = all.then(before -> one);
+        }
+        return all;
+    }
+
+    private PeerReply<Boolean> fetchShown(Long number, int neighbour) {
+        Replica copy = copyOf(neighbour);
+        PieceWriter writer = new PieceWriter();
+        Consumer<byte[]> sink = piece -> {
+            if (number.equals(copying)) {
+                writer.write(piece, copy.overwrite());
+            }
+        };
+        return calls.shown(neighbour, copy.digest(), sink)
+                .map(digest -> number.equals(copying) && digest == copy.digest() ? true : null);
+    }
+
+    /** Replaces the model by the peers' mean. The ticks wait meanwhile. */
+    public PeerReply<PeerCalls.Averaged> average(MeanTree tree) {
+        Averaging attempt = attemptOf(tree);
+        return attempt == null
+                ? PeerReply.of(null)
+                : attempt.run().map(done -> {
+                    commonTick = tree.tick();
+                    half.onModelReplaced();
+                    return done;
+                });
+    }
+
+    /** A neighbour's request may come before the coordinator's order. */
+    public PeerReply<byte[]> meanPart(PeerCalls.MeanPart request) {
+        Averaging attempt = attemptOf(request.tree());
+        return attempt == null ? PeerReply.of(null) : attempt.answer(request);
+    }
+
+    /** Null for an outdated tree. */
+    private Averaging attemptOf(MeanTree tree) {
+        boolean counts = tree.counted().contains(peer);
+        if (tree.order() > order && !(counts && broken == null && isGrantedBeyond(tree.tick()))) {
+            accept(tree.order());
+            commonTick = NO_TICK;
+            if (!counts) { // It may still be in a tick of its own.
+                withdraw();
+            }
+            averaging = new Averaging(tree, this, calls);
+        }
+        return tree.order() == order ? averaging : null;
     }
 
     @Override
@@ -165,7 +264,10 @@ public final class LoopPeerNode extends PeerNode {
             if (grant.epoch().number() <= missedEpoch || grant.epoch().processes()[peer] != process) {
                 return;
             }
-            close(null);
+            if (!isGrantedBeyond(grant.tick() - 1)) { // The pause is over. A late copy of a grant ends none.
+                abandonOrder();
+                commonTick = NO_TICK;
+            }
             if (wentBack != null && grant.epoch().members().nextSetBit(0) == peer) {
                 out.report(new Report.Script(peer, tick, wentBack));
             }

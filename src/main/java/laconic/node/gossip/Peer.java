@@ -127,11 +127,12 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** A new process that begins from the start would pull the others' models back, or would train on with an untrained model. */
     private void restoreCheckpoint(Outbox out) {
-        CatchUp.Snapshot stored = checkpoints.read(out);
+        PeerCheckpoints.Stored stored = checkpoints.read(out);
         if (stored != null) {
-            recall.restoreWithoutCopies(stored);
+            recall.restoreWithoutCopies(
+                    new CatchUp.Snapshot(stored.tick(), stored.model().doubles(), null));
         }
-        long round = stored == null ? -1 : stored.version();
+        long round = stored == null ? -1 : stored.tick();
         out.report(new Report.Script(peer, tick, new WentBack(peer, round, WentBack.After.LOSS)));
     }
 

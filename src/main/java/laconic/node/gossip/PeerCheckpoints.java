@@ -11,10 +11,11 @@ import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
-import laconic.replica.CatchUp;
 
 /** Stores a peer's model on its machine. A new process needs that checkpoint only if no neighbour has a copy, as after a power cut. */
 final class PeerCheckpoints {
+
+    record Stored(long tick, StateVector model) {}
 
     private final WorkerDisk disk;
     private final int peer;
@@ -70,8 +71,8 @@ final class PeerCheckpoints {
         }
     }
 
-    /** The checkpoint's model, with its tick as the version; null for none. */
-    CatchUp.Snapshot read(Outbox out) {
+    /** Null for no checkpoint. */
+    Stored read(Outbox out) {
         try {
             SavedState saved = disk.read();
             if (saved == null) {
@@ -82,7 +83,7 @@ final class PeerCheckpoints {
             StateVector stored = model.zeros();
             in.state(stored);
             in.end();
-            return new CatchUp.Snapshot(version, stored.doubles(), null);
+            return new Stored(version, stored);
         } catch (WorkerDisk.Failure | DecodeException e) {
             warn("read its checkpoint: " + e.getMessage(), out);
             return null;

@@ -92,7 +92,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     @Override
     public long keepNewestModel() throws WorkerDisk.Failure {
         // The initial model must not replace a checkpoint that this peer could not read.
-        if (checkpoints == null || lacksModel || tick == 0) {
+        if (checkpoints == null || lacksModel || tick == 0 || steps.gradients.source.isCheckpointPinned()) {
             return 0;
         }
         checkpoints.write(tick);
@@ -164,6 +164,11 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
         return phase == Phase.READY && !steps.isWaiting();
     }
 
+    /** Whether the coordinator has let this peer train beyond a tick. */
+    final boolean isGrantedBeyond(long last) {
+        return granted > last;
+    }
+
     /** Leaves the epoch, and drops the open step. That step's tick counts, because a training loop will still report it. */
     final void withdraw() {
         tick += phase == Phase.EXCHANGING || steps.isWaiting() ? 1 : 0;
@@ -224,7 +229,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
 
     private void suspend(TickingEdge edge, Outbox out) {
         if (edge.suspend()) {
-            abandon(edge, edge.flowBound(tick, own.now()), out);
+            abandon(edge, edge.flowBound(tick, own.state()), out);
         }
     }
 
@@ -318,13 +323,18 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     private void sendIncrement(Outbox out) {
         counts.stepped(method.theoryBits(own.newest().theoryBits(), receivers()));
         phase = Phase.EXCHANGING;
-        if (mixing.period() == Mixing.ENDLESS) {
+        if (mixing.period() == Mixing.ENDLESS || forgetsIncrements()) {
             own.forget(Arrays.stream(edges)
                     .mapToLong(edge -> edge.needed(own.version() - 1))
                     .min()
                     .orElse(tick));
         }
         sendAll(false, out);
+    }
+
+    /** Whether the increments that all neighbours have acknowledged are dropped at once. */
+    boolean forgetsIncrements() {
+        return false;
     }
 
     /** The number of neighbours that eventually receive this increment. One that replaces the state goes only over this tick's edges. */
@@ -349,7 +359,7 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
     }
 
     private void send(TickingEdge edge, boolean isRetry, Outbox out) {
-        Message.Exchange opening = edge.opening(own, isRetry, out.nanos());
+        Message.Exchange opening = edge.opening(own, isRetry);
         if (opening != null) {
             counts.sent(opening.payloadBits(), true);
             out.send(edge.neighbour, opening);

@@ -8,7 +8,7 @@ import laconic.coding.DecodeException;
 import laconic.coding.StateReader;
 import laconic.coding.StateWriter;
 import laconic.compress.Payload;
-import laconic.math.Vectors;
+import laconic.math.StateVector;
 import laconic.method.GossipMethod;
 import laconic.node.Epoch;
 import laconic.node.Message;
@@ -43,10 +43,9 @@ final class TickingEdge extends Edge {
     private long acknowledged;
     private long sent;
     private Message.Exchange opening;
-    private long openedNanos;
 
-    /** The least time before a whole state is resent. */
-    long openingTimeoutNanos;
+    /** Whether both ends have fresh copies of each other's vectors before an epoch in which one of them returns. */
+    boolean isCopiedAhead;
 
     private TickingEdge(GossipMethod method, Plan plan, int peer, int neighbour) {
         super(method, plan, neighbour);
@@ -128,8 +127,11 @@ final class TickingEdge extends Edge {
             arrived.clear();
             replacing.clear();
             firstTick = epoch.tick();
-            received = NOTHING;
-            begin(false, firstTick);
+            received = isCopiedAhead ? firstTick : NOTHING;
+            if (isCopiedAhead) {
+                theirs.renumber(firstTick);
+            }
+            begin(isCopiedAhead, firstTick);
         }
     }
 
@@ -174,23 +176,21 @@ final class TickingEdge extends Edge {
     }
 
     /** A bound on the norm of a flow that only one end applied: ‖w_ij (x̂_j − x̂_i)‖. */
-    double flowBound(long tick, double[] mine) {
-        return weight(tick) * Math.sqrt(Vectors.squaredDistance(mine, theirs.now()));
+    double flowBound(long tick, StateVector mine) {
+        return weight(tick) * Math.sqrt(mine.squaredDistance(theirs.state()));
     }
 
     /**
      * The whole state, for a neighbour without a copy; otherwise null. A retry also sends the state of the edge's first tick, so that both
      * ends compute each flow from the same pair of versions.
      */
-    Message.Exchange opening(Outlet own, boolean isRetry, long nanos) {
-        boolean mayBeInFlight = opening != null && nanos - openedNanos < openingTimeoutNanos;
-        if ((isRetry ? acknowledged : sent) != NOTHING || mayBeInFlight) {
+    Message.Exchange opening(Outlet own, boolean isRetry) {
+        if ((isRetry ? acknowledged : sent) != NOTHING) {
             return null;
         }
         if (opening == null) {
             opening = new Message.Exchange(epoch, own.since(NOTHING), received, own.digest());
         }
-        openedNanos = nanos;
         sent = opening.offer().version();
         used = true;
         return opening;

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalDouble;
 import laconic.app.Cli;
+import laconic.experiment.AggregationConfig;
 import laconic.experiment.Experiment;
 import laconic.experiment.LocalConfig;
 import laconic.loop.choice.AutomaticChoice;
@@ -47,13 +48,32 @@ class GossipOptionTest {
 
         assertThat(stored.isAutomatic()).isTrue();
         assertThat(stored.topology().name()).isEqualTo("star");
-        assertThat(LocalConfig.rounds(stored).rule()).isEqualTo(new GossipRule(OptionalDouble.of(0.3), 1));
+        assertThat(LocalConfig.rounds(stored).rule()).isEqualTo(new GossipRule(OptionalDouble.of(0.3), 1, true));
+    }
+
+    @Test
+    void onlyTheOptionGivesTheSplitRuleAndOneKeyTakesItAway() {
+        String file =
+                "workers = 4, problem { type = process, script = train.py }, topology.type = ring, local.steps = auto";
+
+        assertThat(AggregationConfig.splits(parse(read("ring").text()))).isTrue();
+        assertThat(AggregationConfig.splits(
+                        parse(read("ring", "method.aggregation=mean").text())))
+                .isFalse();
+        assertThat(AggregationConfig.splits(parse(file))).isFalse();
+        assertThat(AggregationConfig.splits(parse(file, "method.aggregation=split")))
+                .isTrue();
+    }
+
+    @Test
+    void peersMayComeLater() {
+        assertThat(parse(read("ring", "workers-min=2").text()).workersMin()).isEqualTo(2);
     }
 
     @Test
     void theChosenKeysFixTheSettings() {
         String keys = "workers = 4, problem { type = process, script = train.py }\n"
-                + new AutomaticChoice(2, 8, 1).keys(new GossipRule(OptionalDouble.of(0.6), 1));
+                + new AutomaticChoice(2, 8, 1).keys(new GossipRule(OptionalDouble.of(0.6), 1, true));
 
         assertThat(parse(keys).gossipsInFragments()).isTrue();
         assertThatThrownBy(() -> parse(keys, "method.momentum=0.9")).hasMessageContaining("for gossip in fragments");

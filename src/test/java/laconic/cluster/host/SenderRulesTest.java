@@ -52,13 +52,13 @@ class SenderRulesTest {
         for (Message message : List.of(
                 new SliceMessage.Assignment(1, 0, new BitSet(), List.of(), List.of(), new BitSet()),
                 new Message.EvaluationResult(0, new Evaluator.Evaluation(0, 0, 0), new byte[0]),
-                new Message.Call(1, 2, new byte[0], 0),
-                new Message.Reply(1, 2, 0, 0, new byte[0]),
                 new Message.Fetch(0, 0))) {
             assertThat(SenderRules.toWorker(message)).isFalse();
             assertThat(SenderRules.toWorker(new SliceMessage.Addressed(0, 1, message)))
                     .isFalse();
         }
+        assertThat(SenderRules.toWorker(new SliceMessage.Addressed(0, 1, new Message.Call(1, 2, new byte[0], 0))))
+                .isFalse();
         assertThat(SenderRules.toWorker(null)).as("a report").isFalse();
         assertThat(SenderRules.toWorker(new SliceMessage.Addressed(0, 1, new Message.Join(1))))
                 .isTrue();

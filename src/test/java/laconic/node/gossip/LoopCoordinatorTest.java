@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import laconic.coding.DecodeException;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
@@ -20,6 +23,7 @@ import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
+import laconic.node.Timer;
 import laconic.store.RunLog;
 import laconic.topology.Graph;
 import laconic.topology.MixingMatrix;
@@ -35,6 +39,8 @@ class LoopCoordinatorTest implements PeerCalls {
     private static final int N = 3;
 
     private final Recorder out = new Recorder();
+    private final List<MeanTree> trees = new ArrayList<>();
+    private final Map<Integer, PeerReply<Averaged>> means = new HashMap<>();
     private LoopCoordinatorNode coordinator;
 
     /** By reachable peer, the tick of the model that it holds. */
@@ -46,8 +52,30 @@ class LoopCoordinatorTest implements PeerCalls {
     }
 
     @Override
-    public PeerReply<Long> prepareReturn(int peer, int epoch, long tick, int source) {
+    public PeerReply<Long> prepareReturn(int peer, long order, int epoch, long tick, int source) {
         return source == NO_SOURCE ? PeerReply.of((long) held.get(peer)) : new PeerReply<>();
+    }
+
+    @Override
+    public PeerReply<Long> shown(int peer, long heldDigest, Consumer<byte[]> sink) {
+        throw new AssertionError("only peers ask for that");
+    }
+
+    @Override
+    public PeerReply<byte[]> meanPart(int peer, MeanPart request) {
+        throw new AssertionError("only peers ask for that");
+    }
+
+    @Override
+    public PeerReply<Boolean> copy(int peer, long order, List<Integer> neighbours) {
+        return PeerReply.of(true);
+    }
+
+    @Override
+    public PeerReply<Averaged> average(int peer, MeanTree tree) {
+        trees.add(tree);
+        means.put(peer, new PeerReply<>());
+        return means.get(peer);
     }
 
     private void makeCoordinator(int n) {
@@ -57,7 +85,7 @@ class LoopCoordinatorTest implements PeerCalls {
         Durable.Policy strict = new Durable.Policy(Durable.Mode.STRICT, 1);
         Schedule schedule = Schedules.of(evaluator, 1000, Double.NaN, Stop.after(1000), strict);
         coordinator = new LoopCoordinatorNode(plan, schedule, method, MixingMatrix.metropolis(Graph.ring(n)));
-        coordinator.connect(this);
+        coordinator.connect(this, 0);
     }
 
     @BeforeEach
@@ -184,6 +212,42 @@ class LoopCoordinatorTest implements PeerCalls {
         reach(Map.of(0, 480, 1, 480));
 
         assertGoesOn(480, 0, 1);
+    }
+
+    private void answerMeans(long... digests) {
+        for (int peer = 0; peer < digests.length; peer++) {
+            means.get(peer).complete(new Averaged(true, 0, 1, digests[peer]));
+        }
+        coordinator.onTimer(new Timer(Timer.Cause.RETRY, 0), out);
+    }
+
+    @Test
+    void theTicksWaitForAMeanAndALostPeerMakesTheOthersBeginAnew() {
+        PeerReply<Boolean> wanted = coordinator.wantMean(5);
+        trainTo(5);
+        assertThat(trees.get(0).parents()).containsExactly(MeanTree.NOBODY, 0, 0);
+
+        reach(Map.of(0, 5, 1, 5));
+        assertThat(trees.get(trees.size() - 1).counted()).containsExactly(0, 1);
+        assertThat(coordinator.round()).isEqualTo(5);
+
+        answerMeans(7, 7);
+        assertThat(wanted.isDone()).isTrue();
+        assertGoesOn(5, 0, 1);
+    }
+
+    @Test
+    void aMeanWithDifferentBitsIsRepeatedAndAtLastGivenUpWithAWarning() {
+        coordinator.wantMean(5);
+        trainTo(5);
+        for (int attempt = 0; attempt < 5; attempt++) {
+            assertThat(coordinator.round()).isEqualTo(5);
+            answerMeans(7, 7, 8);
+        }
+
+        assertGoesOn(5, 0, 1, 2);
+        assertThat(out.of(Report.Script.class))
+                .anyMatch(each -> each.event().text().contains("no common model"));
     }
 
     @Test

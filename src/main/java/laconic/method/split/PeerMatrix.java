@@ -1,0 +1,182 @@
+package laconic.method.split;
+
+import static laconic.method.split.Directions.PROJECTION;
+
+import java.util.Arrays;
+import java.util.function.UnaryOperator;
+import laconic.math.FloatSource;
+import laconic.math.ParallelPasses;
+import laconic.math.Span;
+import laconic.math.StateVector;
+import laconic.objective.Layer;
+
+/** The {@link PeerRule} for one matrix: its steep directions, its last step, and the usual progress of each row. */
+final class PeerMatrix {
+
+    /** About so many entries are given to the mover at a time. */
+    static final int PIECE = 1 << 18;
+
+    /** As {@link Directions#room} takes it. */
+    private static final double GRADE = 0.3;
+
+    /** A row's progress with so many times its usual energy counts as a change by hand, and gets no extra. */
+    private static final double BY_HAND = 9;
+
+    /** With less than this share of the usual energy a row has had no step, and its progress is rounding. */
+    private static final double IDLE = 1e-8;
+
+    private static final int HALF = Float.SIZE / 2;
+    private static final int UPPER = -1 << HALF;
+
+    private final Layer layer;
+    private final int columns;
+    private final int rank;
+    private final float momentum;
+    private final Arithmetic.Float32 arithmetic;
+    private final float[] sketch;
+
+    /** By row, the running mean of its progress's energy. */
+    private final float[] usual;
+
+    /** The last step d in bfloat16. Two entries of a row share a number. */
+    private final float[] steps;
+
+    private final int pairs;
+
+    /**
+     * What holds for all rows of one round.
+     *
+     * @param flatShares by direction, how far it counts as flat
+     * @param usual the mean of the rows' usual energies
+     * @param isPlain whether the progress gets no extra of its own
+     * @param factor on the extra
+     */
+    private record Round(
+            Directions<float[]> directions, double[] flatShares, double usual, boolean isPlain, double factor) {}
+
+    PeerMatrix(Layer layer, PeerRule rule, UnaryOperator<StateVector> kept) {
+        this.layer = layer;
+        columns = layer.cols();
+        pairs = (columns + 1) / 2;
+        rank = Directions.rank(layer.rows(), columns);
+        arithmetic = new Arithmetic.Float32(rule.kernels());
+        momentum = rule.momentum();
+        sketch = kept.apply(StateVector.packedZeros(rank * columns)).floats();
+        usual = kept.apply(StateVector.packedZeros(layer.rows())).floats();
+        steps = kept.apply(StateVector.packedZeros(layer.rows() * pairs)).floats();
+    }
+
+    Span wholeRowsIn(Span span) {
+        return Span.all(layer.size()).shifted(layer.offset()).and(span).wholeRows(layer.offset(), columns);
+    }
+
+    /** @param factor on the extra */
+    void take(Span rows, FloatSource progress, boolean isPlain, double factor, PeerRule.Mover mover) {
+        int first = (rows.from() - layer.offset()) / columns;
+        int count = rows.length() / columns;
+        double mean = 0;
+        for (int row = first; row < first + count; row++) {
+            mean += usual[row] / count;
+        }
+        Directions<float[]> directions = arithmetic.directions(sketch, 0, rank, columns);
+        directions.learnFrom(
+                count,
+                arithmetic,
+                IDLE * mean,
+                (from, some, into) -> progress.read(rows.from() + from * columns, some * columns, into, 0));
+        Round round = new Round(directions, flatShares(directions), mean, isPlain, factor);
+
+        int blockRows = arithmetic.blockRows(columns);
+        int pieceRows = Math.min(count, blockRows * Math.max(1, PIECE / columns / blockRows));
+        float[] piece = new float[pieceRows * columns];
+        float[] extra = new float[piece.length];
+        for (int done = 0; done < count; done += pieceRows) {
+            int origin = first + done;
+            int some = Math.min(pieceRows, count - done);
+            Span span = Span.all(some * columns).shifted(layer.offset() + origin * columns);
+            progress.read(span.from(), span.length(), piece, 0);
+            Arrays.fill(extra, 0);
+            ParallelPasses.each(some, blockRows * Math.max(1, pieceRows / blockRows / 8), (from, to) -> {
+                for (int row = from; row < to; row += blockRows) {
+                    extend(round, origin + row, Math.min(blockRows, to - row), piece, extra, row * columns);
+                }
+            });
+            mover.move(span, piece, extra);
+        }
+    }
+
+    /** A direction with this share goes as far in the end as its room allows. */
+    private double[] flatShares(Directions<float[]> directions) {
+        return Arrays.stream(directions.room(GRADE))
+                .map(room -> Double.isFinite(room) ? Math.min(1, (room - 1) / (1 + momentum * room)) : 1)
+                .toArray();
+    }
+
+    /** Writes the extra of some rows, which begin at the index {@code at} of both arrays. */
+    private void extend(Round round, int first, int count, float[] progress, float[] extra, int at) {
+        float[] repeated = arithmetic.zeros(0, count * columns);
+        double[] rates = new double[count];
+        for (int row = 0; row < count; row++) {
+            rates[row] = getsExtra(round, first + row, progress, at + row * columns) ? round.factor : 0;
+            readStep(first + row, repeated, row * columns);
+        }
+        if (!round.isPlain) {
+            arithmetic.kernels().add(1, progress, at, count * columns, repeated, 0);
+        }
+        double[] projected = new double[count * PROJECTION];
+        round.directions.project(repeated, count, projected);
+        for (int row = 0; row < count; row++) {
+            for (int k = 0; k < rank; k++) {
+                projected[row * PROJECTION + k] *= rates[row] * (round.flatShares[k] - 1);
+            }
+        }
+        round.directions.addUnlessZero(rates, repeated, projected, extra, at);
+        for (int row = 0; row < count; row++) {
+            if (rates[row] > 0) {
+                writeStep(first + row, round.isPlain ? 0 : 1, progress, extra, at + row * columns);
+            }
+        }
+    }
+
+    /** Also updates the row's usual energy. A row that is changed by hand forgets its last step. */
+    private boolean getsExtra(Round round, int row, float[] progress, int at) {
+        double energy = arithmetic.kernels().energy(progress, at, columns);
+        double known = Math.max(usual[row], round.usual);
+        if (energy <= IDLE * known) {
+            return false;
+        }
+        if (!round.isPlain) {
+            usual[row] = (float) (usual[row] == 0 ? energy : (usual[row] + energy) / 2);
+        }
+        if (energy > BY_HAND * known) {
+            Arrays.fill(steps, row * pairs, (row + 1) * pairs, 0);
+            return false;
+        }
+        return true;
+    }
+
+    /** Writes the part of a row's last step that the next one repeats. */
+    private void readStep(int row, float[] into, int at) {
+        for (int j = 0; j < columns; j++) {
+            int both = Float.floatToRawIntBits(steps[row * pairs + j / 2]);
+            into[at + j] = momentum * Float.intBitsToFloat(j % 2 == 0 ? both & UPPER : both << HALF);
+        }
+    }
+
+    /** Stores a row's step. An entry without progress gets no extra. */
+    private void writeStep(int row, float weight, float[] progress, float[] extra, int at) {
+        for (int j = at; j < at + columns; j++) {
+            extra[j] = progress[j] == 0 ? 0 : extra[j];
+        }
+        for (int j = 0; j < columns; j += 2) {
+            int even = rounded(weight * progress[at + j] + extra[at + j]);
+            int odd = j + 1 < columns ? rounded(weight * progress[at + j + 1] + extra[at + j + 1]) : 0;
+            steps[row * pairs + j / 2] = Float.intBitsToFloat(even | odd >>> HALF);
+        }
+    }
+
+    /** The bits of the nearest bfloat16, in the upper half. */
+    private static int rounded(float value) {
+        return Float.floatToRawIntBits(value) + (1 << HALF - 1) & UPPER;
+    }
+}

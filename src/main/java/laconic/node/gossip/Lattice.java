@@ -1,0 +1,118 @@
+package laconic.node.gossip;
+
+import laconic.coding.BitReader;
+import laconic.coding.DecodeException;
+import laconic.coding.Sink;
+import laconic.coding.Source;
+
+/**
+ * Rounds a part of a model to whole multiples of a step, and encodes the multiples. Each block has a step of its own.
+ *
+ * <p>The code has the differences from a <b>reference</b> that both ends hold, so a part near its reference takes few bits. But the rounded
+ * values do not depend on the reference. So a peer can pass them on with another reference, and all peers get the same bits.
+ *
+ * @param values rounded
+ * @param steps by block; 0 for a block of zeros
+ */
+record Lattice(double[] values, float[] steps) {
+
+    static final int BLOCK = 512;
+
+    private static final int LENGTH_BITS = 6;
+
+    /**
+     * @param near a vector that is about as far from the values as the peers are from each other
+     * @param share a step is this share of the root mean square of that distance
+     * @param isPacked whether the values will be stored in float32. A step is then so long that its multiples stay apart
+     */
+    static Lattice round(double[] values, double[] near, double share, boolean isPacked) {
+        float[] steps = new float[blocks(values.length)];
+        double[] rounded = new double[values.length];
+        for (int block = 0; block < steps.length; block++) {
+            int from = block * BLOCK;
+            int to = Math.min(values.length, from + BLOCK);
+            double squares = 0;
+            double largest = 0;
+            for (int j = from; j < to; j++) {
+                squares += (values[j] - near[j]) * (values[j] - near[j]);
+                largest = Math.max(largest, Math.abs(values[j]));
+            }
+            if (largest > 0) {
+                double least = Math.max(Float.MIN_NORMAL, largest * (isPacked ? 0x1p-22 : 0x1p-50));
+                float step = (float) Math.max(least, share * Math.sqrt(squares / (to - from)));
+                steps[block] = step;
+                for (int j = from; j < to; j++) {
+                    rounded[j] = multiple(values[j], step) * (double) step;
+                }
+            }
+        }
+        return new Lattice(rounded, steps);
+    }
+
+    private static int blocks(int length) {
+        return (length + BLOCK - 1) / BLOCK;
+    }
+
+    private static long multiple(double value, float step) {
+        return (long) Math.rint(value / step);
+    }
+
+    /** Each block has its step, and then a Rice code. The values may have been rounded to float32 meanwhile. */
+    void encode(double[] reference, Sink out) {
+        long[] codes = new long[BLOCK];
+        for (int block = 0; block < steps.length; block++) {
+            float step = steps[block];
+            out.bits(Float.floatToRawIntBits(step), Integer.SIZE);
+            if (step == 0) {
+                continue;
+            }
+            int from = block * BLOCK;
+            int count = Math.min(BLOCK, values.length - from);
+            double sum = 0;
+            for (int j = 0; j < count; j++) {
+                long difference = multiple(values[from + j], step) - multiple(reference[from + j], step);
+                codes[j] = difference << 1 ^ difference >> Long.SIZE - 1;
+                sum += 2 * Math.abs((double) difference);
+            }
+            int low = Math.min(Long.SIZE - 1, Math.max(0, Math.getExponent(sum / count)));
+            out.bits(low, LENGTH_BITS);
+            for (int j = 0; j < count; j++) {
+                out.unary((int) (codes[j] >>> low));
+                writeLow(codes[j] & (1L << low) - 1, low, out);
+            }
+        }
+        out.align();
+    }
+
+    private static void writeLow(long bits, int count, Sink out) {
+        out.bits((int) bits, Math.min(count, Integer.SIZE));
+        if (count > Integer.SIZE) {
+            out.bits((int) (bits >>> Integer.SIZE), count - Integer.SIZE);
+        }
+    }
+
+    static Lattice decode(double[] reference, Source source) throws DecodeException {
+        BitReader in = new BitReader(source);
+        double[] values = new double[reference.length];
+        float[] steps = new float[blocks(values.length)];
+        for (int block = 0; block < steps.length; block++) {
+            float step = Float.intBitsToFloat(in.bits(Integer.SIZE));
+            if (!(step >= 0 && Float.isFinite(step))) {
+                throw new DecodeException("a part of a mean with the step " + step);
+            }
+            steps[block] = step;
+            int low = step == 0 ? 0 : in.bits(LENGTH_BITS);
+            for (int j = block * BLOCK; step > 0 && j < Math.min(values.length, (block + 1) * BLOCK); j++) {
+                long code = (long) in.unary() << low | readLow(low, in);
+                values[j] = (multiple(reference[j], step) + (code >>> 1 ^ -(code & 1))) * (double) step;
+            }
+        }
+        in.close(source);
+        return new Lattice(values, steps);
+    }
+
+    private static long readLow(int count, BitReader in) throws DecodeException {
+        long bits = Integer.toUnsignedLong(in.bits(Math.min(count, Integer.SIZE)));
+        return count > Integer.SIZE ? bits | (long) in.bits(count - Integer.SIZE) << Integer.SIZE : bits;
+    }
+}
