@@ -148,6 +148,7 @@ class Screen:
 
     def _judge(self, sizes: Sizes) -> str | None:
         suspicious = self._suspicious(sizes)
+        is_jump = any(self._yardsticks[name].is_established for name in suspicious)
         if suspicious or self._is_news(sizes):
             self._publish(sizes)
         if not self._is_compared:  # A process's own history means nothing until another worker has confirmed it.
@@ -158,7 +159,7 @@ class Screen:
         if excess:
             self._publish(None)
             return excess
-        if any(map(self._is_established, suspicious)):  # The run keeps a sound model until the loss shows no harm.
+        if is_jump:  # The run keeps a sound model until the loss shows no harm.
             self._connection.tell({"jump": self._connection.round + 1})
         for name, size in sizes.by_name.items():
             sound = size.trimmed if name == LOSS else size.whole  # The highest loss may be an accident's first.

@@ -25,7 +25,10 @@ final class LossWatch {
     /** A single report may have a single hard batch. */
     private static final int REPORTS = 2;
 
-    /** A jump has done no harm if so many reports follow without a bad loss. */
+    /**
+     * A jump has done no harm if so many reports follow without a bad loss. Further jumps can at most double the doubt's length, because a
+     * script that jumps again and again needs checkpoints, too.
+     */
     private static final int SOUND_REPORTS = 6;
 
     /**
@@ -44,6 +47,7 @@ final class LossWatch {
     private Integer firstInDoubt;
 
     private int soundReports;
+    private int reportsNeeded;
     private Harm harm;
     private double first = Double.NaN;
     private double lowest = Double.POSITIVE_INFINITY;
@@ -56,8 +60,11 @@ final class LossWatch {
     /** @param jump as {@link laconic.loop.message.Note.Status#jump} */
     Board.Jumps hear(int worker, long jump) {
         if (jump != 0 && jump != jumps.getOrDefault(worker, 0L) && badReports < REPORTS) {
-            firstInDoubt = firstInDoubt == null ? worker : firstInDoubt;
-            soundReports = 0;
+            if (firstInDoubt == null) {
+                firstInDoubt = worker;
+                soundReports = 0;
+            }
+            reportsNeeded = Math.min(2 * SOUND_REPORTS, soundReports + SOUND_REPORTS);
         }
         jumps.put(worker, jump);
         return new Board.Jumps(firstInDoubt != null, jump);
@@ -71,7 +78,7 @@ final class LossWatch {
     void onReport(LoopProgress progress) {
         followLoss(progress);
         boolean hasTrained = progress.sum(Field.WINDOW_S) > 0;
-        if (hasTrained && badReports == 0 && harm == null && ++soundReports >= SOUND_REPORTS) {
+        if (hasTrained && badReports == 0 && harm == null && ++soundReports >= reportsNeeded) {
             firstInDoubt = null;
         }
     }

@@ -48,9 +48,10 @@ public final class LoopCheckpoints {
         isStopping = true;
     }
 
-    /** Whether no checkpoint may be written now: the last one is pinned, or a jump may have spoiled the model since. */
+    /** Whether no checkpoint may be written now: the last one is pinned, or a jump may have spoiled the model since. A
+     * pin's checkpoint cannot wait, because the model soon forgets the absent site. */
     public synchronized boolean keepsLast() {
-        return isPinned() || !isStopping && (jump != 0 || areJumpsInDoubt);
+        return isPinned() || !isStopping && pin != Pin.NEXT && (jump != 0 || areJumpsInDoubt);
     }
 
     /** @param ofHub null changes nothing */

@@ -68,6 +68,15 @@ class LossWatchTest {
     }
 
     @Test
+    void jumpsThatRecurDoNotHoldTheCheckpointsForEver() {
+        for (int round = 1; round <= 12; round++) {
+            assertThat(watch.hear(0, round).areInDoubt()).isTrue();
+            report(1);
+        }
+        assertThat(watch.hear(0, 12).areInDoubt()).isFalse();
+    }
+
+    @Test
     void oneWorkersLossGivesNone() {
         for (double ofSecond : new double[] {1, 1e6, 1e6, 1e6}) {
             watch.onReport(new LoopProgress(List.of(line(0, 1), line(1, ofSecond))));

@@ -40,6 +40,14 @@ class LoopCheckpointsTest {
     }
 
     @Test
+    void soDoesAPin() {
+        checkpoints.pin(Pin.NONE);
+        checkpoints.onJump(30);
+        checkpoints.pin(Pin.NEXT);
+        assertThat(checkpoints.keepsLast()).isFalse();
+    }
+
+    @Test
     void noPinReplacesTheCheckpointOfAStop() {
         checkpoints.pin(Pin.NONE);
         checkpoints.request(46);
