@@ -52,8 +52,8 @@ final class WorkerRange {
         }
         if (experiment.gossips()) {
             throw place.refuse(
-                    "= " + least + ", as from a range of --members, needs --gossip or a method with a server; "
-                            + experiment.methodName() + " has none");
+                    "= " + least + ", as from a range of --members, needs a method with a server, or --gossip; "
+                            + experiment.methodName() + " has no server");
         }
         if (experiment.participation().quorum() * workers > least) {
             throw settings.place(ExperimentKeys.PARTICIPATION)

@@ -61,6 +61,8 @@ public final class TrainingLoop implements Loop {
     /** The peers' mean takes at most as long as so many turns. */
     private static final int MEAN_TURNS = 16;
 
+    private static final Duration MEAN_OF_STOP_MAX = Duration.ofMinutes(2);
+
     /** A field of the first request for steps of a command with {@code --continue}. */
     private static final String CONTINUES = "continues";
 
@@ -231,19 +233,33 @@ public final class TrainingLoop implements Loop {
     public void requestCheckpoints() {
         if (writesCheckpoints() && !published.away && !isPinned()) {
             long round = models.round() + (roundNanos < QUICK_ROUND_NANOS ? 2 : 1);
-            if (gossips) {
-                stopRound = round;
-                wantMean(round);
-            }
+            long meanNanos = gossips ? requestMeanOfStop(round) : 0;
             CompletableFuture<?> all = peers.all(new LoopRequest.Checkpoint(round));
-            long rounds = 3 + (gossips ? MEAN_TURNS * turnRounds : 0);
-            long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + rounds * roundNanos);
-            StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, patience), all);
+            long patience = Math.min(lastTurn().toNanos(), QUICK_ROUND_NANOS + 3 * roundNanos);
+            StopCheckpoint.within(Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, patience + meanNanos), all);
             if (published.checkpoints.begun() != null) {
                 StopCheckpoint.within(
                         Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, stopNanos() - patience), all);
             }
         }
+    }
+
+    /** Returns the time that the mean may take; 0 if the stop has no time for one. The checkpoint matters more. */
+    private long requestMeanOfStop(long round) {
+        long nanos = MEAN_TURNS * turnRounds * roundNanos;
+        long needed = nanos + 3 * roundNanos;
+        if (nanos > MEAN_OF_STOP_MAX.toNanos()
+                || Notice.current().limit(Notice.Wait.COMMON_CHECKPOINT, needed) < needed) {
+            return 0;
+        }
+        stopRound = round;
+        wantMean(round);
+        return nanos;
+    }
+
+    @Override
+    public void onCommonModel(long round) {
+        process.fields.put("common", round);
     }
 
     private CompletableFuture<Boolean> wantMean(long round) {

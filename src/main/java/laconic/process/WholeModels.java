@@ -76,9 +76,13 @@ final class WholeModels {
 
     /** As {@link TrainingLoop#takeFinalModel}. */
     CompletableFuture<Boolean> takeFinal(Ranges replica) {
+        LoopRequest.FinalModel request = new LoopRequest.FinalModel(precision == Precision.FLOAT64);
         CompletableFuture<Parameters> model = replica != null
                 ? CompletableFuture.completedFuture(machine.runStart().plus(replica))
-                : fetch(machine.workers(), new LoopRequest.FinalModel(precision == Precision.FLOAT64))
+                : fetch(machine.workers(), request)
+                        .thenCompose(z -> z == null
+                                ? peers.first(0, worker -> fetch(worker, request))
+                                : CompletableFuture.completedFuture(z))
                         .thenApply(z -> z == null ? null : machine.runStart().plus(z.values()));
         return model.thenAccept(x -> last = x).thenApply(taken -> last != null);
     }

@@ -186,6 +186,11 @@ class Rounds:
         if self._request.get("gossip") and connection.sharing.workers > 1 and connection.next_round():
             connection.call({"ask": "common model", "round": connection.round + 1})
             self.exchange_now()
+            if not connection.ended and self._request.get("common") != connection.round:
+                connection.warn(
+                    f"Worker {connection.sharing.worker} keeps its own model at the meeting in round "
+                    f"{connection.round}, because a failure has interrupted the peers' mean."
+                )
 
     def take_common(self) -> None:
         """Gives the script the common parameters. Call it only when `owed` is 0."""

@@ -17,7 +17,7 @@ public sealed interface LoopRequest<R> {
     /** Fails the run, because the script cannot be trained. */
     record Refuse(String reason) implements ToHub<Void> {}
 
-    /** The hub's final model, as little-endian numbers. */
+    /** The final model, as little-endian numbers. In gossip only the peers have it, and they answer this request too. */
     record FinalModel(boolean isFloat64) implements ToHub<Bulk> {}
 
     /** As {@link laconic.node.gossip.LoopCoordinatorNode#wantMean}. The result comes at once. */

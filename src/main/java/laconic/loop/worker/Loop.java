@@ -62,6 +62,9 @@ public interface Loop {
     /** Comes twice a second, with the run's time. */
     default void onTick(long nanos) {}
 
+    /** A gossiping peer holds the peers' mean, with which it begins this round. */
+    default void onCommonModel(long round) {}
+
     boolean hasTrained();
 
     /** Whether the script has reported its last steps after a notice to leave, and {@link #onLeft} has not come. */
@@ -75,7 +78,7 @@ public interface Loop {
     /** Makes the loop save its state beside the checkpoint of the final model. */
     void saveLastState(long rounds);
 
-    /** Takes the final model from a replica, or for null from the hub. The result is whether the model has arrived. */
+    /** Takes the final model from a replica, or for null from the hub or a peer. The result is whether the model has arrived. */
     CompletableFuture<Boolean> takeFinalModel(Ranges replica);
 
     /** Gives the script that model, and completes when it has exited. */

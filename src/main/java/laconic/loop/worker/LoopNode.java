@@ -26,6 +26,7 @@ import laconic.node.Report;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
 import laconic.node.gossip.LoopPeerNode;
+import laconic.node.gossip.PeerCalls;
 
 /** Wraps a worker or peer node that has a training loop, to carry the loop's {@link RemoteCalls} and reports and end its script. */
 public final class LoopNode extends NodeWrapper {
@@ -109,9 +110,12 @@ public final class LoopNode extends NodeWrapper {
 
     private CompletableFuture<?> answer(int from, LoopRequest<?> request) {
         if (PeerAnswers.isForPeer(request, from == plan.hub())) {
-            return peer == null || isStopped && !(request instanceof LoopRequest.PeerModel)
-                    ? CompletableFuture.completedFuture(null)
-                    : PeerAnswers.answer(peer, request, this);
+            return answerAsPeer(request);
+        }
+        if (request instanceof LoopRequest.FinalModel it) {
+            Ranges common = peer == null || ending == null ? null : peer.commonModel(ending.rounds());
+            return CompletableFuture.completedFuture(
+                    common == null ? null : RemoteCalls.model(0, common, it.isFloat64()));
         }
         if (from != plan.hub()) {
             return loop.peers().answer(request);
@@ -129,6 +133,19 @@ public final class LoopNode extends NodeWrapper {
         isStopped |= request instanceof LoopRequest.Abort && loop.site() != null; // The rounds may still go on.
         CompletableFuture<ScriptExit> exit = request instanceof LoopRequest.End it ? end(it) : awaited(loop.abort(""));
         return exit.thenApply(it -> it == null ? null : new LoopRequest.Ended(it, takeNote(null, true)));
+    }
+
+    private CompletableFuture<?> answerAsPeer(LoopRequest<?> request) {
+        if (peer == null || isStopped && !(request instanceof LoopRequest.PeerModel)) {
+            boolean declines = peer != null && request instanceof LoopRequest.PeerAverage;
+            return CompletableFuture.completedFuture(declines ? PeerCalls.Averaged.DECLINED : null);
+        }
+        return PeerAnswers.answer(peer, request, this).thenApply(result -> {
+            if (result != null && request instanceof LoopRequest.PeerAverage it) {
+                loop.onCommonModel(it.tree().tick());
+            }
+            return result;
+        });
     }
 
     private CompletableFuture<LoopRequest.Bulk> asBulk(CompletableFuture<Report.ModelFile> export) {

@@ -194,7 +194,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** At the end a peer gets the mean even if its model does not count. */
     private BitSet membersOfMean() {
-        return model.isRequested ? hosted : live();
+        return means.willing(model.isRequested ? hosted : live());
     }
 
     private void beginMean(Outbox out) {

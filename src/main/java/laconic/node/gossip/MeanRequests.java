@@ -14,6 +14,7 @@ final class MeanRequests {
     /** By tick. A reply completes when its mean is made or given up. */
     private final TreeMap<Long, PeerReply<Boolean>> wanted = new TreeMap<>();
 
+    private final BitSet declined = new BitSet();
     private Order<Averaged> attempt;
     private int failures;
 
@@ -33,6 +34,16 @@ final class MeanRequests {
         attempt = next;
     }
 
+    /** A copy of these peers, without those that have declined an attempt at this mean. */
+    BitSet willing(BitSet peers) {
+        if (attempt != null) {
+            declined.or(attempt.whoReplied(Averaged.DECLINED));
+        }
+        BitSet willing = (BitSet) peers.clone();
+        willing.andNot(declined);
+        return willing;
+    }
+
     /** Whether the attempt needs a peer that is not among these. */
     boolean hasLostPeer(BitSet members) {
         return !attempt.isWithin(members);
@@ -40,7 +51,7 @@ final class MeanRequests {
 
     /** Null until all peers hold the same bits. */
     SortedMap<Integer, Averaged> results() {
-        return hasFailed() ? null : attempt.results();
+        return hasFailed() || !attempt.whoReplied(Averaged.DECLINED).isEmpty() ? null : attempt.results();
     }
 
     boolean hasFailed() {
@@ -59,6 +70,7 @@ final class MeanRequests {
     void close(long tick) {
         attempt = null;
         failures = 0;
+        declined.clear();
         while (isDue(tick)) {
             wanted.pollFirstEntry().getValue().complete(true);
         }

@@ -21,6 +21,13 @@ final class Order<T> {
         return replies.keySet().stream().allMatch(peers::get);
     }
 
+    /** The peers that have replied so. */
+    BitSet whoReplied(T value) {
+        BitSet peers = new BitSet();
+        replies.forEach((peer, reply) -> peers.set(peer, value.equals(reply.value())));
+        return peers;
+    }
+
     boolean hasFailed() {
         return replies.values().stream().anyMatch(each -> each.isDone() && each.value() == null);
     }

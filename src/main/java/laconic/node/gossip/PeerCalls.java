@@ -36,7 +36,11 @@ public interface PeerCalls {
      * @param distance the squared distance of its own model from the mean
      * @param moved the mean's squared length
      */
-    record Averaged(boolean hasCounted, double distance, double moved, long digest) {}
+    record Averaged(boolean hasCounted, double distance, double moved, long digest) {
+
+        /** The reply of a peer that is being stopped, and takes no part. */
+        public static final Averaged DECLINED = new Averaged(false, -1, -1, 0);
+    }
 
     PeerReply<Model> model(int peer);
 

@@ -237,6 +237,18 @@ class LoopCoordinatorTest implements PeerCalls {
     }
 
     @Test
+    void aPeerThatIsBeingStoppedIsLeftOutOfTheMean() {
+        coordinator.wantMean(5);
+        trainTo(5);
+        means.get(2).complete(Averaged.DECLINED);
+        answerMeans();
+        answerMeans(7, 7);
+
+        assertThat(trees.get(trees.size() - 1).counted()).containsExactly(0, 1);
+        assertGoesOn(5, 0, 1, 2);
+    }
+
+    @Test
     void aMeanWithDifferentBitsIsRepeatedAndAtLastGivenUpWithAWarning() {
         coordinator.wantMean(5);
         trainTo(5);
