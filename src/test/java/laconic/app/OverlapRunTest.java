@@ -313,10 +313,13 @@ class OverlapRunTest {
         assertThat(run.resolve("summary.json")).content().containsPattern("\"pace\" ?: \"The pace is set by worker 1 ");
     }
 
-    /** One worker is slower, so the two take different numbers of steps in a round. */
+    /**
+     * One worker is slower, so the two take different numbers of steps in a round. Its step outlasts an exchange even on a busy machine, so
+     * the run has enough rounds for a choice.
+     */
     @Test
     void aScriptWithoutAMethodChoosesItsSettingsOnACluster() throws Exception {
-        String inside = "time.sleep(0.1 * rank); laconic.log(answer=42.0)";
+        String inside = "time.sleep(0.3 * rank); laconic.log(answer=42.0)";
 
         Cli ran = submit(EPOCHS.replace("INSIDE", inside), List.of());
 
