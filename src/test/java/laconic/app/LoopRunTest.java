@@ -199,7 +199,8 @@ class LoopRunTest {
         assertThat(resumed.err().lines().filter(line -> line.startsWith("warning: ")))
                 .as("it was broken, and then corrected")
                 .hasSize(2)
-                .allMatch(line -> line.contains("The script has changed"));
+                .allMatch(line -> line.contains("The script has changed"))
+                .anyMatch(line -> line.contains("(earlier in this run)"));
         assertThat(summary().get("round").asInt()).isEqualTo(6);
         assertThat(summary().get("loss").asDouble()).isCloseTo(averaged(), within(1e-6));
         try (Stream<Path> files = Files.list(run)) {

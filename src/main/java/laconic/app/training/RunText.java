@@ -240,7 +240,7 @@ final class RunText {
         boolean hasEarlier = !shown.isEmpty();
         for (Warning each : recorder.unprintedWarnings()) {
             if (shown.add(each.text())) {
-                err.println((recorder.isEarlier(each) ? "earlier warning: " : "warning: ") + each.text());
+                err.println("warning: " + (recorder.isEarlier(each) ? "(earlier in this run) " : "") + each.text());
                 printed++;
             }
         }
