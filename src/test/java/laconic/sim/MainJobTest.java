@@ -72,4 +72,9 @@ class MainJobTest {
     void aPeerThatReturnsAtTheVeryEndDoesNotReplaceTheOthersModels() {
         assertThat(new MainJob(601).withGossip().violation()).isNull();
     }
+
+    @Test
+    void aPeerThatHasMissedTheFinalMeanFetchesItFromAnother() {
+        assertThat(new MainJob(634).withGossip().violation()).isNull();
+    }
 }

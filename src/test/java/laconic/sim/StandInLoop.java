@@ -2,13 +2,17 @@ package laconic.sim;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.coding.Chunks;
 import laconic.compress.Payload;
@@ -412,7 +416,25 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
         owesLastState = hasTrained();
         finalModel = replica == null ? null : replica.whole().clone();
-        return completedFuture(replica != null);
+        return replica != null || job.graph == null
+                ? completedFuture(replica != null)
+                : peers.first(0, this::fetchFinalModel).thenApply(Objects::nonNull);
+    }
+
+    /** Null if that peer has none. */
+    private CompletableFuture<double[]> fetchFinalModel(int peer) {
+        ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * DIMENSION).order(ByteOrder.LITTLE_ENDIAN);
+        return peers.node()
+                .orElseThrow()
+                .call(peer, new LoopRequest.FinalModel(false), bytes::put)
+                .thenApply(whole -> {
+                    finalModel = whole == null
+                            ? null
+                            : IntStream.range(0, DIMENSION)
+                                    .mapToDouble(j -> bytes.getFloat(Float.BYTES * j))
+                                    .toArray();
+                    return finalModel;
+                });
     }
 
     /** As a real script, it exits when the dealer has counted its last steps. */
