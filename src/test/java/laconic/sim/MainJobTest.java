@@ -74,6 +74,11 @@ class MainJobTest {
     }
 
     @Test
+    void theKeptModelHasNoStepsFromAfterASiteHasLeft() {
+        assertThat(new MainJob(266, true).withGossip().violation()).isNull();
+    }
+
+    @Test
     void aPeerThatHasMissedTheFinalMeanFetchesItFromAnother() {
         assertThat(new MainJob(634).withGossip().violation()).isNull();
     }

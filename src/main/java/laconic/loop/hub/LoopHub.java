@@ -150,12 +150,19 @@ public final class LoopHub extends NodeWrapper {
         }
     }
 
-    /** Gossiping peers first take their mean, unless the run ends before that. */
+    /**
+     * Gossiping peers first take their mean, unless the run ends before that. They hold the mean until its file is here, because the next
+     * tick brings all steps that the scripts have taken without the site.
+     */
     private CompletableFuture<Report.ModelFile> exportPinned() {
-        pinnedMean = node instanceof LoopCoordinatorNode peers
-                ? RemotePeers.future(peers.wantMean(0))
-                : CompletableFuture.completedFuture(null);
-        return pinnedMean.thenCompose(taken -> export(0, new LoopRequest.Export(0, end == null ? 0 : rounds)));
+        if (!(node instanceof LoopCoordinatorNode peers)) {
+            return export(0, new LoopRequest.Export(0, 0));
+        }
+        pinnedMean = RemotePeers.future(peers.wantMean(0));
+        CompletableFuture<Report.ModelFile> file =
+                pinnedMean.thenCompose(taken -> export(0, new LoopRequest.Export(0, rounds)));
+        peers.holdMeanUntil(RemotePeers.reply(file));
+        return file;
     }
 
     private void finishWithSoundModel(LossWatch.Harm harm) {

@@ -47,7 +47,7 @@ public record RemotePeers(RemoteCalls calls, Supplier<Chunks.Spool> spools) impl
         return reply(calls.call(peer, new LoopRequest.PeerAverage(tree)));
     }
 
-    private static <T> PeerReply<T> reply(CompletableFuture<T> call) {
+    public static <T> PeerReply<T> reply(CompletableFuture<T> call) {
         PeerReply<T> reply = new PeerReply<>();
         call.whenComplete((result, e) -> reply.complete(result));
         return reply;

@@ -103,6 +103,11 @@ public final class LoopCoordinatorNode extends Coordinator {
         return means.want(round);
     }
 
+    /** After their next mean the peers take no further tick until this work is done. */
+    public void holdMeanUntil(PeerReply<?> work) {
+        means.holdUntil(work);
+    }
+
     @Override
     public Spread spread() {
         return spread;
@@ -212,7 +217,9 @@ public final class LoopCoordinatorNode extends Coordinator {
     /** @param mayRetry whether an attempt that has failed is repeated now. Mostly the loss of a peer is about to be noticed */
     private void followMean(boolean mayRetry, Outbox out) {
         SortedMap<Integer, Averaged> results = means.results();
-        if (results != null) {
+        if (results != null && means.isHeld()) {
+            means.answer(granted);
+        } else if (results != null) {
             means.close(granted);
             if (model.isRequested) {
                 takeFinalMean(results, out);

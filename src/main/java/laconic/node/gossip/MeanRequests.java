@@ -18,8 +18,19 @@ final class MeanRequests {
     private Order<Averaged> attempt;
     private int failures;
 
+    /** Completes when the peers need not hold their mean any longer. */
+    private PeerReply<?> release = PeerReply.of(null);
+
     PeerReply<Boolean> want(long tick) {
         return wanted.computeIfAbsent(tick, absent -> new PeerReply<>());
+    }
+
+    void holdUntil(PeerReply<?> done) {
+        release = done;
+    }
+
+    boolean isHeld() {
+        return !release.isDone();
     }
 
     boolean isDue(long tick) {
@@ -71,6 +82,11 @@ final class MeanRequests {
         attempt = null;
         failures = 0;
         declined.clear();
+        answer(tick);
+    }
+
+    /** Completes the requests up to a tick. */
+    void answer(long tick) {
         while (isDue(tick)) {
             wanted.pollFirstEntry().getValue().complete(true);
         }
