@@ -170,7 +170,7 @@ record MemoryPlan(
                 .orElseThrow();
         int entryBytes = experiment.roundsModel() ? Float.BYTES : STATE;
         double lasting = entryBytes * (degree + 2)
-                + (AggregationConfig.splits(experiment) ? Short.BYTES + SKETCHES / 2 : 0)
+                + (AggregationConfig.splits(experiment) ? Byte.BYTES + SKETCHES / 2 : 0)
                 + (experiment.isAutomatic() && experiment.roundsModel() ? 0 : STATE);
         Need peer = new Need(lasting, lasting, lasting + entryBytes);
         return new MemoryPlan(d, 0, n, false, new Need(0, 0, 0), peer, 0, false);

@@ -25,9 +25,6 @@ final class PeerMatrix {
     /** With less than this share of the usual energy a row has had no step, and its progress is rounding. */
     private static final double IDLE = 1e-8;
 
-    private static final int HALF = Float.SIZE / 2;
-    private static final int UPPER = -1 << HALF;
-
     private final Layer layer;
     private final int columns;
     private final int rank;
@@ -38,10 +35,7 @@ final class PeerMatrix {
     /** By row, the running mean of its progress's energy. */
     private final float[] usual;
 
-    /** The last step d in bfloat16. Two entries of a row share a number. */
-    private final float[] steps;
-
-    private final int pairs;
+    private final LastSteps.Matrix steps;
 
     /**
      * What holds for all rows of one round.
@@ -54,16 +48,15 @@ final class PeerMatrix {
     private record Round(
             Directions<float[]> directions, double[] flatShares, double usual, boolean isPlain, double factor) {}
 
-    PeerMatrix(Layer layer, PeerRule rule, UnaryOperator<StateVector> kept) {
+    PeerMatrix(Layer layer, PeerRule rule, LastSteps.Matrix steps, UnaryOperator<StateVector> kept) {
         this.layer = layer;
         columns = layer.cols();
-        pairs = (columns + 1) / 2;
+        this.steps = steps;
         rank = Directions.rank(layer.rows(), columns);
         arithmetic = new Arithmetic.Float32(rule.kernels());
         momentum = rule.momentum();
         sketch = kept.apply(StateVector.packedZeros(rank * columns)).floats();
         usual = kept.apply(StateVector.packedZeros(layer.rows())).floats();
-        steps = kept.apply(StateVector.packedZeros(layer.rows() * pairs)).floats();
     }
 
     Span wholeRowsIn(Span span) {
@@ -118,7 +111,7 @@ final class PeerMatrix {
         double[] rates = new double[count];
         for (int row = 0; row < count; row++) {
             rates[row] = getsExtra(round, first + row, progress, at + row * columns) ? round.factor : 0;
-            readStep(first + row, repeated, row * columns);
+            steps.read(first + row, momentum, repeated, row * columns);
         }
         if (!round.isPlain) {
             arithmetic.kernels().add(1, progress, at, count * columns, repeated, 0);
@@ -133,7 +126,7 @@ final class PeerMatrix {
         round.directions.addUnlessZero(rates, repeated, projected, extra, at);
         for (int row = 0; row < count; row++) {
             if (rates[row] > 0) {
-                writeStep(first + row, round.isPlain ? 0 : 1, progress, extra, at + row * columns);
+                storeStep(first + row, round.isPlain ? 0 : 1, progress, extra, at + row * columns, repeated);
             }
         }
     }
@@ -149,34 +142,18 @@ final class PeerMatrix {
             usual[row] = (float) (usual[row] == 0 ? energy : (usual[row] + energy) / 2);
         }
         if (energy > BY_HAND * known) {
-            Arrays.fill(steps, row * pairs, (row + 1) * pairs, 0);
+            steps.forget(row);
             return false;
         }
         return true;
     }
 
-    /** Writes the part of a row's last step that the next one repeats. */
-    private void readStep(int row, float[] into, int at) {
-        for (int j = 0; j < columns; j++) {
-            int both = Float.floatToRawIntBits(steps[row * pairs + j / 2]);
-            into[at + j] = momentum * Float.intBitsToFloat(j % 2 == 0 ? both & UPPER : both << HALF);
-        }
-    }
-
     /** Stores a row's step. An entry without progress gets no extra. */
-    private void writeStep(int row, float weight, float[] progress, float[] extra, int at) {
-        for (int j = at; j < at + columns; j++) {
-            extra[j] = progress[j] == 0 ? 0 : extra[j];
+    private void storeStep(int row, float weight, float[] progress, float[] extra, int at, float[] scratch) {
+        for (int j = 0; j < columns; j++) {
+            extra[at + j] = progress[at + j] == 0 ? 0 : extra[at + j];
+            scratch[j] = weight * progress[at + j] + extra[at + j];
         }
-        for (int j = 0; j < columns; j += 2) {
-            int even = rounded(weight * progress[at + j] + extra[at + j]);
-            int odd = j + 1 < columns ? rounded(weight * progress[at + j + 1] + extra[at + j + 1]) : 0;
-            steps[row * pairs + j / 2] = Float.intBitsToFloat(even | odd >>> HALF);
-        }
-    }
-
-    /** The bits of the nearest bfloat16, in the upper half. */
-    private static int rounded(float value) {
-        return Float.floatToRawIntBits(value) + (1 << HALF - 1) & UPPER;
+        steps.write(row, scratch);
     }
 }

@@ -60,11 +60,11 @@ public record PeerRule(List<Layer> layers, int peers, FloatProductKernels kernel
 
         private Steps(PeerRule rule, UnaryOperator<StateVector> kept) {
             dimension = rule.layers.stream().mapToInt(Layer::size).sum();
-            for (Layer layer : rule.layers) {
-                if (Directions.rank(layer.rows(), layer.cols()) > 0) {
-                    matrices.add(new PeerMatrix(layer, rule, kept));
-                }
-            }
+            List<Layer> split = rule.layers.stream()
+                    .filter(layer -> Directions.rank(layer.rows(), layer.cols()) > 0)
+                    .toList();
+            LastSteps last = new LastSteps(split, kept);
+            split.forEach(layer -> matrices.add(new PeerMatrix(layer, rule, last.next(layer), kept)));
             drift = new Drift(dimension, kept);
             plain = kept.apply(StateVector.of(new double[1])).doubles();
         }

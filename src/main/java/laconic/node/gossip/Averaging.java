@@ -1,5 +1,6 @@
 package laconic.node.gossip;
 
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
 import laconic.coding.DecodeException;
@@ -50,6 +51,14 @@ final class Averaging {
     private final List<PeerReply<float[]>> written;
 
     private final PeerReply<Averaged> result = new PeerReply<>();
+
+    private final Buffer ofModel = new Buffer();
+
+    /** Has a message's reference, and after decoding its values. */
+    private final Buffer ofMessage = new Buffer();
+
+    /** For even and odd parts, because one mean is gathered ahead. */
+    private final List<Buffer> ofMeans = List.of(new Buffer(), new Buffer());
 
     /** The part whose mean is asked for next, and that mean. It is gathered ahead. */
     private int nextPart;
@@ -129,7 +138,7 @@ final class Averaging {
 
     private void write(int part, Lattice common) {
         Span span = span(part);
-        distance += Vectors.squaredDistance(read(model, part), common.values());
+        distance += Vectors.squaredDistance(ofModel.read(model, part), common.values());
         moved += Vectors.squaredNorm(common.values());
         if (node.broken == null) { // A script that has left merges nothing.
             node.steps.beforeChange(model, span);
@@ -150,7 +159,7 @@ final class Averaging {
             return PeerReply.of(null);
         }
         if (!request.isUp()) {
-            return written.get(part).map(steps -> encode(new Lattice(read(model, part), steps), request, new Sink()));
+            return written.get(part).map(steps -> encode(new Lattice(ofModel.read(model, part), steps), request, new Sink()));
         }
         return takeMean(part).map(mean -> {
             Sink out = new Sink();
@@ -171,7 +180,7 @@ final class Averaging {
 
     /** The children are asked at once, and added in their order. */
     private PeerReply<Mean> gather(int part) {
-        PeerReply<Mean> mean = PeerReply.of(new Mean(counts ? 1 : 0, read(model, part)));
+        PeerReply<Mean> mean = PeerReply.of(new Mean(counts ? 1 : 0, ofMeans.get(part % 2).read(model, part)));
         for (int child : children) {
             PeerReply<byte[]> reply = ask(child, part, true);
             mean = mean.then(before -> reply.map(bytes -> plus(before, child, part, new Source(bytes))));
@@ -204,7 +213,7 @@ final class Averaging {
         // The x̂ of a peer that does not count may be far away.
         boolean isFine = model.length() <= SMALL || !counts;
         return Lattice.round(
-                mean.values, read(node.own.state(), part), isFine ? STEP_SHARE_OF_SMALL : STEP_SHARE, model.isPacked());
+                mean.values, ofMessage.read(node.own.state(), part), isFine ? STEP_SHARE_OF_SMALL : STEP_SHARE, model.isPacked());
     }
 
     private PeerReply<byte[]> ask(int other, int part, boolean isUp) {
@@ -230,13 +239,29 @@ final class Averaging {
     }
 
     private double[] reference(Replica shown, int part) {
-        return shown == null ? new double[span(part).length()] : read(shown.state(), part);
+        return shown == null ? ofMessage.zeros(part) : ofMessage.read(shown.state(), part);
     }
 
-    private double[] read(StateVector vector, int part) {
-        Span span = span(part);
-        double[] values = new double[span.length()];
-        vector.read(span.from(), span.length(), values, 0);
-        return values;
+    /** An array that serves one part after the other. New arrays would add half to the heap before Java collects them. */
+    private final class Buffer {
+        private double[] values = new double[0];
+
+        double[] read(StateVector vector, int part) {
+            fit(part);
+            vector.read(span(part).from(), values.length, values, 0);
+            return values;
+        }
+
+        double[] zeros(int part) {
+            fit(part);
+            Arrays.fill(values, 0);
+            return values;
+        }
+
+        private void fit(int part) {
+            if (values.length != span(part).length()) {
+                values = new double[span(part).length()];
+            }
+        }
     }
 }

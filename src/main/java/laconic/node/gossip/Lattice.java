@@ -1,5 +1,6 @@
 package laconic.node.gossip;
 
+import java.util.Arrays;
 import laconic.coding.BitReader;
 import laconic.coding.DecodeException;
 import laconic.coding.Sink;
@@ -21,13 +22,14 @@ record Lattice(double[] values, float[] steps) {
     private static final int LENGTH_BITS = 6;
 
     /**
+     * Rounds the values in place.
+     *
      * @param near a vector that is about as far from the values as the peers are from each other
      * @param share a step is this share of the root mean square of that distance
      * @param isPacked whether the values will be stored in float32. A step is then so long that its multiples stay apart
      */
     static Lattice round(double[] values, double[] near, double share, boolean isPacked) {
         float[] steps = new float[blocks(values.length)];
-        double[] rounded = new double[values.length];
         for (int block = 0; block < steps.length; block++) {
             int from = block * BLOCK;
             int to = Math.min(values.length, from + BLOCK);
@@ -42,11 +44,13 @@ record Lattice(double[] values, float[] steps) {
                 float step = (float) Math.max(least, share * Math.sqrt(squares / (to - from)));
                 steps[block] = step;
                 for (int j = from; j < to; j++) {
-                    rounded[j] = multiple(values[j], step) * (double) step;
+                    values[j] = multiple(values[j], step) * (double) step;
                 }
+            } else {
+                Arrays.fill(values, from, to, 0); // A receiver has no negative zero.
             }
         }
-        return new Lattice(rounded, steps);
+        return new Lattice(values, steps);
     }
 
     private static int blocks(int length) {
@@ -91,9 +95,9 @@ record Lattice(double[] values, float[] steps) {
         }
     }
 
-    static Lattice decode(double[] reference, Source source) throws DecodeException {
+    /** @param values the reference, which the decoded values replace */
+    static Lattice decode(double[] values, Source source) throws DecodeException {
         BitReader in = new BitReader(source);
-        double[] values = new double[reference.length];
         float[] steps = new float[blocks(values.length)];
         for (int block = 0; block < steps.length; block++) {
             float step = Float.intBitsToFloat(in.bits(Integer.SIZE));
@@ -101,10 +105,16 @@ record Lattice(double[] values, float[] steps) {
                 throw new DecodeException("a part of a mean with the step " + step);
             }
             steps[block] = step;
-            int low = step == 0 ? 0 : in.bits(LENGTH_BITS);
-            for (int j = block * BLOCK; step > 0 && j < Math.min(values.length, (block + 1) * BLOCK); j++) {
+            int from = block * BLOCK;
+            int to = Math.min(values.length, from + BLOCK);
+            if (step == 0) {
+                Arrays.fill(values, from, to, 0);
+                continue;
+            }
+            int low = in.bits(LENGTH_BITS);
+            for (int j = from; j < to; j++) {
                 long code = (long) in.unary() << low | readLow(low, in);
-                values[j] = (multiple(reference[j], step) + (code >>> 1 ^ -(code & 1))) * (double) step;
+                values[j] = (multiple(values[j], step) + (code >>> 1 ^ -(code & 1))) * (double) step;
             }
         }
         in.close(source);

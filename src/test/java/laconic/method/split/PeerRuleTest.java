@@ -93,6 +93,27 @@ class PeerRuleTest {
     }
 
     @Test
+    void aStoredStepIsOffByHalfALevelAndSurvivesACheckpointInFloat64() {
+        StateVector[] state = new StateVector[1];
+        LastSteps.Matrix stored = new LastSteps(LAYERS, vector -> state[0] = vector).next(LAYERS.get(0));
+        float[][] rows = new float[ROWS][COLUMNS];
+        for (int row = 0; row < ROWS; row++) {
+            for (int j = 0; j < COLUMNS; j++) {
+                rows[row][j] = row * random.nextFloat(-1, 1);
+            }
+            stored.write(row, rows[row]);
+        }
+
+        state[0].set(StateVector.of(state[0].copy()));
+
+        float[] read = new float[COLUMNS];
+        for (int row = 0; row < ROWS; row++) {
+            stored.read(row, 1, read, 0);
+            assertThat(read).containsExactly(rows[row], within(row / 250f));
+        }
+    }
+
+    @Test
     void anEntryWithoutProgressStays() {
         IntStream.range(0, 3).forEach(turn -> step(normal(1)));
 

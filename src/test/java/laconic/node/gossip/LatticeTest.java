@@ -40,7 +40,7 @@ class LatticeTest {
         double[] reference = around(new double[100_000], 1);
         double[] values = around(reference, 0.01);
 
-        Lattice lattice = Lattice.round(values, reference, 1 / 3.0, true);
+        Lattice lattice = Lattice.round(values.clone(), reference, 1 / 3.0, true);
 
         double error = Math.sqrt(Vectors.squaredDistance(lattice.values(), values) / values.length);
         assertThat(error).isCloseTo(0.01 / 3 / Math.sqrt(12), within(2e-5));
@@ -54,7 +54,7 @@ class LatticeTest {
             double size = Math.pow(10, random.nextInt(-44, 20));
             double[] values = around(new double[random.nextInt(1, 1500)], size);
             Arrays.fill(values, 0, random.nextInt(values.length), 0);
-            Lattice sent = Lattice.round(values, around(values, size * random.nextInt(2) / 100), 1 / 3.0, isPacked);
+            Lattice sent = Lattice.round(values.clone(), around(values, size * random.nextInt(2) / 100), 1 / 3.0, isPacked);
             double[] stored = Arrays.stream(sent.values())
                     .map(each -> isPacked ? (float) each : each)
                     .toArray();
