@@ -5,7 +5,7 @@
 
   <groupId>io.laconic</groupId>
   <artifactId>laconic</artifactId>
-  <version>0.2.0</version>
+  <version>0.3.0</version>
   <packaging>jar</packaging>
 
   <name>Laconic</name>

@@ -1,7 +1,7 @@
 # Laconic with Java, Python and PyTorch, for the Helm chart and for a permanent cluster. In the sources' root:
 #
 #   pip wheel --no-deps --wheel-dir cluster-config/image .
-#   docker build --tag laconic:0.2.0 cluster-config/image
+#   docker build --tag laconic:0.3.0 cluster-config/image
 #
 # BASE may be any image of Debian 12 or Ubuntu with Python and pip. A PyTorch that it has is kept.
 ARG BASE=python:3.13-slim-bookworm

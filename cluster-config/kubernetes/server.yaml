@@ -43,7 +43,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: server
-          image: laconic:0.2.0
+          image: laconic:0.3.0
           args: [node, --config, /etc/laconic/member/server.conf]
           workingDir: /var/lib/laconic
           env:

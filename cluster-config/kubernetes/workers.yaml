@@ -41,7 +41,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: worker
-          image: laconic:0.2.0
+          image: laconic:0.3.0
           args: [node, --config, /etc/laconic/member/worker.conf]
           workingDir: /var/lib/laconic
           env:

@@ -39,7 +39,7 @@ spec:
         seccompProfile: {type: RuntimeDefault}
       containers:
         - name: submit
-          image: laconic:0.2.0
+          image: laconic:0.3.0
           command:
             - sh
             - -c

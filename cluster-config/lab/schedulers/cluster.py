@@ -39,7 +39,7 @@ class Cluster:
         return done.stdout
 
     def shell(self, line: str, node: str = "") -> str:
-        variables = f"KUBECONFIG={self.lab}/kubeconfig", "IMAGE=laconic:0.2.0", f"NODE={node}"
+        variables = f"KUBECONFIG={self.lab}/kubeconfig", "IMAGE=laconic:0.3.0", f"NODE={node}"
         script = self._line("export SCRIPT")
         return self.call("in", "control", "env", *variables, "bash", "-eo", "pipefail", "-c", f"{script}\n{line}")
 

@@ -32,5 +32,5 @@ else
 fi
 "${buildah[@]}" build --isolation chroot --layers --pull-never --build-arg BASE=localhost/base \
     --file "$root/cluster-config/image/Dockerfile" --tag laconic "$dir/context"
-"${buildah[@]}" push --quiet laconic "docker-archive:$dir/laconic.tar:laconic:0.2.0"
+"${buildah[@]}" push --quiet laconic "docker-archive:$dir/laconic.tar:laconic:0.3.0"
 "${buildah[@]}" rmi --prune >/dev/null

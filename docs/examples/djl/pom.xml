@@ -21,7 +21,7 @@
     <dependency>
       <groupId>io.laconic</groupId>
       <artifactId>laconic</artifactId>
-      <version>0.2.0</version>
+      <version>0.3.0</version>
       <classifier>all</classifier>
       <scope>provided</scope>
       <exclusions>
