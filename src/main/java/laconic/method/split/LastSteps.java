@@ -30,8 +30,9 @@ final class LastSteps {
     private int used;
 
     LastSteps(List<Layer> matrices, UnaryOperator<StateVector> kept) {
-        int length =
-                matrices.stream().mapToInt(each -> each.rows() * rowLength(each.cols())).sum();
+        int length = matrices.stream()
+                .mapToInt(each -> each.rows() * rowLength(each.cols()))
+                .sum();
         numbers = kept.apply(StateVector.packedZeros(length)).floats();
     }
 
@@ -60,10 +61,6 @@ final class LastSteps {
             return offset + row * rowLength(columns);
         }
 
-        void forget(int row) {
-            numbers[start(row)] = 0;
-        }
-
         /** Writes a row, times a factor. */
         void read(int row, float factor, float[] into, int at) {
             int start = start(row);
@@ -74,9 +71,9 @@ final class LastSteps {
             }
         }
 
-        void write(int row, float[] step) {
+        void write(int row, float[] step, int at) {
             int largestBits = 0;
-            for (int j = 0; j < columns; j++) {
+            for (int j = at; j < at + columns; j++) {
                 largestBits = Math.max(largestBits, Float.floatToRawIntBits(step[j]) & Integer.MAX_VALUE);
             }
             float scale = Math.max(Float.MIN_NORMAL, Float.intBitsToFloat(largestBits) / MAGNITUDE_MAX);
@@ -86,7 +83,7 @@ final class LastSteps {
             for (int j = 0; j < columns; j += Float.BYTES) {
                 int four = 0;
                 for (int k = 0; k < Float.BYTES && j + k < columns; k++) {
-                    four |= code(inverse * step[j + k]) << Byte.SIZE * k;
+                    four |= code(inverse * step[at + j + k]) << Byte.SIZE * k;
                 }
                 numbers[start + 1 + j / Float.BYTES] = Float.intBitsToFloat(four);
             }

@@ -19,7 +19,7 @@ final class PeerMatrix {
     /** As {@link Directions#room} takes it. */
     private static final double GRADE = 0.3;
 
-    /** A row's progress with so many times its usual energy counts as a change by hand, and gets no extra. */
+    /** A row's progress with so many times its usual energy is <b>sudden</b>, and may be a change by hand. */
     private static final double BY_HAND = 9;
 
     /** With less than this share of the usual energy a row has had no step, and its progress is rounding. */
@@ -34,6 +34,9 @@ final class PeerMatrix {
 
     /** By row, the running mean of its progress's energy. */
     private final float[] usual;
+
+    /** By row, the energy of its last progress if that was sudden; else 0. Right after a mean, no later progress can excuse it. */
+    private final float[] sudden;
 
     private final LastSteps.Matrix steps;
 
@@ -57,6 +60,7 @@ final class PeerMatrix {
         momentum = rule.momentum();
         sketch = kept.apply(StateVector.packedZeros(rank * columns)).floats();
         usual = kept.apply(StateVector.packedZeros(layer.rows())).floats();
+        sudden = kept.apply(StateVector.packedZeros(layer.rows())).floats();
     }
 
     Span wholeRowsIn(Span span) {
@@ -110,8 +114,8 @@ final class PeerMatrix {
         float[] repeated = arithmetic.zeros(0, count * columns);
         double[] rates = new double[count];
         for (int row = 0; row < count; row++) {
-            rates[row] = getsExtra(round, first + row, progress, at + row * columns) ? round.factor : 0;
-            steps.read(first + row, momentum, repeated, row * columns);
+            boolean getsExtra = judge(round, first + row, progress, at + row * columns, repeated, row * columns);
+            rates[row] = getsExtra ? round.factor : 0;
         }
         if (!round.isPlain) {
             arithmetic.kernels().add(1, progress, at, count * columns, repeated, 0);
@@ -131,8 +135,15 @@ final class PeerMatrix {
         }
     }
 
-    /** Also updates the row's usual energy. A row that is changed by hand forgets its last step. */
-    private boolean getsExtra(Round round, int row, float[] progress, int at) {
+    /**
+     * Judges a row's progress, and writes the part of its last step that the next one repeats.
+     *
+     * <p>A sudden large progress may be a change by hand, and gets no extra. But if the next one is about as large, the training has
+     * begun or sped up. The row then gets the extra that it has missed.
+     *
+     * @return whether the row gets an extra now
+     */
+    private boolean judge(Round round, int row, float[] progress, int at, float[] repeated, int to) {
         double energy = arithmetic.kernels().energy(progress, at, columns);
         double known = Math.max(usual[row], round.usual);
         if (energy <= IDLE * known) {
@@ -141,9 +152,17 @@ final class PeerMatrix {
         if (!round.isPlain) {
             usual[row] = (float) (usual[row] == 0 ? energy : (usual[row] + energy) / 2);
         }
+        double before = sudden[row];
+        sudden[row] = 0;
         if (energy > BY_HAND * known) {
-            steps.forget(row);
+            sudden[row] = round.isPlain ? Float.MAX_VALUE : (float) energy;
+            steps.write(row, progress, at);
             return false;
+        }
+        if (before == 0) {
+            steps.read(row, momentum, repeated, to);
+        } else if (!round.isPlain && before <= BY_HAND * energy) {
+            steps.read(row, 1 + momentum, repeated, to);
         }
         return true;
     }
@@ -154,6 +173,6 @@ final class PeerMatrix {
             extra[at + j] = progress[at + j] == 0 ? 0 : extra[at + j];
             scratch[j] = weight * progress[at + j] + extra[at + j];
         }
-        steps.write(row, scratch);
+        steps.write(row, scratch, 0);
     }
 }

@@ -159,7 +159,8 @@ final class Averaging {
             return PeerReply.of(null);
         }
         if (!request.isUp()) {
-            return written.get(part).map(steps -> encode(new Lattice(ofModel.read(model, part), steps), request, new Sink()));
+            return written.get(part)
+                    .map(steps -> encode(new Lattice(ofModel.read(model, part), steps), request, new Sink()));
         }
         return takeMean(part).map(mean -> {
             Sink out = new Sink();
@@ -180,7 +181,8 @@ final class Averaging {
 
     /** The children are asked at once, and added in their order. */
     private PeerReply<Mean> gather(int part) {
-        PeerReply<Mean> mean = PeerReply.of(new Mean(counts ? 1 : 0, ofMeans.get(part % 2).read(model, part)));
+        PeerReply<Mean> mean =
+                PeerReply.of(new Mean(counts ? 1 : 0, ofMeans.get(part % 2).read(model, part)));
         for (int child : children) {
             PeerReply<byte[]> reply = ask(child, part, true);
             mean = mean.then(before -> reply.map(bytes -> plus(before, child, part, new Source(bytes))));
@@ -213,7 +215,10 @@ final class Averaging {
         // The x̂ of a peer that does not count may be far away.
         boolean isFine = model.length() <= SMALL || !counts;
         return Lattice.round(
-                mean.values, ofMessage.read(node.own.state(), part), isFine ? STEP_SHARE_OF_SMALL : STEP_SHARE, model.isPacked());
+                mean.values,
+                ofMessage.read(node.own.state(), part),
+                isFine ? STEP_SHARE_OF_SMALL : STEP_SHARE,
+                model.isPacked());
     }
 
     private PeerReply<byte[]> ask(int other, int part, boolean isUp) {

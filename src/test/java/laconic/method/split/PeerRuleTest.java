@@ -62,7 +62,9 @@ class PeerRuleTest {
         double[] progress = vector(j -> (float) (steep[j] + flat[j]));
 
         assertThat(step(progress)).isEqualTo(progress);
-        assertThat(factor(step(progress), flat)).isCloseTo(2, within(0.1));
+        assertThat(factor(step(progress), flat))
+                .as("with the extra that the first turn has missed")
+                .isCloseTo(2 + 1.775, within(0.2));
         IntStream.range(0, 20).forEach(turn -> step(progress));
         double[] last = step(progress);
 
@@ -81,7 +83,15 @@ class PeerRuleTest {
     }
 
     @Test
-    void soDoesASmallOneRightAfterTheCommonModel() {
+    void aLargeChangeBeforeTheFirstTurnIsNotRepeated() {
+        double[] change = normal(10);
+
+        assertThat(step(change)).isEqualTo(change);
+        assertThat(factor(step(normal(1)), change)).isCloseTo(0, within(0.001));
+    }
+
+    @Test
+    void aSmallChangeRightAfterTheCommonModelArrivesOnce() {
         IntStream.range(0, 5).forEach(turn -> step(normal(1)));
         double[] change = normal(1);
 
@@ -101,7 +111,7 @@ class PeerRuleTest {
             for (int j = 0; j < COLUMNS; j++) {
                 rows[row][j] = row * random.nextFloat(-1, 1);
             }
-            stored.write(row, rows[row]);
+            stored.write(row, rows[row], 0);
         }
 
         state[0].set(StateVector.of(state[0].copy()));

@@ -54,7 +54,8 @@ class LatticeTest {
             double size = Math.pow(10, random.nextInt(-44, 20));
             double[] values = around(new double[random.nextInt(1, 1500)], size);
             Arrays.fill(values, 0, random.nextInt(values.length), 0);
-            Lattice sent = Lattice.round(values.clone(), around(values, size * random.nextInt(2) / 100), 1 / 3.0, isPacked);
+            Lattice sent =
+                    Lattice.round(values.clone(), around(values, size * random.nextInt(2) / 100), 1 / 3.0, isPacked);
             double[] stored = Arrays.stream(sent.values())
                     .map(each -> isPacked ? (float) each : each)
                     .toArray();
