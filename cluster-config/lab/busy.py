@@ -16,6 +16,7 @@ from __future__ import annotations
 
 import argparse
 import csv
+import json
 import os
 import re
 import shutil
@@ -25,10 +26,12 @@ import subprocess
 import sys
 import tempfile
 import time
+from collections.abc import Iterator
+from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Callable
+from typing import Any, Callable
 
-from members import LACONIC, NETWORK, inside
+from members import LACONIC, NETWORK, inside, limit
 
 STEP_SECONDS = 0.25
 SETTLE_SECONDS, MEASURE_SECONDS, START_SECONDS = 45, 15, 700
@@ -39,8 +42,23 @@ MOVED_EVERY = 8
 TURN_BYTES = 0.145  # for each parameter: a sign, with its share of the scales and of the packets' headers
 
 
+def record_rounds(file: Path) -> None:
+    """Writes what the loop tells its JVM of each round, with the time and the host's sent bytes."""
+    from laconic._rounds.connection import Connection
+
+    tell, lines = Connection.tell, file.open("a", buffering=1)
+
+    def recording(connection: Connection, fields: dict[str, Any], *rest: Any) -> None:
+        if "copied" in fields:
+            sent = int(Path("/sys/class/net/eth0/statistics/tx_bytes").read_text())
+            print(json.dumps({**fields, "time": time.monotonic(), "sent": sent}), file=lines)
+        tell(connection, fields, *rest)
+
+    Connection.tell = recording
+
+
 def worker(layers: int, moments: bool, folder: Path) -> None:
-    """Writes the time of each step."""
+    """Writes the time of each step, and the times of each round."""
     import laconic
     import torch
 
@@ -52,6 +70,7 @@ def worker(layers: int, moments: bool, folder: Path) -> None:
         torch.no_grad(),
         open(folder / f"steps-{run.rank}", "a", buffering=1) as steps,
     ):
+        record_rounds(folder / f"rounds-{run.rank}")
         noise = torch.randn(SHAPE[0] + 100, SHAPE[1]) * 1e-3
         for p in model if moments and not optimizer.state else ():
             optimizer.state[p] = {
@@ -104,7 +123,7 @@ def counters(folder: Path) -> tuple[float, int, int]:
 
 
 def measure(rate: str, folder: Path) -> str:
-    subprocess.run([NETWORK, "limit", rate, "50ms"], check=True)
+    limit(rate)
     time.sleep(SETTLE_SECONDS)
     before = counters(folder)
     time.sleep(MEASURE_SECONDS)
@@ -124,6 +143,12 @@ def await_turns(turns: int, parameters: int, before: int = 0) -> None:
     wait(f"turn {turns}", lambda: received(1) - before > turns * TURN_BYTES * parameters)
 
 
+def kill_processes(host: int) -> None:
+    for pid in output("ip", "netns", "pids", f"laconic-{host}").split():
+        with suppress(ProcessLookupError):
+            os.kill(int(pid), signal.SIGKILL)
+
+
 def kill(host: int, parameters: int, folder: Path) -> None:
     def checkpoints() -> list[float]:
         return [file.stat().st_mtime for file in (folder / f"state-{host}").rglob("*.model")]
@@ -133,8 +158,7 @@ def kill(host: int, parameters: int, folder: Path) -> None:
     while seen != checkpoints():
         seen, before = checkpoints(), received(1)
         await_turns(1, parameters, before)
-    for pid in output("ip", "netns", "pids", f"laconic-{host}").split():
-        os.kill(int(pid), signal.SIGKILL)
+    kill_processes(host)
     await_turns(AWAY_TURNS, parameters, before)
 
 
@@ -163,13 +187,33 @@ def token(folder: Path) -> str:
     return found[1]
 
 
-def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> None:
+def layers_of(millions: float) -> int:
+    return max(1, round(millions * 1e6 / (SHAPE[0] * SHAPE[1])))
+
+
+@contextmanager
+def network(hosts: int, rate: str) -> Iterator[Path]:
+    """Makes the hosts, and yields a folder for their run."""
+    subprocess.run([NETWORK, "up", str(hosts - 1)], check=True)
+    try:
+        limit(rate)
+        with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
+            yield Path(name)
+    finally:
+        subprocess.run([NETWORK, "down"], check=True)
+
+
+@contextmanager
+def running(launcher: str, args: argparse.Namespace, folder: Path) -> Iterator[Callable[[int], None]]:
+    """Starts a run, and waits until host 1 trains. Yields a function that gives a host its command."""
+    hosts, layers = args.hosts, layers_of(args.millions)
     for name in "busy.py", "members.py":
         shutil.copy(Path(__file__).with_name(name), folder)
     parameters = layers * SHAPE[0] * SHAPE[1]
     script = ["busy.py", "worker", str(layers), str(int(args.moments)), str(folder)]
     heap = f"-Xmx{500 + 16 * parameters // 10**6}m"  # Members on one machine do not know of each other.
-    environment = {"JDK_JAVA_OPTIONS": heap, **os.environ, "OMP_NUM_THREADS": "1", "LACONIC_PYTHON": sys.executable}
+    environment = {"JDK_JAVA_OPTIONS": heap, **os.environ}
+    environment.update(OMP_NUM_THREADS=str(args.threads), LACONIC_PYTHON=sys.executable)
     members: list[subprocess.Popen[bytes]] = []
 
     def start(host: int) -> None:
@@ -191,7 +235,7 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
         with (folder / f"printed-{host}").open("a") as printed:
             members.append(
                 subprocess.Popen(
-                    [*inside(host), LACONIC, "join", *options, *script], cwd=folder, env=variables, stdout=printed
+                    [*inside(host), launcher, "join", *options, *script], cwd=folder, env=variables, stdout=printed
                 )
             )
 
@@ -203,6 +247,18 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
             if time.monotonic() > deadline or members[0].poll() is not None:
                 sys.exit("the run has not begun")
             time.sleep(0.1)
+        yield start
+    finally:
+        for member in members:
+            member.kill()
+            member.wait()
+        for host in range(hosts):
+            kill_processes(host)
+
+
+def train(args: argparse.Namespace, folder: Path) -> None:
+    hosts, parameters = args.hosts, layers_of(args.millions) * SHAPE[0] * SHAPE[1]
+    with running(LACONIC, args, folder) as start:
         for rate in args.rates:
             print(measure(rate, folder), flush=True)
         if args.late:
@@ -213,13 +269,9 @@ def train(hosts: int, layers: int, args: argparse.Namespace, folder: Path) -> No
             print(f"killed: {arrive(hosts - 1, start, parameters, folder)}")
         for host in range(hosts):
             print(f"the JVM of host {host} has taken at most {jvm_peak(host) / parameters:.1f} bytes a parameter")
-    finally:
-        for member in members:
-            member.kill()
-            member.wait()
 
 
-def main() -> None:
+def parse(words: list[str]) -> argparse.Namespace:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument(
         "rates", nargs="*", default=["100mbit"], help="of all links, one after the other (default: 100mbit)"
@@ -236,17 +288,18 @@ def main() -> None:
     parser.add_argument(
         "--moments", action="store_true", help="gives the optimizer Adam's moments, which a returning worker must copy"
     )
-    args = parser.parse_args()
+    parser.add_argument("--threads", type=int, default=1, help="of PyTorch in each script (default: 1)")
+    args = parser.parse_args(words)
     if (args.late or args.kill) and args.hosts < 3:
         parser.error("--late and --kill need --hosts 3 or more")
+    return args
+
+
+def main() -> None:
+    args = parse(sys.argv[1:])
     subprocess.run([LACONIC, "--version"], check=True)  # compiles if needed, which the hosts cannot
-    subprocess.run([NETWORK, "up", str(args.hosts - 1)], check=True)
-    try:
-        subprocess.run([NETWORK, "limit", args.rates[0], "50ms"], check=True)
-        with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
-            train(args.hosts, max(1, round(args.millions * 1e6 / (SHAPE[0] * SHAPE[1]))), args, Path(name))
-    finally:
-        subprocess.run([NETWORK, "down"], check=True)
+    with network(args.hosts, args.rates[0]) as folder:
+        train(args, folder)
 
 
 if __name__ == "__main__":
