@@ -21,7 +21,7 @@ A larger report waits several times, and a larger tensor or merge is not pinned.
 
 
 def is_on_host(tensor: torch.Tensor) -> bool:
-    return tensor.device.type == "cpu"
+    return tensor.is_cpu
 
 
 def devices_of(tensors: Iterable[torch.Tensor]) -> list[torch.device]:

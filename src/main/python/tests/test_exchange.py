@@ -3,6 +3,9 @@
 The test plays the JVM: it reads and writes the vector, and has the common model.
 """
 
+import threading
+from concurrent.futures import ThreadPoolExecutor
+
 import numpy as np
 import pytest
 
@@ -37,11 +40,13 @@ def numbers(model):
     return torch.cat([p.detach().reshape(-1).float() for p in model.parameters()])
 
 
+@pytest.mark.parametrize("dtype", ["float32", "bfloat16"])
 @pytest.mark.parametrize("threads", [1, 2])
 @pytest.mark.parametrize("last", [1e25, float("inf"), float("nan")])  # The square of the first one overflows.
-def test_a_long_report_is_whole_and_knows_whether_it_is_finite(tmp_path, monkeypatch, threads, last):
+def test_a_long_report_is_whole_and_knows_whether_it_is_finite(tmp_path, monkeypatch, threads, last, dtype):
+    monkeypatch.setattr(host_pass, "BLOCK", CACHED)
     monkeypatch.setattr(torch, "get_num_threads", lambda: threads)
-    model = torch.nn.Linear(2 * CACHED + 5, 1, bias=False)
+    model = torch.nn.Linear(2 * CACHED + 5, 1, bias=False, dtype=getattr(torch, dtype))
     model.weight.data[0, -1] = last
     exchange, vector = opened(model, tmp_path)
 
@@ -51,9 +56,11 @@ def test_a_long_report_is_whole_and_knows_whether_it_is_finite(tmp_path, monkeyp
     assert exchange.is_finite == np.isfinite(last)
 
 
+@pytest.mark.parametrize(("threads", "cores"), [(1, "1"), (1, "2"), (2, "2")])
 @pytest.mark.parametrize("seed", range(24))
-def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, seed):
-    monkeypatch.setattr(torch, "get_num_threads", lambda: 1)
+def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, seed, threads, cores):
+    monkeypatch.setattr(torch, "get_num_threads", lambda: threads)
+    monkeypatch.setenv("LACONIC_CORES", cores)
     monkeypatch.setattr(host_pass, "BLOCK", 4)
     random, model = np.random.default_rng(seed), torch.nn.Linear(9, 10)
     a, b, c, d, e = sorted(random.choice(90, 5, replace=False).tolist())
@@ -75,6 +82,65 @@ def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, see
     model.bias.data[-1] = 7
     exchange.report(reported)
     assert exchange.is_finite and vector[c - first + 99 - e] == 7
+
+
+@pytest.fixture
+def second_thread(monkeypatch):
+    monkeypatch.setattr(torch, "get_num_threads", lambda: 1)
+    monkeypatch.setattr(host_pass, "BLOCK", 4)
+    monkeypatch.setenv("LACONIC_CORES", "2")
+    with ThreadPoolExecutor(1) as executor:
+        monkeypatch.setattr(host_pass, "_second_thread", executor)
+        yield executor
+
+
+@pytest.mark.parametrize("spoiled", range(4))
+def test_either_thread_finds_a_nan(tmp_path, monkeypatch, second_thread, spoiled):
+    both, is_finite = threading.Barrier(2, timeout=60), host_pass._is_finite
+
+    def in_step(values):
+        both.wait()
+        return is_finite(values)
+
+    monkeypatch.setattr(host_pass, "_is_finite", in_step)
+    model = torch.nn.ParameterList([torch.zeros(16), torch.arange(16.0)])
+    model[1].data[4 * spoiled] = np.nan
+    exchange, vector = opened(model, tmp_path)
+    vector[:] = 5
+
+    exchange.merge([(0, 16, 0)], [(16, 32, 0)])
+
+    assert model[0].tolist() == [5] * 16 and not exchange.is_finite
+    np.testing.assert_array_equal(vector[:16], model[1].detach())
+
+
+@pytest.mark.parametrize("is_exiting", [False, True])
+def test_a_pass_needs_no_second_thread(tmp_path, second_thread, is_exiting):
+    model, merged = torch.nn.ParameterList([torch.zeros(16)]), threading.Event()
+    exchange, vector = opened(model, tmp_path)
+    vector[:] = 5
+    busy = second_thread.submit(merged.wait, 60)
+    if is_exiting:
+        second_thread.shutdown(wait=False)
+
+    exchange.merge([(0, 16)])
+    merged.set()
+
+    assert model[0].tolist() == [5] * 16 and busy.result()
+
+
+def test_parameters_that_share_memory_are_merged_by_one_thread_before_the_report(tmp_path, monkeypatch, second_thread):
+    model = torch.nn.ParameterList([torch.zeros(16), torch.zeros(16), torch.zeros(16)])
+    model[1].data = model[2].data = model[0].data
+    exchange, vector = opened(model, tmp_path)
+    vector[:] = 5
+
+    with monkeypatch.context() as patch:
+        patch.setattr(host_pass, "_second_thread", None)
+        exchange.merge([(0, 32, 0)], [(32, 48, 0)])
+    exchange.report([(32, 48, 0)])
+
+    assert vector[:16].tolist() == [10] * 16
 
 
 def test_a_fragment_touches_no_other_coordinate(tmp_path):

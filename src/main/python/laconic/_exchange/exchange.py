@@ -11,7 +11,7 @@ import hashlib
 import math
 import mmap
 import tempfile
-from collections.abc import Generator, Iterator
+from collections.abc import Generator, Iterable, Iterator
 from contextlib import closing, contextmanager
 from functools import partial
 from typing import Any, Callable
@@ -103,13 +103,19 @@ class Exchange:
         self.copies.take_masters()
         self.is_finite = True
         self.trained.await_holders()  # The leader may still read the merged spans, which overlap these in the window.
-        for piece in self.trained.pieces(spans):
-            if self.trained.is_first_holder[piece.parameter]:
+        pieces = [piece for piece in self.trained.pieces(spans) if self.trained.is_first_holder[piece.parameter]]
+        if self.merges and (read := self._on_host(pieces)):
+            self.is_finite = host_pass.merge_and_report(vector, [], read)
+        else:
+            for piece in pieces:
                 downloads.add(self._exact(piece), partial(self._write, vector[piece.window]))
         downloads.wait()
         self.trained.await_holders()
 
     def _write(self, part: torch.Tensor, values: torch.Tensor) -> None:
+        if self.merges and self._suits_host_pass(values):
+            self.is_finite &= host_pass.merge_and_report(part, [], [host_pass.Part(values, slice(0, len(values)), 0)])
+            return
         length = CACHED * torch.get_num_threads()
         for block, own in zip(torch.split(part, length), torch.split(values, length)):
             written = block.copy_(own) if self.merges else block.sub_(own.to(block.dtype))
@@ -118,36 +124,35 @@ class Exchange:
     def merge(self, spans: Spans, reported: Spans = ()) -> None:
         """Adds these spans of the vector to the model, without waiting for a GPU. reported: the spans of a report that
         follows at once."""
-        is_alone = (
-            torch.get_num_threads() == 1 == group.current.size
-            and not (self.trained.is_sharded or self.copies)
-            and self._residual is None
-        )
+        is_alone = group.current.size == 1 and not (self.trained.is_sharded or self.copies) and self._residual is None
         if (
             is_alone
-            and (read := self._on_host(reported))
-            and (changed := self._on_host(spans))
-            and _are_apart(spans, reported)
+            and (read := self._on_host(self.trained.pieces(reported)))
+            and (changed := self._on_host(self.trained.pieces(spans)))
+            and host_pass.are_apart(changed + read)
         ):
             with self.motion.paused():
-                self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector.numpy(), changed, read), True
+                self.is_finite, self._is_reported = host_pass.merge_and_report(self.vector, changed, read), True
         else:
             self._merge(spans, self.vector)
 
-    def _on_host(self, spans: Spans) -> host_pass.Placed:
-        """Empty unless NumPy can change all of these spans in place."""
-        views = []
-        for piece in self.trained.pieces(spans):
+    def _on_host(self, pieces: Iterable[Piece]) -> list[host_pass.Part]:
+        """Empty unless all of these pieces suit the pass on the host."""
+        parts = []
+        for piece in pieces:
             tensor = self.trained.tensor(piece.parameter)
-            if not (
-                _device.is_on_host(tensor)
-                and _device.is_plain(tensor)
-                and tensor.is_contiguous()
-                and tensor.dtype == self.vector.dtype
-            ):
+            if not self._suits_host_pass(tensor) or piece.parameter in self._rounding_errors:
                 return []
-            views.append((piece.window.start, tensor.numpy().reshape(-1)[piece.inside]))
-        return views
+            parts.append(host_pass.Part(tensor, piece.inside, piece.window.start))
+        return parts
+
+    def _suits_host_pass(self, tensor: torch.Tensor) -> bool:
+        return (
+            _device.is_on_host(tensor)
+            and _device.is_plain(tensor)
+            and tensor.is_contiguous()
+            and tensor.dtype == self.vector.dtype
+        )
 
     def _merge(self, spans: Spans, vector: torch.Tensor) -> None:
         self.trained.reshard()
@@ -156,6 +161,9 @@ class Exchange:
             self._share(spans)
 
     def _add(self, spans: Spans, vector: torch.Tensor) -> None:
+        if (changed := self._on_host(self.trained.pieces(spans))) and host_pass.are_apart(changed):
+            host_pass.merge_and_report(vector, changed, [])
+            return
         size = sum(span[1] - span[0] for span in spans) * vector.element_size()
         pin = spans is not self.trained.whole and size <= _device.PINNED_BYTES
         for piece in self.trained.pieces(spans):
@@ -290,11 +298,6 @@ class Exchange:
                 self._rounding_errors[index] = (
                     sharded.part(saved["lost"][index].reshape(value.shape), p).reshape(-1).to(tensor.device)
                 )
-
-
-def _are_apart(some: Spans, others: Spans) -> bool:
-    ordered = sorted((span[0], span[1]) for span in (*some, *others))
-    return all(one[1] <= following[0] for one, following in zip(ordered, ordered[1:]))
 
 
 def _bytes(tensor: torch.Tensor) -> memoryview:

@@ -23,21 +23,23 @@ class ResidualCheck:
 
     def see_initial(self, piece: Piece, values: torch.Tensor) -> None:
         sampled = self._sampled(piece.place.start, piece.place.stop)
-        self._first[sampled] = self._own[sampled] = self._sample(piece.place.start, values)
+        self._first[sampled] = self._own[sampled] = self._sample(piece.place.start, values.numpy())
 
     def see_final(self, piece: Piece, values: torch.Tensor) -> None:
-        self._final[self._sampled(piece.place.start, piece.place.stop)] = self._sample(piece.place.start, values)
+        self._final[self._sampled(piece.place.start, piece.place.stop)] = self._sample(
+            piece.place.start, values.numpy()
+        )
 
-    def _sample(self, start: int, values: torch.Tensor) -> np.ndarray:
-        return values.numpy()[-start % self._stride :: self._stride].astype(np.float64)
+    def _sample(self, start: int, values: np.ndarray) -> np.ndarray:
+        return values[-start % self._stride :: self._stride]
 
     def reported(self, vector: torch.Tensor, spans: Spans) -> None:
         for span in spans:
-            self._own[self._sampled(*span[:2])] = self._sample(span[0], vector[in_window(span)])
+            self._own[self._sampled(*span[:2])] = self._sample(span[0], vector.numpy()[in_window(span)])
 
     def merged(self, vector: torch.Tensor, spans: Spans) -> None:
         for span in spans:
-            self._own[self._sampled(*span[:2])] += self._sample(span[0], vector[in_window(span)])
+            self._own[self._sampled(*span[:2])] += self._sample(span[0], vector.numpy()[in_window(span)])
 
     def _sampled(self, start: int, stop: int) -> slice:
         return slice(-(-start // self._stride), -(-stop // self._stride))
