@@ -54,7 +54,7 @@ def record_rounds(file: Path) -> None:
             print(json.dumps({**fields, "time": time.monotonic(), "sent": sent}), file=lines)
         tell(connection, fields, *rest)
 
-    Connection.tell = recording
+    Connection.tell = recording  # type: ignore[method-assign, assignment]
 
 
 def worker(layers: int, moments: bool, folder: Path) -> None:

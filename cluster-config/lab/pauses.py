@@ -3,7 +3,7 @@
 
 The checkout that runs first alternates. Each run is measured over its whole rounds from 35 to 75 s after the first
 step. The pause is the time in a turn that the loop counts for copying, merging and screening. The share of training is
-that of the steps' 0.25 s, so it also shows every other delay. All figures are means of both hosts.
+that of the steps' 0.25 s, so it also shows every other delay. A run's figures are means of both hosts.
 
 It needs root, PyTorch, an idle machine, and 12 GB of memory at the default size.
 """
@@ -51,6 +51,8 @@ def measure(launcher: str, run: argparse.Namespace) -> Figures:
             time.sleep(TO_SECONDS)
         began = busy.step_times(folder, 1)[0]
         hosts = [of_host(folder / f"rounds-{host}", began) for host in range(run.hosts)]
+    for host, figures in enumerate(hosts):
+        show(f"  host {host}", figures)
     return Figures(*map(statistics.mean, zip(*hosts)))
 
 
