@@ -160,8 +160,8 @@ record MemoryPlan(
     }
 
     /**
-     * A peer has x, x̂, its neighbours' x̂, and with the split rule its last step. Fixed settings and float64 need a scratch vector. A
-     * checkpoint is read into a further vector.
+     * A peer has x, x̂, its neighbours' x̂, and with the split rule its last step. Fixed settings and float64 need a scratch vector. After
+     * a mean, the change of the whole model waits in shared memory.
      */
     private static MemoryPlan ofFragmentGossip(Experiment experiment, int d, int n, Mixing mixing) {
         int degree = IntStream.range(0, n)

@@ -49,13 +49,7 @@ public final class LoopCoordinatorNode extends Coordinator {
     private final FinalMean model;
     private final BitSet paused = new BitSet();
     private final Map<Integer, double[]> sketches = new TreeMap<>();
-
-    /** By absent peer, the result of {@link PeerCalls#prepareReturn}. */
-    private final Map<Integer, PeerReply<Long>> returns = new TreeMap<>();
-
-    /** Whether {@link #returns} were requested while a peer was live. */
-    private boolean haveReturnsSource;
-
+    private final Returns returns = new Returns();
     private final MeanRequests means = new MeanRequests();
 
     /** The open order before an epoch with returning peers, and those peers; null for none. */
@@ -190,7 +184,7 @@ public final class LoopCoordinatorNode extends Coordinator {
             if (last.cardinality() == plan.n()) { // An absent peer's state cannot be saved.
                 hub.checkpointer().ifDue(granted, this::save, out);
             }
-            goOnWith(preparedFrom(0), out);
+            goOnWith(returns.preparedFrom(0), out);
         } else if (!hub.finished() && !hub.isEvaluating()) {
             model.isRequested = true;
             beginMean(out);
@@ -288,7 +282,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** After a failure the live peers go on alone, and the others prepare their return anew. */
     private void followCopies(Outbox out) {
-        BitSet ready = preparedFrom(0);
+        BitSet ready = returns.preparedFrom(0);
         ready.or(live());
         boolean hasFailed = copying.hasFailed()
                 || !copying.isWithin(ready)
@@ -298,7 +292,7 @@ public final class LoopCoordinatorNode extends Coordinator {
         }
         copying = null;
         if (hasFailed) {
-            returns.keySet().removeIf(admitting::get);
+            admitting.stream().forEach(returns::forget);
             admitting.clear();
         }
         if (!admitting.isEmpty() || !live().isEmpty()) {
@@ -339,41 +333,30 @@ public final class LoopCoordinatorNode extends Coordinator {
                     + " train without each other until a peer between them returns.";
             warn(text, out);
         }
-        returns.keySet().removeIf(returning::get);
+        returning.stream().forEach(returns::forget);
         beginEpoch(granted, processes, returning, out);
         hub.checkpointer().ifStrict(granted, this::save, out);
-    }
-
-    /** The absent peers that are ready, with a model of this tick or a later one. */
-    private BitSet preparedFrom(long tick) {
-        BitSet prepared = new BitSet();
-        returns.forEach((peer, held) -> prepared.set(peer, held.value() != null && held.value() >= tick));
-        return prepared;
     }
 
     /** Asks the absent peers to prepare their return. */
     private void followAbsent(Outbox out) {
         BitSet live = live();
-        returns.keySet().removeIf(peer -> !reachable.get(peer) || haveReturnsSource == live.isEmpty());
-        haveReturnsSource = !live.isEmpty();
-        int source = live.isEmpty() ? PeerCalls.NO_SOURCE : live.nextSetBit(0);
-        reachable.stream()
-                .filter(peer -> !live.get(peer) && !returns.containsKey(peer))
-                .forEach(peer -> {
-                    returns.put(peer, calls.prepareReturn(peer, ++orders, epoch.number(), granted, source));
-                    returns.get(peer).whenDone(() -> out.wakeAfter(0, PREPARED));
-                });
+        returns.request(
+                reachable,
+                live,
+                (peer, source) -> calls.prepareReturn(peer, ++orders, epoch.number(), granted, source),
+                () -> out.wakeAfter(0, PREPARED));
         if (live.isEmpty()
                 && copying == null
                 && !reachable.isEmpty()
-                && preparedFrom(0).equals(reachable)) {
+                && returns.preparedFrom(0).equals(reachable)) {
             onAllPrepared(out);
         }
     }
 
     /** No peer is live, and each reachable one has said which model it has. */
     private void onAllPrepared(Outbox out) {
-        long tick = returns.values().stream().mapToLong(PeerReply::value).max().orElseThrow();
+        long tick = returns.newestTick();
         boolean hasHadCheckpoint = checkpointTick > 0;
         if (hasHadCheckpoint && mayGetNewerModel(tick)) {
             return;
@@ -407,13 +390,13 @@ public final class LoopCoordinatorNode extends Coordinator {
         granted = tick;
         checkpointTick = Math.min(checkpointTick, tick);
         hub.abandon();
-        goOnWith(preparedFrom(granted - 1), out);
+        goOnWith(returns.preparedFrom(granted - 1), out);
     }
 
     @Override
     void onPeerJoined(int peer, long process, Outbox out) {
         if (process > newest[peer]) {
-            returns.remove(peer);
+            returns.forget(peer);
         }
         super.onPeerJoined(peer, process, out);
     }
@@ -534,7 +517,7 @@ public final class LoopCoordinatorNode extends Coordinator {
         followOrders(isRetry, out);
         if (!model.isRequested && !hub.finished() && !timer.equals(ANSWERED)) {
             if (isRetry) {
-                returns.values().removeIf(held -> held.isDone() && held.value() == null);
+                returns.forgetFailed();
                 grant(out);
             }
             followAbsent(out);

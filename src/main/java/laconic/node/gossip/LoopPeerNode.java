@@ -143,9 +143,12 @@ public final class LoopPeerNode extends PeerNode {
             return open.result;
         }
         if (lacksModel) {
-            PeerCheckpoints.Stored stored = checkpoints == null ? null : checkpoints.read(out);
+            // x̂ is about to equal the model, so the checkpoint needs no vector of its own.
+            PeerCheckpoints.Stored stored = checkpoints == null ? null : checkpoints.read(own.overwrite(), out);
             if (stored != null) {
                 take(stored.tick(), model -> model.set(stored.model()));
+            } else {
+                own.overwrite().set(half.state());
             }
             lacksModel = false;
             wentBack = new WentBack(WentBack.PEERS, stored == null ? -1 : tick, WentBack.After.LOSS);

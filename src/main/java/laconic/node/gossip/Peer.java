@@ -127,7 +127,7 @@ public abstract class Peer<E extends Edge> implements Node {
 
     /** A new process that begins from the start would pull the others' models back, or would train on with an untrained model. */
     private void restoreCheckpoint(Outbox out) {
-        PeerCheckpoints.Stored stored = checkpoints.read(out);
+        PeerCheckpoints.Stored stored = checkpoints.read(half.state().zeros(), out);
         if (stored != null) {
             recall.restoreWithoutCopies(
                     new CatchUp.Snapshot(stored.tick(), stored.model().doubles(), null));

@@ -71,8 +71,12 @@ final class PeerCheckpoints {
         }
     }
 
-    /** Null for no checkpoint. */
-    Stored read(Outbox out) {
+    /**
+     * Null for no checkpoint.
+     *
+     * @param stored gets the model. A failure may leave a part of the model there
+     */
+    Stored read(StateVector stored, Outbox out) {
         try {
             SavedState saved = disk.read();
             if (saved == null) {
@@ -80,7 +84,6 @@ final class PeerCheckpoints {
             }
             StateReader in = new StateReader(saved);
             long version = in.number();
-            StateVector stored = model.zeros();
             in.state(stored);
             in.end();
             return new Stored(version, stored);
