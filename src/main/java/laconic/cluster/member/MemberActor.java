@@ -242,7 +242,14 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
         hosting.host(host.session(), host.process(), host.kept(), host.stage(), () -> getContext()
                 .pipeToSelf(
                         CompletableFuture.supplyAsync(() -> prepared(host), blocking()),
-                        (prepared, e) -> prepared != null ? prepared : Prepared.declined(host, e.toString())));
+                        (prepared, e) -> prepared != null ? prepared : Prepared.declined(host, whyUnprepared(e))));
+    }
+
+    private static String whyUnprepared(Throwable failure) {
+        return failure.getCause() instanceof OutOfMemoryError
+                ? "out of memory: Java may use " + (Runtime.getRuntime().maxMemory() >> 20)
+                        + " MiB there; allow more, as with JDK_JAVA_OPTIONS=-Xmx16g"
+                : failure.toString();
     }
 
     private Executor blocking() {
