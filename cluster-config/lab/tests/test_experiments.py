@@ -45,6 +45,21 @@ def test_peers_may_come_later_and_have_one_model_at_each_meeting(tmp_path):
 
 
 @pytest.mark.slow
+def test_a_trainer_in_a_ring_stops_with_the_peers_mean_and_loads_one_best_model(tmp_path):
+    with Job(tmp_path, 3, [HERE / "saving_trainer.py", HERE / "task.py"], ["3"], padding=0.05) as job:
+        job.first_words[:0] = ["--gossip", "ring"]
+        job.inject([again(0, 1, 2), steps(150), ctrl_c(0)])
+        stored = [file.read_bytes() for each in job.machines for file in each.folder.rglob("worker-*.model")]
+        assert stored == 3 * stored[:1] and stored
+
+        result = job.run([steps(1)])
+
+    assert result.exit_codes == [0, 0, 0]
+    assert result.models == 3 * result.models[:1]
+    assert result.loss < task.GOOD_LOSS
+
+
+@pytest.mark.slow
 def test_after_a_short_cut_a_worker_returns_with_its_running_script(tmp_path):
     (tmp_path / "cut.conf").write_text("faults.partition = [{ nodes = [worker-2], at = 25s, back = 32s }]")
 
