@@ -33,7 +33,13 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
      * @param port on which this station listens; 0 for none
      * @param welcomed gets the answer before any packet arrives
      */
-    Link open(String address, String name, int port, Link.Receiver receiver, Consumer<Welcome> welcomed)
+    Link open(
+            String address,
+            String name,
+            int port,
+            LinkBudget budget,
+            Link.Receiver receiver,
+            Consumer<Welcome> welcomed)
             throws IOException {
         HostPort given = parse(address);
         Proxy proxy = proxies.proxyFor(given);
@@ -43,7 +49,7 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
         HostPort at = proxy == null ? new HostPort(control.host(), given.port()) : given;
         Welcome welcome = control.greet(hello(name, Purpose.CONTROL, number, port));
         welcomed.accept(welcome);
-        Link link = new Link(peer, number, control, receiver);
+        Link link = new Link(peer, number, control, budget, receiver);
         link.threads().start(() -> addBulks(link, at, proxy, welcome.name()));
         return link;
     }
@@ -51,9 +57,9 @@ record Dialer(String peer, SSLContext context, Token token, ProxySettings proxie
     /** A link needs only its first bulk connection, so the others may fail, as behind a router that limits connections. */
     private void addBulks(Link link, HostPort at, Proxy proxy, String name) throws IOException, InterruptedException {
         long count = Math.min(Link.BULK_CONNECTIONS_MAX, 1 + addBulk(link, at, proxy, name) / NANOS_PER_CONNECTION);
-        for (int k = 1; k < count; k++) {
+        for (int k = 1; k < count && !link.filler().isLocal(); k++) {
             link.bulk().awaitCarried(k == 1 ? BYTES_BEFORE_SECOND : BYTES_PER_CONNECTION);
-            if (link.bulk().isSlow()) {
+            if (link.bulk().isSlow() || k >= link.budget().bulkConnections()) {
                 return;
             }
             link.threads().start(() -> {

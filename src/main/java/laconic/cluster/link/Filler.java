@@ -79,6 +79,7 @@ final class Filler {
     private final StripedStream bulk;
     private final Consumer<Packet> link;
     private CompletableFuture<Double> measurement;
+    private volatile boolean isLocal;
     private int window = WINDOW_MIN;
     private int unacknowledged;
     private long acknowledged;
@@ -106,11 +107,16 @@ final class Filler {
     /** For a link within one computer. Filler would only measure how busy the processor is, and delay the starting scripts. */
     synchronized void assumeLocal() {
         bulk.useAtMost(1);
+        isLocal = true;
         roundTrip = LOCAL_ROUND_TRIP;
         if (measurement == null) {
             measurement = new CompletableFuture<>();
         }
         measurement.completeAsync(() -> LOCAL_RATE); // The station's reaction must not run under this lock.
+    }
+
+    boolean isLocal() {
+        return isLocal;
     }
 
     /** For a link that opens during a run, and is not measured. The rate is that of this station's uplink; NaN if unknown. */

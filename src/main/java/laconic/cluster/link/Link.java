@@ -47,8 +47,7 @@ final class Link {
     /** On a slow link Akka's packets wait so long for others. TLS, TCP and the acknowledgement add 170 bytes to a heartbeat of 30. */
     private static final long GATHER_NANOS = 300_000_000;
 
-    private static final Outgoing HEARTBEAT =
-            new Outgoing(new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]), sent -> {});
+    private static final Packet HEARTBEAT = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]);
 
     /** Heartbeats are told apart by their lengths. */
     private static final Packet PING = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[2]);
@@ -65,6 +64,10 @@ final class Link {
     private final Receiver receiver;
     private final Connection control;
     private final Threads threads;
+    private final LinkBudget budget;
+    private final Pump smallWriter;
+    private final Pump largeWriter;
+    private final Pump largeReader;
     private final StripedStream bulk;
     private final Filler filler;
     private final PacketCodec codec = new PacketCodec();
@@ -77,13 +80,17 @@ final class Link {
     private Outage outage;
 
     /** Packets are queued until {@link #start}. */
-    Link(String peer, long number, Connection control, Receiver receiver) {
+    Link(String peer, long number, Connection control, LinkBudget budget, Receiver receiver) {
+        this.budget = budget;
         this.peer = peer;
         this.number = number;
         this.control = control;
         this.receiver = receiver;
         threads = new Threads("link-" + peer);
-        bulk = new StripedStream(threads, this::paceChunk);
+        bulk = new StripedStream(threads, budget, this::paceChunk, this::onBulkReadable);
+        smallWriter = new Pump(threads, this::writeSmall);
+        largeWriter = new Pump(threads, largeWriting());
+        largeReader = new Pump(threads, largeReading());
         filler = new Filler(bulk, packet -> send(packet, sent -> {}));
         send(PacketCodec.OFFER, sent -> {});
         // They travel as a heartbeat, which an earlier release ignores.
@@ -94,10 +101,19 @@ final class Link {
 
     void start(Outage ofStation) {
         outage = ofStation;
-        threads.start(this::writeSmall);
+        smallWriter.start();
+        smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> send(HEARTBEAT, sent -> {}));
+        largeWriter.start();
+        largeReader.start();
         threads.start(this::readSmall);
-        threads.start(this::writeLarge);
-        threads.start(this::readLarge);
+    }
+
+    private void onBulkReadable() {
+        largeReader.wake();
+    }
+
+    LinkBudget budget() {
+        return budget;
     }
 
     String peer() {
@@ -153,6 +169,7 @@ final class Link {
         if (!queue.offer(new Outgoing(packet, done))) {
             done.accept(false);
         }
+        (queue == small ? smallWriter : largeWriter).wake();
         if (threads.ended().isDone()) {
             dropQueued();
         }
@@ -168,38 +185,39 @@ final class Link {
     }
 
     private void writeSmall() throws IOException, InterruptedException {
-        while (true) {
-            Outgoing queued = small.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
-            long flushAt = System.nanoTime() + GATHER_NANOS;
-            boolean gathers = bulk.isSlow();
-            Outgoing next = queued == null ? HEARTBEAT : queued;
-            while (next != null) {
-                Packet packet = next.packet;
-                write(next, () -> codec.write(packet, control.out()));
-                gathers &= packet.kind() == Packet.Kind.AKKA;
-                next = small.poll(gathers ? flushAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
-            }
-            control.out().flush();
+        long flushAt = System.nanoTime() + GATHER_NANOS;
+        boolean gathers = bulk.isSlow();
+        Outgoing next = small.poll();
+        while (next != null) {
+            Packet packet = next.packet;
+            write(next, () -> codec.write(packet, control.out()));
+            gathers &= packet.kind() == Packet.Kind.AKKA;
+            next = small.poll(gathers ? flushAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
         }
+        control.out().flush();
     }
 
-    private void writeLarge() throws IOException, InterruptedException {
+    private Threads.Work largeWriting() {
         DataOutputStream out = new DataOutputStream(bulk.output());
         CompositeBufferWriter frames = new CompositeBufferWriter(out);
-        while (true) {
-            Outgoing next = large.take();
-            bulk.expect(next.packet.content().length());
-            write(next, () -> {
-                next.packet.writeHeader(out);
-                frames.write(next.packet.content(), () -> {
-                    Outgoing after = large.peek();
-                    return after == null ? null : after.packet.content();
-                });
-            });
-            if (large.isEmpty()) {
-                out.flush();
+        return () -> {
+            for (Outgoing next = large.poll(); next != null; next = large.poll()) {
+                writeLarge(next, out, frames);
             }
-        }
+            out.flush();
+        };
+    }
+
+    private void writeLarge(Outgoing next, DataOutputStream out, CompositeBufferWriter frames)
+            throws IOException, InterruptedException {
+        bulk.expect(next.packet.content().length());
+        write(next, () -> {
+            next.packet.writeHeader(out);
+            frames.write(next.packet.content(), () -> {
+                Outgoing after = large.peek();
+                return after == null ? null : after.packet.content();
+            });
+        });
     }
 
     /**
@@ -242,7 +260,7 @@ final class Link {
 
     /** This thread never waits for a receiver, because Akka's heartbeats pass here. It drops frames that have no room. */
     private void readSmall() throws IOException, InterruptedException {
-        WaitingFrames waiting = new WaitingFrames();
+        WaitingFrames waiting = new WaitingFrames(budget);
         control.expectHeartbeats(SILENCE_MILLIS);
         while (true) {
             Packet packet = codec.read(control.in());
@@ -267,15 +285,17 @@ final class Link {
                 .isPresent();
     }
 
-    private void readLarge() throws IOException, InterruptedException {
+    private Threads.Work largeReading() {
         DataInputStream in = new DataInputStream(bulk.input());
         CompositeBufferReader frames = new CompositeBufferReader(in, FRAME_BYTES_MAX);
-        WaitingFrames waiting = new WaitingFrames();
-        while (true) {
-            Packet packet = new Packet(
-                    Connection.readKind(in, Packet.Kind.values()), in.readUTF(), in.readUTF(), frames.read());
-            awaitNetwork();
-            receiver.onPacket(this, packet, waiting.admit(packet.content(), Long.MAX_VALUE));
-        }
+        WaitingFrames waiting = new WaitingFrames(budget);
+        return () -> {
+            while (in.available() > 0) {
+                Packet packet = new Packet(
+                        Connection.readKind(in, Packet.Kind.values()), in.readUTF(), in.readUTF(), frames.read());
+                awaitNetwork();
+                receiver.onPacket(this, packet, waiting.admit(packet.content(), Long.MAX_VALUE));
+            }
+        };
     }
 }

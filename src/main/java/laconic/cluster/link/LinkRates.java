@@ -2,19 +2,27 @@ package laconic.cluster.link;
 
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
 import laconic.node.MeasuredLinks;
 
 /** The server station's table of the rates that the stations have measured with {@link Filler}, in bits a second. */
 final class LinkRates {
 
-    private record Direction(String from, String to) {}
+    /** What is equal for all stations. */
+    private record Common(Set<String> joined, double slowest, double downlink) {}
 
-    private final Map<Direction, Double> reported = new ConcurrentHashMap<>();
+    /** By the sender, and then by the receiver. */
+    private final Map<String, Map<String, Double>> reported = new HashMap<>();
+
+    private final Map<String, Double> uplinks = new HashMap<>();
+    private final Map<String, Double> downlinks = new HashMap<>();
+
+    /** Null after a report. It takes a pass over all pairs, and the first machine asks in every round. */
+    private Common common;
 
     /** @param from the station whose filler has arrived at this rate */
     static byte[] report(String from, double rate) {
@@ -25,34 +33,32 @@ final class LinkRates {
                 .array();
     }
 
-    void onReport(String station, byte[] report) {
+    synchronized void onReport(String station, byte[] report) {
         ByteBuffer in = ByteBuffer.wrap(report);
         double rate = in.getDouble();
         if (rate > 0 && Double.isFinite(rate)) {
             String from = StandardCharsets.UTF_8.decode(in).toString();
-            reported.put(new Direction(from, station), rate);
+            Double earlier =
+                    reported.computeIfAbsent(from, absent -> new HashMap<>()).put(station, rate);
+            double change = earlier == null ? rate : rate - earlier;
+            uplinks.merge(from, change, Double::sum);
+            downlinks.merge(station, change, Double::sum);
+            common = null;
             Filler.LOG.debug("the link from {} to {} carries {} kbit/s", from, station, Math.round(rate / 1e3));
         }
     }
 
     /** The slower direction of a station's link; 0 if nothing was measured. */
-    double rate(String station) {
+    synchronized double rate(String station) {
         return Math.min(uplink(station), downlink(station));
     }
 
     private double uplink(String station) {
-        return sum(each -> each.from.equals(station));
+        return uplinks.getOrDefault(station, 0.0);
     }
 
     private double downlink(String station) {
-        return sum(each -> each.to.equals(station));
-    }
-
-    private double sum(Predicate<Direction> which) {
-        return reported.keySet().stream()
-                .filter(which)
-                .mapToDouble(reported::get)
-                .sum();
+        return downlinks.getOrDefault(station, 0.0);
     }
 
     /**
@@ -61,7 +67,15 @@ final class LinkRates {
      *
      * @param joined the stations that are connected to the first one
      */
-    MeasuredLinks of(String station, String first, Set<String> joined, double roundTrip) {
+    synchronized MeasuredLinks of(String station, String first, Set<String> joined, double roundTrip) {
+        if (common == null || !common.joined.equals(joined)) {
+            common = common(first, Set.copyOf(joined));
+        }
+        double uplink = joined.contains(station) && rate(station) > 0 ? uplink(station) : Double.NaN;
+        return new MeasuredLinks(common.slowest, common.downlink, uplink, roundTrip);
+    }
+
+    private Common common(String first, Set<String> joined) {
         double downlink = joined.stream()
                 .filter(each -> rate(each) > 0)
                 .mapToDouble(this::downlink)
@@ -70,23 +84,20 @@ final class LinkRates {
         Predicate<String> counts =
                 each -> each.equals(first) || joined.contains(each) && !MeasuredLinks.isSlow(uplink(each), downlink);
         double slowest = reported.entrySet().stream()
-                .filter(each -> counts.test(each.getKey().from))
-                .filter(each -> each.getKey().to.equals(first) || joined.contains(each.getKey().to))
+                .filter(each -> counts.test(each.getKey()))
+                .flatMap(each -> each.getValue().entrySet().stream())
+                .filter(each -> each.getKey().equals(first) || joined.contains(each.getKey()))
                 .mapToDouble(Map.Entry::getValue)
                 .min()
                 .orElse(Double.NaN);
-        return new MeasuredLinks(
-                joined.stream().allMatch(each -> rate(each) > 0) ? slowest : Double.NaN,
-                downlink,
-                joined.contains(station) && rate(station) > 0 ? uplink(station) : Double.NaN,
-                roundTrip);
+        return new Common(joined, joined.stream().allMatch(each -> rate(each) > 0) ? slowest : Double.NaN, downlink);
     }
 
     /**
      * As {@link #of}, if the server station only relays. The worker stations' uplinks then carry the answers, and a message crosses two links. A
      * station's link is shared by its messages to all other stations.
      */
-    MeasuredLinks relayed(String station, Set<String> joined, double roundTrip) {
+    synchronized MeasuredLinks relayed(String station, Set<String> joined, double roundTrip) {
         List<String> measured = joined.stream().filter(each -> rate(each) > 0).toList();
         double answers = Math.min(
                 measured.stream().mapToDouble(this::uplink).max().orElse(Double.NaN),

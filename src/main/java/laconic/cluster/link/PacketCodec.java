@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.stream.IntStream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
@@ -14,7 +15,8 @@ import java.util.zip.Inflater;
  * The packets on one end of a control connection. One thread may write while another reads.
  *
  * <p>Addresses, Akka's heartbeats and notes repeat, and would fill a slow link. So all packets of a direction go through one deflate stream.
- * A long frame has compressed numbers, so only its header is deflated.
+ * A long frame has compressed numbers, so only its header is deflated. A long text is deflated whole: at a meeting
+ * each worker gets the list of all workers' statuses.
  *
  * <pre>
  * plain    = kind, from, to, the content's length, the content
@@ -29,6 +31,7 @@ final class PacketCodec {
     private static final int DEFLATED = 0xff;
     private static final int CONTENT_MAX = 2 << 20;
     private static final int DEFLATED_FRAME_MAX = 1000;
+    private static final int TEXT_SAMPLE = 32;
     private static final int DEFLATED_CONTENT_MAX = 1 << 15;
 
     private final ByteArrayOutputStream deflated = new ByteArrayOutputStream();
@@ -51,7 +54,8 @@ final class PacketCodec {
         fields.writeInt(content.length);
         int written = 0;
         if (deflates && header.size() < DEFLATED_CONTENT_MAX / 2) {
-            boolean isLongFrame = packet.kind() == Packet.Kind.FRAME && content.length > DEFLATED_FRAME_MAX;
+            boolean isLongFrame =
+                    packet.kind() == Packet.Kind.FRAME && content.length > DEFLATED_FRAME_MAX && !isText(content);
             written = isLongFrame ? 0 : Math.min(content.length, DEFLATED_CONTENT_MAX);
             deflated.reset();
             header.writeTo(deflater);
@@ -64,6 +68,11 @@ final class PacketCodec {
             header.writeTo(out);
         }
         out.write(content, written, content.length - written);
+    }
+
+    /** Judges by the bytes in the middle. A wrong answer only costs time or bytes. */
+    private static boolean isText(byte[] content) {
+        return IntStream.range(0, TEXT_SAMPLE).allMatch(k -> content[content.length / 2 + k] >= ' ');
     }
 
     /** @param in must support {@code mark} */

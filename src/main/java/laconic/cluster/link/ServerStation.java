@@ -32,6 +32,7 @@ public final class ServerStation extends Station {
 
     private static final long REPORTS_MILLIS_MAX = 8400;
     private static final long POLL_MILLIS = 50;
+    private static final long PUBLICATION_MILLIS = 100;
 
     /** How long the other stations get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
@@ -59,6 +60,12 @@ public final class ServerStation extends Station {
 
     private final LinkRates rates = new LinkRates();
 
+    /** With open ports each pair of stations reports. So the reports of a moment share one publication. */
+    private final Pump publisher = new Pump(threads(), () -> {
+        publishRates();
+        Thread.sleep(PUBLICATION_MILLIS);
+    });
+
     /**
      * Opens the port.
      *
@@ -71,6 +78,7 @@ public final class ServerStation extends Station {
         this.terms = terms;
         Listener listener = listener(port);
         this.port = listener.port();
+        publisher.start();
         listener.start(threads());
     }
 
@@ -80,6 +88,7 @@ public final class ServerStation extends Station {
         this.terms = terms;
         this.port = port;
         this.isBeside = isBeside;
+        publisher.start();
     }
 
     /** The stations that are connected. */
@@ -232,13 +241,13 @@ public final class ServerStation extends Station {
         }
     }
 
-    private synchronized void onReport(String station, byte[] report) {
+    private void onReport(String station, byte[] report) {
         rates.onReport(station, report);
-        publishRates();
+        publisher.wake();
     }
 
     /** A new leader does not replace what a station knows by unknown rates. */
-    private void publishRates() {
+    private synchronized void publishRates() {
         boolean tellsAll = !hasElection() || measuredLinks().slowest() > 0;
         links().values().stream()
                 .filter(link -> tellsAll || rates.rate(link.peer()) > 0)
@@ -257,7 +266,8 @@ public final class ServerStation extends Station {
             measurement = linksToOthers().isEmpty()
                     ? CompletableFuture.completedFuture(null)
                     : measure(linksToOthers().stream(), report -> onReport(name(), report))
-                            .thenCompose(measured -> awaitReports(0));
+                            .thenCompose(measured -> awaitReports(0))
+                            .thenRun(this::publishRates);
         }
         return measurement;
     }

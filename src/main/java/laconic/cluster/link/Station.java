@@ -91,6 +91,14 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
         return links;
     }
 
+    public final int linkCount() {
+        return links.size();
+    }
+
+    final LinkBudget budget() {
+        return new LinkBudget(links::size, () -> directory().stations().size());
+    }
+
     public final String serverName() {
         return token().serverName();
     }
@@ -244,7 +252,7 @@ public abstract sealed class Station implements AutoCloseable permits ServerStat
             throw new IOException("the certificate is not that of " + peer);
         }
         if (hello.purpose() == Connection.Purpose.CONTROL) {
-            Link link = new Link(peer, hello.link(), connection, this::onPacket);
+            Link link = new Link(peer, hello.link(), connection, budget(), this::onPacket);
             add(link);
             try {
                 connection.welcome(onLinkAccepted(link, connection, hello));

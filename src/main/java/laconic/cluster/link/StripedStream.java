@@ -11,10 +11,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
-import java.util.concurrent.BlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 
 /**
  * An ordered stream of bytes in both directions, over several connections. A lost packet halves the rate of one TCP connection only, so
@@ -57,36 +56,61 @@ final class StripedStream {
 
     private static final Chunk HEARTBEAT = new Chunk(-1, new byte[0]);
 
-    /** The inboxes of the connections' writers. */
-    private static final class Inboxes {
+    /** The sending side of one connection. It holds at most one chunk, and a heartbeat. */
+    private final class Inbox {
+        private final Connection connection;
+        private final Queue<Chunk> chunks = new ConcurrentLinkedQueue<>();
+        private final Pump pump = new Pump(threads, this::writeAll);
 
-        private final List<BlockingQueue<Chunk>> all = new ArrayList<>();
-        private final Deque<BlockingQueue<Chunk>> ready = new ArrayDeque<>();
-        private int limit = Integer.MAX_VALUE;
-
-        synchronized BlockingQueue<Chunk> open() {
-            BlockingQueue<Chunk> inbox = new ArrayBlockingQueue<>(1);
-            all.add(inbox);
-            onReady(inbox);
-            return inbox;
+        Inbox(Connection connection) {
+            this.connection = connection;
         }
 
-        synchronized void onReady(BlockingQueue<Chunk> inbox) {
+        void add(Chunk chunk) {
+            chunks.add(chunk);
+            pump.wake();
+        }
+
+        private void writeAll() throws IOException, InterruptedException {
+            for (Chunk next = chunks.poll(); next != null; next = chunks.poll()) {
+                write(connection, next);
+                if (next != HEARTBEAT) {
+                    if (isSlow) {
+                        pace.run();
+                    }
+                    onCarried(next);
+                    inboxes.onReady(this);
+                }
+            }
+        }
+    }
+
+    /** The inboxes of the connections' writers. */
+    private static final class Inboxes {
+        private final List<Inbox> all = new ArrayList<>();
+        private final Deque<Inbox> ready = new ArrayDeque<>();
+        private int limit = Integer.MAX_VALUE;
+
+        synchronized void add(Inbox inbox) {
+            all.add(inbox);
+            onReady(inbox);
+        }
+
+        synchronized void onReady(Inbox inbox) {
             ready.add(inbox);
             notifyAll();
         }
 
-        synchronized BlockingQueue<Chunk> takeReady() throws InterruptedException {
+        synchronized Inbox takeReady() throws InterruptedException {
             while (ready.stream().noneMatch(this::isUsed)) {
                 wait();
             }
-            BlockingQueue<Chunk> next =
-                    ready.stream().filter(this::isUsed).findFirst().orElseThrow();
+            Inbox next = ready.stream().filter(this::isUsed).findFirst().orElseThrow();
             ready.remove(next);
             return next;
         }
 
-        private boolean isUsed(BlockingQueue<Chunk> inbox) {
+        private boolean isUsed(Inbox inbox) {
             return all.indexOf(inbox) < limit;
         }
 
@@ -102,6 +126,8 @@ final class StripedStream {
 
     private final Threads threads;
     private final Threads.Work pace;
+    private final Runnable onReadable;
+    private final LinkBudget budget;
     private final Inboxes inboxes = new Inboxes();
 
     private final Map<Long, byte[]> arrived = new HashMap<>();
@@ -112,16 +138,23 @@ final class StripedStream {
     /** The size at which the sending end closes a chunk. */
     private int chunkBytes = CHUNK;
 
-    /** @param pace runs after each chunk of a slow link, and may wait */
-    StripedStream(Threads threads, Threads.Work pace) {
+    /**
+     * @param pace runs after each chunk of a slow link, and may wait
+     * @param onReadable runs when the next chunk of the input has arrived, and must not wait
+     */
+    StripedStream(Threads threads, LinkBudget budget, Threads.Work pace, Runnable onReadable) {
+        this.budget = budget;
+        this.onReadable = onReadable;
         this.pace = pace;
         this.threads = threads;
     }
 
     void add(Connection connection) {
-        BlockingQueue<Chunk> inbox = inboxes.open();
+        Inbox inbox = new Inbox(connection);
         threads.onEnd(connection::close);
-        threads.start(() -> write(connection, inbox));
+        inbox.pump.start();
+        inbox.pump.whenIdle(HEARTBEAT_MILLIS, () -> inbox.add(HEARTBEAT));
+        inboxes.add(inbox);
         threads.start(() -> read(connection));
     }
 
@@ -164,24 +197,13 @@ final class StripedStream {
         }
     }
 
-    private void write(Connection connection, BlockingQueue<Chunk> inbox) throws IOException, InterruptedException {
-        while (true) {
-            Chunk next = inbox.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
-            Chunk chunk = next == null ? HEARTBEAT : next;
-            for (int k = 0; k < chunk.count(); k++) {
-                int length = Math.min(CHUNK, chunk.bytes.length - k * CHUNK);
-                connection.out().writeLong(chunk.number + k);
-                connection.out().writeInt(length);
-                connection.out().write(chunk.bytes, k * CHUNK, length);
-                connection.out().flush();
-            }
-            if (next != null) {
-                if (isSlow) {
-                    pace.run();
-                }
-                onCarried(next);
-                inboxes.onReady(inbox);
-            }
+    private static void write(Connection connection, Chunk chunk) throws IOException {
+        for (int k = 0; k < chunk.count(); k++) {
+            int length = Math.min(CHUNK, chunk.bytes.length - k * CHUNK);
+            connection.out().writeLong(chunk.number + k);
+            connection.out().writeInt(length);
+            connection.out().write(chunk.bytes, k * CHUNK, length);
+            connection.out().flush();
         }
     }
 
@@ -189,7 +211,7 @@ final class StripedStream {
     private synchronized void put(Chunk chunk) throws InterruptedException {
         onCarried(chunk);
         receivedBytes += chunk.bytes.length;
-        while (chunk.number - wanted >= WINDOW) {
+        while (chunk.number - wanted >= budget.partOf(WINDOW)) {
             wait();
         }
         if (chunk.number >= wanted) {
@@ -197,6 +219,7 @@ final class StripedStream {
         }
         if (chunk.number == wanted) {
             notifyAll();
+            onReadable.run();
         }
     }
 
@@ -205,8 +228,12 @@ final class StripedStream {
         return receivedBytes;
     }
 
+    private synchronized boolean hasNextChunk() {
+        return arrived.containsKey(wanted);
+    }
+
     private synchronized byte[] take() throws InterruptedException {
-        while (!arrived.containsKey(wanted)) {
+        while (!hasNextChunk()) {
             wait();
         }
         notifyAll();
@@ -222,10 +249,10 @@ final class StripedStream {
         chunkBytes = isSlow ? CHUNK_MIN : (int) Math.min(most, Math.max(CHUNK_MIN, bytes / inboxes.inUse() + 1));
     }
 
-    /** The sending end of the stream. Only one thread may use it. */
+    /** The sending end of the stream. Only one thread at a time may use it. */
     OutputStream output() {
         return new OutputStream() {
-            private final byte[] buffer = new byte[BATCH * CHUNK];
+            private byte[] buffer = {};
             private int length;
             private long number;
 
@@ -236,6 +263,7 @@ final class StripedStream {
 
             @Override
             public void write(byte[] bytes, int offset, int count) throws IOException {
+                buffer = buffer.length < chunkBytes ? Arrays.copyOf(buffer, chunkBytes) : buffer;
                 for (int done = 0; done < count; ) {
                     int part = Math.min(count - done, Math.max(0, chunkBytes - length));
                     System.arraycopy(bytes, offset + done, buffer, length, part);
@@ -263,7 +291,7 @@ final class StripedStream {
         };
     }
 
-    /** The receiving end of the stream. Only one thread may use it. */
+    /** The receiving end of the stream. Only one thread at a time may use it. */
     InputStream input() {
         return new InputStream() {
             private byte[] chunk = {};
@@ -285,6 +313,11 @@ final class StripedStream {
                 System.arraycopy(chunk, at, bytes, offset, part);
                 at += part;
                 return part;
+            }
+
+            @Override
+            public int available() {
+                return at < chunk.length || hasNextChunk() ? 1 : 0;
             }
 
             private void fill() throws IOException {

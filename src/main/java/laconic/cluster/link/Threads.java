@@ -28,13 +28,20 @@ public final class Threads {
             Runnable interrupt = Thread.currentThread()::interrupt;
             try {
                 onEnd(interrupt);
-                work.run();
-            } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
-                end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+                run(work);
             } finally {
                 closers.remove(interrupt);
             }
         });
+    }
+
+    /** Runs the work on the calling thread. If the work throws, all threads end. */
+    void run(Work work) {
+        try {
+            work.run();
+        } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
+            end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+        }
     }
 
     /** Runs {@code close} when the threads end, or now if they have ended. It may run twice. */

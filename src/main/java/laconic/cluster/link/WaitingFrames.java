@@ -15,10 +15,21 @@ public final class WaitingFrames {
     private static final int TAKEN_SECONDS = 30;
 
     private final Semaphore room = new Semaphore(BYTES_MAX);
+    private final LinkBudget budget;
+
+    /** For a connection that has the whole room. */
+    public WaitingFrames() {
+        this(new LinkBudget(() -> 1, () -> 1));
+    }
+
+    WaitingFrames(LinkBudget budget) {
+        this.budget = budget;
+    }
 
     /** Waits so long for room. Returns what the receiver must run when it takes the frame; null if there is no room. */
     public Runnable admit(CompositeBuffer frame, long nanos) throws InterruptedException {
-        int size = Math.min(BYTES_MAX, Math.max(1, frame.length() - frame.spared()));
+        long bytes = Math.max(1, frame.length() - frame.spared());
+        int size = (int) Math.min(BYTES_MAX, bytes * BYTES_MAX / budget.partOf(BYTES_MAX));
         if (!room.tryAcquire(size, nanos, TimeUnit.NANOSECONDS)) {
             return null;
         }

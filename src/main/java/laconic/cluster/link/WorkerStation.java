@@ -157,8 +157,8 @@ public final class WorkerStation extends Station {
                 continue;
             }
             try {
-                Link link =
-                        dialer.open(address, welcome.isDone() ? name() : "", port, this::onPacket, welcome::complete);
+                Link link = dialer.open(
+                        address, welcome.isDone() ? name() : "", port, budget(), this::onPacket, welcome::complete);
                 String reason = admitted(link, own).threads().ended().join();
                 obstacle = null;
                 LOG.debug("the link to the first machine has ended: {}", reason);
@@ -194,6 +194,12 @@ public final class WorkerStation extends Station {
         return link;
     }
 
+    private void dialAgain(String peer) throws InterruptedException {
+        Thread.sleep(RETRY_MILLIS);
+        stayConnected(peer);
+    }
+
+    /** Returns once the link is open, so that no thread waits for its end. */
     private void stayConnected(String peer) throws InterruptedException {
         Dialer dialer = dialer(peer);
         while (true) {
@@ -207,8 +213,10 @@ public final class WorkerStation extends Station {
             }
             try {
                 if (now.listens(peer) && !outage().isOn()) {
-                    Link link = dialer.open(now.stations().get(peer), name(), 0, this::onPacket, answer -> {});
-                    started(link).threads().ended().join();
+                    Link link =
+                            dialer.open(now.stations().get(peer), name(), 0, budget(), this::onPacket, answer -> {});
+                    started(link).threads().ended().thenRun(() -> threads().start(() -> dialAgain(peer)));
+                    return;
                 }
             } catch (IOException e) {
                 LOG.debug("frames to {} pass the first machine", peer, e);

@@ -52,4 +52,15 @@ class LinkRatesTest {
         assertThat(of("office", "office", "phone")).isEqualTo(new MeasuredLinks(3, 4, 15, 0.02));
         assertThat(of("office", "office")).isEqualTo(new MeasuredLinks(100, 100, 15, 0.02));
     }
+
+    @Test
+    void aNewReportReplacesTheEarlierOneInTheSums() {
+        link("office", 15, 20);
+        rates.onReport("home", LinkRates.report("office", 4));
+        assertThat(of("office", "office")).isEqualTo(new MeasuredLinks(15, 20, 19, 0.02));
+
+        link("office", 30, 25);
+
+        assertThat(of("office", "office")).isEqualTo(new MeasuredLinks(25, 25, 34, 0.02));
+    }
 }

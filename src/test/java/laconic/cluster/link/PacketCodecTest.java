@@ -8,6 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -87,5 +88,18 @@ class PacketCodecTest {
         for (byte[] bad : new byte[][] {Arrays.copyOf(bytes, 20), Arrays.copyOf(bytes, 900), {-1, 0, 1, -1}}) {
             assertThatThrownBy(() -> new PacketCodec().read(stream(bad))).isInstanceOf(IOException.class);
         }
+    }
+
+    @Test
+    void theStatusesOfALargeMeetingAreDeflated() throws IOException {
+        offer();
+        String status = "{\"round\": 912, \"step\": %s, \"pass\": [3, 4], \"restored\": null, \"missed\": false}";
+        byte[] list = random.ints(64, 5000, 6000)
+                .mapToObj(status::formatted)
+                .toList()
+                .toString()
+                .getBytes(StandardCharsets.UTF_8);
+
+        assertThat(carry(new Packet(Packet.Kind.FRAME, "a", "b", list))).isLessThan(list.length / 10);
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -384,5 +385,16 @@ class StationTest {
         assertThat(List.copyOf(log.list))
                 .map(ILoggingEvent::getFormattedMessage)
                 .contains("the machine at 127.0.0.1 is refused, and reads: the script differs");
+    }
+
+    @Test
+    void aBrokenLinkBetweenWorkersIsDialledAgain() throws Exception {
+        WorkerStation home = join();
+        WorkerStation cloud = join(token(), 0);
+        Link broken = await().atMost(TIMEOUT).until(() -> home.links().get(cloud.name()), Objects::nonNull);
+
+        broken.threads().end("broken");
+
+        await().atMost(TIMEOUT).until(() -> home.links().getOrDefault(cloud.name(), broken) != broken);
     }
 }
