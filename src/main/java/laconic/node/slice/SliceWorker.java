@@ -129,10 +129,10 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     /** Continues a waiting step if the gradient has arrived, or skips the step if the gradient never will. */
-    void proceed(SharedGradient gradient) {
+    void proceed(SharedGradient gradient, long newestRound) {
         if (node.isWaiting() && gradient.isReady()) {
             node.onTimer(callback, this);
-        } else if (node.isWaiting() && gradient.isMissed(slice, owner.newestRound())) {
+        } else if (node.isWaiting() && gradient.isMissed(slice, newestRound)) {
             node.skip(this);
         }
     }

@@ -66,6 +66,7 @@ public final class SlicedNode implements Node {
     private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
 
     private final Fetches fetches;
+    private final EarlyDownlinks early = new EarlyDownlinks();
     final SharedScratch scratch = new SharedScratch();
 
     /** The old answers for machines that return; null for none. More than a model's bytes would save nothing. */
@@ -284,6 +285,7 @@ public final class SlicedNode implements Node {
                 || bare instanceof SliceMessage.ResidualReply;
         SliceMessage.Addressed addressed = slices.unwrap(received, down ? from : self, assignment);
         if (addressed == null) {
+            early.offer(from, received, assignment);
             return;
         }
         int slice = addressed.slice();
@@ -306,6 +308,7 @@ public final class SlicedNode implements Node {
             workers.forEach(each -> each.node.onStart(each));
         } else if (assigned && next.number() > assignment.number()) {
             change(next);
+            early.takeAll().forEach(each -> local.add(() -> deliver(each.from(), each.message())));
         }
         if (assigned && next.number() == assignment.number()) {
             sendStatus();
@@ -458,8 +461,9 @@ public final class SlicedNode implements Node {
         local.add(event);
         while (!local.isEmpty()) {
             local.remove().run();
+            long newest = newestRound();
             // All slice workers get the gradient before any of them can receive the next round.
-            sendingOrder.forEach(each -> each.proceed(gradient));
+            sendingOrder.forEach(each -> each.proceed(gradient, newest));
             servers.values().forEach(SliceServer::proceed);
             if (assigned && setup.returnsInBackground()) {
                 comeOrGo();
