@@ -373,7 +373,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
     }
 
     /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */
-    private double medianOfOthers(Line worker, Field field) {
+    public double medianOfOthers(Line worker, Field field) {
         double[] others = where(line -> line != worker).known(field).sorted().toArray();
         return others.length == 0 ? Double.NaN : others[others.length / 2];
     }

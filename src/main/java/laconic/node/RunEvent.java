@@ -52,7 +52,7 @@ public sealed interface RunEvent
 
     /** A line for the terminal and the log. */
     sealed interface News extends RunEvent
-            permits Remark, Chosen, PaceSetter, SlowUplink, Devices, Fault, Fault.Healed {}
+            permits Remark, Chosen, PaceSetter, Limit, SlowUplink, Devices, Fault, Fault.Healed {}
 
     /** A sentence on a worker's script, such as the step at which it goes on. */
     record Remark(String text) implements News {}

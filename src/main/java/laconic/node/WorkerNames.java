@@ -57,6 +57,7 @@ public record WorkerNames(Map<Integer, Name> byWorker) implements RunEvent {
         boolean hasSingleWorkers = event instanceof RunEvent.Trouble
                 || event instanceof RunEvent.Remark
                 || event instanceof RunEvent.SlowUplink
+                || event instanceof Limit
                 || event instanceof RunEvent.Refused;
         return hasSingleWorkers ? in(event.text()) : event.text();
     }

@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -21,6 +22,7 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.math.Vectors;
 import laconic.node.Column;
+import laconic.node.Limit;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
@@ -357,6 +359,10 @@ public final class Recorder implements Consumer<Report> {
     /** The newest that the hub has reported. */
     public synchronized WorkerNames names() {
         return script.names();
+    }
+
+    public synchronized Optional<Limit> limit() {
+        return script.limit();
     }
 
     public synchronized SiteSummary sites() {

@@ -9,9 +9,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.node.Limit;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.RunEvent;
@@ -50,6 +52,7 @@ final class ScriptRecord {
     final ValidationCsv validations;
     private String understood;
     private String pace;
+    private Limit limit;
     private String refusal;
     private Tally tally;
     private RunEvent.Untrained untrained = new RunEvent.Untrained(0, 0);
@@ -89,6 +92,8 @@ final class ScriptRecord {
             append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
         } else if (event instanceof RunEvent.Refused) {
             refusal = names.in(event);
+        } else if (event instanceof Limit now) {
+            limit = new Limit(now.cause(), names.in(now));
         } else if (event instanceof RunEvent.PaceSetter) {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
@@ -136,6 +141,10 @@ final class ScriptRecord {
     /** Null unless the scripts have ended the run. */
     Tally tally() {
         return tally;
+    }
+
+    Optional<Limit> limit() {
+        return Optional.ofNullable(limit);
     }
 
     WorkerNames names() {
@@ -189,6 +198,10 @@ final class ScriptRecord {
         }
         if (pace != null) {
             summary.put("pace", pace);
+        }
+        if (limit != null) {
+            summary.put(RunReport.LIMIT, limit.text());
+            summary.put("limit_cause", limit.cause());
         }
         if (exitCode != 0) {
             summary.put("script_exit_code", exitCode);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
+import laconic.node.Limit;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
@@ -19,6 +20,7 @@ import laconic.node.Validation;
 import laconic.node.WorkerNames;
 import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
+import laconic.report.directory.SummaryJson;
 import laconic.report.page.Comparison;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
@@ -158,5 +160,24 @@ class ScriptRecordTest {
         assertThat(file("report.html"))
                 .contains("share of the steps", "<td>80 %</td>")
                 .doesNotContain("is slow");
+    }
+
+    @Test
+    void theSummaryAndTheReportHaveTheLastLimit() throws IOException {
+        Recorder recorder = new Recorder(directory, trial);
+        recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
+        Stream.of(
+                        new WorkerNames(Map.of(1, new WorkerNames.Name("b", "<Lima>"))),
+                        new Limit("processor", "At first."),
+                        new Limit("slow_link", "The link to worker 1."))
+                .forEach(event -> recorder.accept(new Report.Script(2, 7, event)));
+        recorder.close("interrupted");
+
+        assertThat(SummaryJson.read(directory.resolve("summary.json")))
+                .containsEntry("limit", "The link to <Lima>.")
+                .containsEntry("limit_cause", "slow_link");
+        assertThat(file("report.html"))
+                .contains("<p>The link to &lt;Lima&gt;.</p>")
+                .doesNotContain("At first.");
     }
 }

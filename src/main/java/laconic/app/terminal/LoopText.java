@@ -1,13 +1,16 @@
 package laconic.app.terminal;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.WorkerNames;
+import laconic.report.Units;
 
 /** Formats the progress of training loops (step, epoch, throughput) for the terminal. */
 public final class LoopText {
@@ -15,7 +18,39 @@ public final class LoopText {
     /** The shares of more workers would not fit a line. */
     private static final int SHARES_MAX = 8;
 
+    /** The most workers that a line or a list names. */
+    private static final int NAMED_MAX = 3;
+
     private LoopText() {}
+
+    /** The first of these sentences on slow workers and links, and the number of the others. */
+    public static List<String> few(List<String> findings) {
+        String rest = (findings.size() - NAMED_MAX) + " more workers or links are slow.";
+        return findings.size() <= NAMED_MAX + 1
+                ? findings
+                : Stream.concat(findings.stream().limit(NAMED_MAX), Stream.of(rest))
+                        .toList();
+    }
+
+    /** As in "worker 1 and Lima", or "worker 1, worker 2, worker 3 and 9 more". */
+    static String listed(List<String> names) {
+        return names.size() <= NAMED_MAX
+                ? String.join(" and ", names)
+                : String.join(", ", names.subList(0, NAMED_MAX)) + " and " + (names.size() - NAMED_MAX) + " more";
+    }
+
+    /** The end of a progress line. {@code seconds} has each worker that stands still. */
+    static String still(Map<Integer, Double> seconds) {
+        if (seconds.size() >= NAMED_MAX) {
+            List<String> numbers =
+                    seconds.keySet().stream().map(String::valueOf).toList();
+            return "  workers " + listed(numbers) + " have taken no step for "
+                    + Units.seconds(Collections.min(seconds.values()));
+        }
+        return seconds.entrySet().stream()
+                .map(each -> "  worker " + each.getKey() + " has taken no step for " + Units.seconds(each.getValue()))
+                .collect(Collectors.joining());
+    }
 
     /** The known speeds, such as {@code 350 tokens/s}, and the workers' shares of the steps. {@code loops} has one line for each worker. */
     public static List<String> speeds(LoopProgress loops, Map<Integer, Double> shares, WorkerNames names) {
@@ -40,6 +75,13 @@ public final class LoopText {
                     .map(each -> (areNamed ? names.of(each.getKey()) : each.getKey()) + ": "
                             + Math.round(100 * each.getValue()) + "%")
                     .collect(Collectors.joining(" ", areNamed ? "steps by " : "steps by worker ", "")));
+        } else if (!shares.isEmpty()) {
+            parts.add(String.format(
+                    Locale.ROOT,
+                    "steps by %d workers: %.1f%% to %.1f%%",
+                    shares.size(),
+                    100 * Collections.min(shares.values()),
+                    100 * Collections.max(shares.values())));
         }
         return parts;
     }

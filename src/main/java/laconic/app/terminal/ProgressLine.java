@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
@@ -211,24 +212,19 @@ public final class ProgressLine implements Consumer<Report> {
 
     String ofLoops(double seconds) {
         LoopProgress now = loops.current();
-        now.findings().forEach((finding, text) -> {
-            if (printed.add(finding)) {
-                out.println((line ? CLEAR : "") + names.in(text));
-            }
-        });
+        Map<LoopProgress.Finding, String> news = now.findings();
+        news.keySet().removeIf(finding -> !printed.add(finding));
+        LoopText.few(List.copyOf(news.values())).forEach(text -> out.println((line ? CLEAR : "") + names.in(text)));
         double ofAll =
                 reported.lines().stream().mapToDouble(this::stillSeconds).min().orElse(0);
-        String still = reported.lines().stream()
+        String still = names.in(LoopText.still(reported.lines().stream()
                 .filter(each -> each.isStillAfter(stillSeconds(each) - ofAll))
-                .map(each ->
-                        "  worker " + each.worker() + " has taken no step for " + Units.seconds(stillSeconds(each)))
-                .map(names::in)
-                .collect(Collectors.joining());
+                .collect(Collectors.toMap(LoopProgress.Line::worker, this::stillSeconds, Math::max, TreeMap::new))));
         boolean isOfStart = row == null || row.round() == 0;
         List<String> parts = LoopText.position(reported, now, isOfStart ? Double.NaN : LoopProgress.evaluatedLoss(row));
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
             parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : "no step for ");
-            String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + String.join(" and ", awaited));
+            String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + LoopText.listed(awaited));
             return String.join("  ", parts) + Units.seconds(ofAll) + whom + still;
         }
         if (reported.sum(Field.WINDOW_S) == 0 && reported.max(Field.STEP) > now.max(Field.STEP) && now.isDealt()) {

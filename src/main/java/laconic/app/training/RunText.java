@@ -13,6 +13,7 @@ import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.MethodKeys;
 import laconic.node.Column;
+import laconic.node.Limit;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
@@ -108,10 +109,11 @@ final class RunText {
                 && it.soFar() - it.more() >= Long.highestOneBit(it.soFar());
     }
 
-    /** A worker or server that returns repeats its news. */
+    /** A worker or server that returns repeats its news. But an earlier limit may hold again. */
     private boolean isNews(RunEvent event) {
-        return event instanceof RunEvent.News
-                && told.add(event instanceof RunEvent.PaceSetter it ? it.worker() : event);
+        return event instanceof Limit
+                || event instanceof RunEvent.News
+                        && told.add(event instanceof RunEvent.PaceSetter it ? it.worker() : event);
     }
 
     /** Prints the result, and warnings on standard error. {@code virtual} is whether the run used virtual time. */
@@ -160,9 +162,9 @@ final class RunText {
                 parts.addAll(
                         LoopText.speeds(loops, all.shares(), isClockRestarted ? WorkerNames.NONE : recorder.names()));
                 out.println("  " + String.join(", ", parts));
-                loops.findings()
-                        .values()
+                LoopText.few(List.copyOf(loops.findings().values()))
                         .forEach(each -> out.println("  " + recorder.names().in(each)));
+                recorder.limit().ifPresent(limit -> out.println("  " + limit.text()));
             }
             List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
             if (!result.isEmpty()) {

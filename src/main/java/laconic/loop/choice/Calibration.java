@@ -49,6 +49,7 @@ public final class Calibration {
     private final Map<Integer, RecentTimes> recent = new TreeMap<>();
     private Chooser chooser;
     private Decision decision;
+    private ChosenRound chosenRound;
     private long measuredFrom;
     private long measuredNanos;
 
@@ -67,15 +68,23 @@ public final class Calibration {
         return decision.count == 0 ? null : decision;
     }
 
+    private double bitsPerLoad() {
+        return sliceLength * (1 + factorBits + 1.0 / slices.parts());
+    }
+
+    /** The newest one, once. Null in gossip, and if all rounds since the last call were of a search or a meeting. */
+    public ChosenRound takeChosenRound() {
+        ChosenRound taken = chosenRound;
+        chosenRound = null;
+        return taken;
+    }
+
     /** Returns a choice that the user has not been told; else null. */
     public RunEvent onTimings(int worker, Timings told, boolean ownPace, long nanos) {
         RecentTimes own = recent.computeIfAbsent(worker, absent -> new RecentTimes());
         told.rounds.forEach(own::add);
         if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
-            chooser = new Chooser(
-                    sliceLength,
-                    sliceLength * (1 + factorBits + 1.0 / slices.parts()) / told.links.slowest(),
-                    told.links.roundTrip());
+            chooser = new Chooser(sliceLength, bitsPerLoad() / told.links.slowest(), told.links.roundTrip());
         }
         if (chooser.isOpening() && !told.result.isEmpty()) {
             decide(told.newestRound + 1, chooser.resume(told.result));
@@ -112,6 +121,10 @@ public final class Calibration {
                 : -1;
         Measurement measured = RecentTimes.combine(
                 decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost, ownPace);
+        boolean isTypical = chooser.hasChosen() && !measured.meeting() && !Double.isNaN(measured.exchangeShare());
+        if (isTypical && rule instanceof ServerRule) {
+            chosenRound = new ChosenRound(measured, bitsPerLoad() * decision.choice.load(), onlyHost);
+        }
         AutomaticChoice next = Double.isNaN(measured.exchange()) ? decision.choice : chooser.next(measured);
         decide(next.equals(decision.choice) ? end : newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
     }

@@ -27,6 +27,7 @@ final class Noticeboard {
     private final int workers;
     private final WaitWatch waits;
     private final LossWatch losses;
+    private final LimitWatch limit;
     private final TimeMeter meter;
     private final Calibration calibration;
     private final Consumer<RunEvent> events;
@@ -56,6 +57,7 @@ final class Noticeboard {
         this.calibration = calibration;
         this.events = events;
         waits = new WaitWatch(events);
+        limit = new LimitWatch(events);
         losses = new LossWatch(events);
     }
 
@@ -83,6 +85,7 @@ final class Noticeboard {
             waits.add(worker, note.meter().spent());
         }
         if (note.timings() != null && calibration != null) {
+            limit.hear(worker, note.status().name(), note.timings().links());
             Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
                     .ifPresent(events);
         }
@@ -121,6 +124,7 @@ final class Noticeboard {
             int lost = worker;
             dealers.values().forEach(dealer -> dealer.onLost(lost));
             meter.onLost(lost);
+            limit.onLost(lost);
             sites.onLost(lost);
         }
     }
@@ -155,6 +159,7 @@ final class Noticeboard {
         if (calibration != null && calibration.decision() != null) {
             int bits = calibration.decision().choice().bits();
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
+            limit.onReport(progress, calibration.takeChosenRound());
         }
         mixing.onReport(progress, meter.turns());
         losses.onReport(progress);

@@ -23,11 +23,14 @@ final class LoopReport {
 
     private static final int POINTS_MAX = 2000;
 
-    /** With more workers the plot has only the first ones. */
+    /** With more workers a plot has only their median and range, and the table is folded. */
     private static final int CURVES_MAX = 8;
+
+    private static final int FINDINGS_MAX = 8;
 
     private final LoopProgress progress;
     private final LoopProgress workers;
+    private final Map<Integer, Double> stepShares;
 
     private final List<Validation> validations;
 
@@ -39,6 +42,7 @@ final class LoopReport {
         this.validations = validations;
         this.progress = progress;
         workers = progress.merged();
+        stepShares = progress.shares();
     }
 
     boolean isEmpty() {
@@ -90,9 +94,10 @@ final class LoopReport {
         }
         int shares = first + trainingPlots().size();
         html.append("<section id=\"workers\"><h2>Workers</h2>\n");
-        workers.findings()
-                .values()
+        workers.findings().values().stream()
+                .limit(FINDINGS_MAX)
                 .forEach(each -> html.append("<p class=\"finding\">%s</p>\n".formatted(escape(each))));
+        html.append(hasMany() ? "<details><summary>All " + workers.lines().size() + " workers</summary>\n" : "");
         html.append("""
                 <div class="scroll"><table>
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
@@ -103,6 +108,7 @@ final class LoopReport {
                 """);
         workers.lines().forEach(line -> html.append(row(line)));
         html.append("</tbody></table></div>\n")
+                .append(hasMany() ? "</details>\n" : "")
                 .append(sharePlots().isEmpty() ? "" : Page.plot(shares))
                 .append("</section>\n");
         if (hasRounds()) {
@@ -157,9 +163,7 @@ final class LoopReport {
                 <tr><th scope="row">%s</th><td>%s</td>%s<td><div class="bar">%s%s%s</div></td><td>%s</td>%s<td>%s</td><td>%s</td><td>%s</td></tr>
                 """.formatted(
                         escape(numberAndName(line.worker())),
-                        progress.isDealt()
-                                ? percent(progress.shares().getOrDefault(line.worker(), 0.0))
-                                : NumberText.number(line.get(Field.STEP), 15),
+                        workers.isDealt() ? stepShare(line.worker()) : NumberText.number(line.get(Field.STEP), 15),
                         cell(NumberText.duration(line.get(Field.STEP_S)), workers.isSlow(line)),
                         bar("train", line.get(Field.TRAIN_SHARE)),
                         bar("link", line.get(Field.LINK_WAIT_SHARE)),
@@ -169,6 +173,15 @@ final class LoopReport {
                         measure(line.get(Field.SENT_MBIT_PER_S), "Mbit/s"),
                         measure(line.get(Field.TURN_STEPS), "steps"),
                         measure(1000 * line.get(Field.ROUND_TRIP_S), "ms"));
+    }
+
+    private boolean hasMany() {
+        return workers.lines().size() > CURVES_MAX;
+    }
+
+    private String stepShare(int worker) {
+        double share = stepShares.getOrDefault(worker, 0.0);
+        return hasMany() ? NumberText.number(100 * share, 2) + " %" : percent(share);
     }
 
     private String numberAndName(int worker) {
@@ -245,12 +258,17 @@ final class LoopReport {
             Plot.Axis up,
             ToDoubleFunction<LoopProgress.Line> x,
             ToDoubleFunction<LoopProgress.Line> y) {
+        if (hasMany()) {
+            return WorkerSpread.curve(thinned(WorkerSpread.reports(progress, y)), x, y).stream()
+                    .map(curve -> new Plot(title, across, up, List.of(curve)))
+                    .toList();
+        }
         List<Plot.Curve> curves = new ArrayList<>();
         progress.byWorker().forEach((worker, lines) -> {
             List<LoopProgress.Line> known = lines.stream()
                     .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(y.applyAsDouble(line)))
                     .toList();
-            if (!known.isEmpty() && curves.size() < CURVES_MAX) {
+            if (!known.isEmpty()) {
                 List<Point> points = points(thinned(known), absences(lines), x, y);
                 curves.add(Plot.curve("worker " + numberAndName(worker), points, Point::x, Point::y));
             }

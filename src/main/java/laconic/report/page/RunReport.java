@@ -29,6 +29,9 @@ public final class RunReport {
     /** The field of {@code summary.json} with each worker's site or machine; an entry is null for none. */
     public static final String WORKER_NAMES = "worker_names";
 
+    /** The field of {@code summary.json} with the sentence on what limits the run. */
+    public static final String LIMIT = "limit";
+
     /** With fewer evaluations, the curves of a training loop's progress replace those of the rows. */
     private static final int ROWS_MIN = 10;
 
@@ -42,6 +45,7 @@ public final class RunReport {
                 progress, validations, run.summary().get(WORKER_NAMES) instanceof List<?> names ? names : List.of());
         String body = header(run, loops)
                 + "<main>\n"
+                + limit(run)
                 + warnings(run)
                 + faults(run)
                 + sites(SiteSummary.of(run))
@@ -61,6 +65,12 @@ public final class RunReport {
                 + Tables.experiment("Experiment", run.experiment())
                 + "</main>\n";
         Page.write(file, run.name() + " – Laconic", body, runs, List.of(run.name()), loops.plots(), Column.ROUND.key());
+    }
+
+    private static String limit(Run run) {
+        return run.summary().get(LIMIT) instanceof String sentence
+                ? "<section id=\"limit\"><h2>What limits the run</h2>\n<p>" + escape(sentence) + "</p></section>\n"
+                : "";
     }
 
     private static String traffic(Run run) {
@@ -248,7 +258,7 @@ public final class RunReport {
             boolean isUnlogged =
                     run.hasScript() && run.text("outcome").equals("stopped") && "NaN".equals(field.getValue());
             if (!isUnlogged
-                    && !List.of("warnings", FAULTS, SiteSummary.FIELD, SiteSummary.SCORE_FIELD)
+                    && !List.of("warnings", LIMIT, FAULTS, SiteSummary.FIELD, SiteSummary.SCORE_FIELD)
                             .contains(field.getKey())) {
                 html.append("<tr><th scope=\"row\">%s</th><td>%s</td></tr>\n"
                         .formatted(escape(field.getKey()), escape(run.text(field.getKey()))));

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -124,5 +126,31 @@ class ProgressLineTest {
     void littleTrafficIsNotShownAsNone() {
         progress.accept(new Report.Script(1, 0, LoopProgress.parse("5,0,20,,,,0.5,,,0.25,1,0,0,0,5,0.0031,,1\n")));
         assertThat(progress.ofLoops(0)).contains(" 0.003 Mbit/s");
+    }
+
+    @Test
+    void theLineOfManyWorkersStaysShort() {
+        for (int seconds = 5; seconds <= 20; seconds += 5) {
+            List<LoopProgress.Line> lines = new ArrayList<>();
+            for (int worker = 0; worker < 64; worker++) {
+                boolean steps = worker < 56 || seconds == 5;
+                lines.add(new LoopProgress.Line()
+                        .set(Field.TIME_S, seconds)
+                        .set(Field.WORKER, worker)
+                        .set(Field.STEP, steps ? seconds : 5)
+                        .set(Field.STEP_S, 0.25)
+                        .set(Field.TRAIN_SHARE, 1)
+                        .set(Field.STEP_SHARE, 1.0 / 64)
+                        .set(Field.WINDOW_S, steps ? 5 : 0));
+            }
+            progress.accept(new Report.Script(64, 0, new LoopProgress(lines)));
+        }
+
+        assertThat(progress.ofLoops(0))
+                .endsWith(
+                        "steps by 64 workers: 0.0% to 1.8%  workers 56, 57, 58 and 5 more have taken no step for 15 s");
+        assertThat(LoopText.few(Collections.nCopies(20, "Slow.")))
+                .hasSize(4)
+                .endsWith("17 more workers or links are slow.");
     }
 }

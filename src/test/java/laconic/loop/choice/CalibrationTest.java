@@ -531,4 +531,15 @@ class CalibrationTest {
 
         assertThat(train(6).turn()).isLessThan(cold);
     }
+
+    @Test
+    void aRoundOfTheChosenSettingsIsGivenOnce() {
+        train(0.3);
+        assertThat(hub.takeChosenRound()).isNull();
+
+        AutomaticChoice choice = train(120);
+
+        assertThat(hub.takeChosenRound().bits()).isEqualTo(PARAMETERS * choice.load());
+        assertThat(hub.takeChosenRound()).isNull();
+    }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
@@ -51,5 +52,19 @@ class LoopReportTest {
     @Test
     void theTableHasTheWorkersNames() {
         assertThat(report.sections()).contains(">0</th>", ">1 (&lt;Lima&gt;)</th>");
+    }
+
+    @Test
+    void manyWorkersHaveOneCurveThatCoversAllAndAFoldedTable() {
+        LoopProgress progress = new LoopProgress(IntStream.range(0, 64)
+                .mapToObj(worker -> line(5, worker, 1.0 / 64).set(Field.TRAIN_LOSS, worker))
+                .toList());
+        LoopReport many = new LoopReport(progress, List.of(), List.of());
+
+        assertThat(many.plots().get(0).curves())
+                .singleElement()
+                .extracting(it -> List.of(it.low()[0], it.y()[0], it.high()[0]))
+                .isEqualTo(List.of(0.0, 31.0, 63.0));
+        assertThat(many.sections()).containsSubsequence("<details>", ">63</th>", "</details>");
     }
 }

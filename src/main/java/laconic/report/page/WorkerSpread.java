@@ -1,0 +1,44 @@
+package laconic.report.page;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.node.LoopProgress.Line;
+
+/** One curve for a figure of many workers: their median, in a band from the lowest to the highest. */
+final class WorkerSpread {
+
+    private WorkerSpread() {}
+
+    /** The lines that have a new value of y, in one list for each time. */
+    static List<List<Line>> reports(LoopProgress progress, ToDoubleFunction<Line> y) {
+        return List.copyOf(progress.lines().stream()
+                .filter(line -> line.get(Field.WINDOW_S) > 0 && !Double.isNaN(y.applyAsDouble(line)))
+                .collect(Collectors.groupingBy(line -> line.get(Field.TIME_S), TreeMap::new, Collectors.toList()))
+                .values());
+    }
+
+    /** Empty without reports. */
+    static Optional<Plot.Curve> curve(List<List<Line>> reports, ToDoubleFunction<Line> x, ToDoubleFunction<Line> y) {
+        return reports.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Plot.Curve(
+                        "the workers' median and range",
+                        quantiles(reports, x, 0.5),
+                        quantiles(reports, y, 0.5),
+                        quantiles(reports, y, 0),
+                        quantiles(reports, y, 1),
+                        null));
+    }
+
+    private static double[] quantiles(List<List<Line>> reports, ToDoubleFunction<Line> figure, double share) {
+        return reports.stream()
+                .map(lines -> lines.stream().mapToDouble(figure).sorted().toArray())
+                .mapToDouble(sorted -> sorted[(int) (share * (sorted.length - 1))])
+                .toArray();
+    }
+}
