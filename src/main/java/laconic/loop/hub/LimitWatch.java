@@ -1,6 +1,7 @@
 package laconic.loop.hub;
 
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Deque;
@@ -95,12 +96,22 @@ final class LimitWatch {
         MeasuredLinks rates = links.values().iterator().next();
         verdict(workers, round, rates).filter(this::takesLead).ifPresent(verdict -> {
             announced = verdict;
-            // All links were measured at once, so the first machine's has carried at least that.
-            double carried = rates.slowest() * (Set.copyOf(hosts.values()).size() - 1);
+            double carried = carriedByFirst(rates);
             String text = verdict.cause.words.formatted(
                     verdict.worker, rounded(carried / 1e6), rounded(1e3 * rates.roundTrip()));
             events.accept(new Limit(verdict.cause.name().toLowerCase(Locale.ROOT), text));
         });
+    }
+
+    /** All links were measured at once, so the first machine's has carried their sum. Of the downlinks only the slowest is known. */
+    private double carriedByFirst(MeasuredLinks rates) {
+        double[] uplinks = hosts.values().stream()
+                .distinct()
+                .filter(host -> !host.equals(hosts.get(0)))
+                .mapToDouble(Host::uplink)
+                .filter(Double::isFinite)
+                .toArray();
+        return Math.max(Arrays.stream(uplinks).sum(), uplinks.length * rates.downlink());
     }
 
     private boolean takesLead(Verdict verdict) {

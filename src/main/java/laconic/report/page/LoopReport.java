@@ -251,18 +251,19 @@ final class LoopReport {
                 line -> line.get(Field.TRAIN_LOSS));
     }
 
-    /** One plot with a curve for each worker; none if no line has y. */
+    /** One plot of the workers' curves; none if no line has y. */
     private List<Plot> workerPlots(
             String title,
             Plot.Axis across,
             Plot.Axis up,
             ToDoubleFunction<LoopProgress.Line> x,
             ToDoubleFunction<LoopProgress.Line> y) {
-        if (hasMany()) {
-            return WorkerSpread.curve(thinned(WorkerSpread.reports(progress, y)), x, y).stream()
-                    .map(curve -> new Plot(title, across, up, List.of(curve)))
-                    .toList();
-        }
+        List<Plot.Curve> curves =
+                hasMany() ? WorkerSpread.curves(thinned(WorkerSpread.reports(progress, y)), x, y) : curveOfEach(x, y);
+        return curves.isEmpty() ? List.of() : List.of(new Plot(title, across, up, curves));
+    }
+
+    private List<Plot.Curve> curveOfEach(ToDoubleFunction<LoopProgress.Line> x, ToDoubleFunction<LoopProgress.Line> y) {
         List<Plot.Curve> curves = new ArrayList<>();
         progress.byWorker().forEach((worker, lines) -> {
             List<LoopProgress.Line> known = lines.stream()
@@ -273,7 +274,7 @@ final class LoopReport {
                 curves.add(Plot.curve("worker " + numberAndName(worker), points, Point::x, Point::y));
             }
         });
-        return curves.isEmpty() ? List.of() : List.of(new Plot(title, across, up, curves));
+        return curves;
     }
 
     private record Point(double x, double y) {}

@@ -1,7 +1,6 @@
 package laconic.report.page;
 
 import java.util.List;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
@@ -9,7 +8,7 @@ import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import laconic.node.LoopProgress.Line;
 
-/** One curve for a figure of many workers: their median, in a band from the lowest to the highest. */
+/** Three curves for a figure of many workers: the median, the lowest and the highest. */
 final class WorkerSpread {
 
     private WorkerSpread() {}
@@ -23,16 +22,14 @@ final class WorkerSpread {
     }
 
     /** Empty without reports. */
-    static Optional<Plot.Curve> curve(List<List<Line>> reports, ToDoubleFunction<Line> x, ToDoubleFunction<Line> y) {
+    static List<Plot.Curve> curves(List<List<Line>> reports, ToDoubleFunction<Line> x, ToDoubleFunction<Line> y) {
+        double[] across = quantiles(reports, x, 0.5);
         return reports.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new Plot.Curve(
-                        "the workers' median and range",
-                        quantiles(reports, x, 0.5),
-                        quantiles(reports, y, 0.5),
-                        quantiles(reports, y, 0),
-                        quantiles(reports, y, 1),
-                        null));
+                ? List.of()
+                : List.of(
+                        new Plot.Curve("the workers' median", across, quantiles(reports, y, 0.5)),
+                        new Plot.Curve("lowest", across, quantiles(reports, y, 0)),
+                        new Plot.Curve("highest", across, quantiles(reports, y, 1)));
     }
 
     private static double[] quantiles(List<List<Line>> reports, ToDoubleFunction<Line> figure, double share) {

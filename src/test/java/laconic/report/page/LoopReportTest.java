@@ -55,16 +55,13 @@ class LoopReportTest {
     }
 
     @Test
-    void manyWorkersHaveOneCurveThatCoversAllAndAFoldedTable() {
+    void manyWorkersHaveThreeCurvesThatCoverAllAndAFoldedTable() {
         LoopProgress progress = new LoopProgress(IntStream.range(0, 64)
                 .mapToObj(worker -> line(5, worker, 1.0 / 64).set(Field.TRAIN_LOSS, worker))
                 .toList());
         LoopReport many = new LoopReport(progress, List.of(), List.of());
 
-        assertThat(many.plots().get(0).curves())
-                .singleElement()
-                .extracting(it -> List.of(it.low()[0], it.y()[0], it.high()[0]))
-                .isEqualTo(List.of(0.0, 31.0, 63.0));
+        assertThat(many.plots().get(0).curves()).extracting(it -> it.y()[0]).containsExactly(31.0, 0.0, 63.0);
         assertThat(many.sections()).containsSubsequence("<details>", ">63</th>", "</details>");
     }
 }
