@@ -134,8 +134,18 @@ class ArchitectureTest {
                 .whereLayer("batch")
                 .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "sim", "check", "report"))
                 .whereLayer("lab")
-                .mayOnlyAccessLayers(
-                        with(CORE, "experiment", "trial", "loop", "process", "sim", "actors", "report", "batch"))
+                .mayOnlyAccessLayers(with(
+                        CORE,
+                        "experiment",
+                        "trial",
+                        "frame",
+                        "timing",
+                        "loop",
+                        "process",
+                        "sim",
+                        "actors",
+                        "report",
+                        "batch"))
                 .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
                 .ensureAllClassesAreContainedInArchitecture()

@@ -9,6 +9,7 @@ import laconic.experiment.BadInputException;
 import laconic.lab.bench.FragmentBench;
 import laconic.lab.bench.KernelBench;
 import laconic.lab.bench.LargeBench;
+import laconic.lab.bench.MachinesBench;
 import laconic.lab.bench.PeersBench;
 import laconic.lab.bench.ProcessBench;
 import laconic.lab.bench.RoundsBench;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
 final class BenchCommand extends JsonCommand {
 
     private static final List<String> NAMES =
-            List.of("kernels", "wire", "rounds", "process", "large", "peers", "split", "fragment");
+            List.of("kernels", "wire", "rounds", "process", "large", "peers", "split", "fragment", "machines");
     private static final int DIMENSION = 1_000_000;
 
     @Parameters(
@@ -31,7 +32,7 @@ final class BenchCommand extends JsonCommand {
             paramLabel = "NAME|D",
             description =
                     "kernels, wire, rounds, process (needs python3 with NumPy), large (rounds with large vectors, "
-                            + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce), split (the split rule beside PyTorch's products) or fragment (each pass of a training loop's exchange); by default "
+                            + "also on a cluster of three processes), peers (rounds beside PyTorch's all-reduce), split (the split rule beside PyTorch's products), fragment (each pass of a training loop's exchange) or machines (the first machine's load in a run of many); by default "
                             + "the first three. Numbers are dimensions, except for rounds and split.")
     private List<String> arguments = new ArrayList<>();
 
@@ -42,14 +43,29 @@ final class BenchCommand extends JsonCommand {
             names = "--seconds",
             paramLabel = "S",
             defaultValue = "3",
-            description = "For rounds: duration of each measurement; ${DEFAULT-VALUE} by default.")
+            description =
+                    "For rounds: duration of each measurement. For machines: of each round; ${DEFAULT-VALUE} by default.")
     private double seconds;
+
+    @Option(
+            names = "--machines",
+            paramLabel = "N",
+            split = ",",
+            defaultValue = "4,16,64",
+            description = "For machines: their numbers; ${DEFAULT-VALUE} by default.")
+    private List<Integer> machines;
 
     @Override
     public Integer call() throws Exception {
         PrintWriter out = out();
         if (!(seconds > 0 && seconds <= 3600)) {
             throw new BadInputException("--seconds " + seconds + " is not allowed; it must be a number in (0, 3600]");
+        }
+        for (int count : machines) {
+            if (count < 2 || count > MachinesBench.MACHINES_MAX) {
+                throw new BadInputException(
+                        "--machines " + count + " is not allowed; it must be from 2 to " + MachinesBench.MACHINES_MAX);
+            }
         }
         List<String> names = new ArrayList<>();
         List<Integer> dimensions = new ArrayList<>();
@@ -76,6 +92,11 @@ final class BenchCommand extends JsonCommand {
                 case "fragment" -> {
                     for (int each : dimensions.isEmpty() ? List.of(FragmentBench.DIMENSION) : dimensions) {
                         new FragmentBench(json, System.out).run(each);
+                    }
+                }
+                case "machines" -> {
+                    for (int each : d) {
+                        new MachinesBench(each, seconds, json, System.out).run(machines);
                     }
                 }
                 case "process" -> ProcessBench.run(d, json, System.out);

@@ -1,0 +1,118 @@
+package laconic.lab.bench;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.Stream;
+import laconic.cluster.link.Invitation;
+import laconic.cluster.link.ServerStation;
+import laconic.cluster.protocol.ClusterException;
+
+/** The measured process of {@link MachinesBench}: the server's station, the hub and worker 0. It prints one line of figures. */
+final class FirstMachine {
+
+    /** What this process has used so far. */
+    private record Usage(long nanos, long processorNanos, long compilerNanos, long sent, long received) {
+
+        static Usage of(StationHost hub, StationHost worker) throws IOException {
+            return new Usage(
+                    System.nanoTime(),
+                    CpuProfile.processorTime().toNanos(),
+                    nanosOfCompilers(),
+                    hub.sent() + worker.sent(),
+                    hub.received() + worker.received());
+        }
+
+        double inTurn(Usage before, ToDoubleFunction<Usage> figure) {
+            return (figure.applyAsDouble(this) - figure.applyAsDouble(before)) / MachinesJob.MEASURED_TURNS;
+        }
+    }
+
+    private FirstMachine() {}
+
+    public static void main(String[] arguments) throws IOException, InterruptedException, ClusterException {
+        MachinesBench.endWithParentOrFailure();
+        MachinesJob job = MachinesJob.of(arguments);
+        Invitation invitation = Invitation.create();
+        ServerStation station = new ServerStation(invitation, 0, "");
+        Process child = Children.java(OtherMachines.class, arguments)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        child.onExit().thenRun(() -> {
+            if (child.exitValue() != 0) {
+                System.exit(1);
+            }
+        });
+        PrintStream others = new PrintStream(child.getOutputStream(), true, StandardCharsets.UTF_8);
+        others.println(invitation.token("127.0.0.1:" + station.port()).text());
+        List<String> names = List.of(child.inputReader().readLine().split(" "));
+        station.measureLinks().join();
+        StationHost hub = new StationHost(job.machines, station, names);
+        StationHost worker = new StationHost(0, station, names);
+        LightLoop loop = new LightLoop(job, 0, worker, station::measuredLinks);
+        others.println("start");
+        hub.start(job.hub());
+        worker.start(job.worker(0, loop));
+        loop.at(1).join();
+        Usage started = Usage.of(hub, worker);
+
+        loop.at(job.firstMeasuredRound()).join();
+        Usage before = Usage.of(hub, worker);
+        loop.at(job.roundOfLoss()).join();
+        Usage after = Usage.of(hub, worker);
+        int threads = ManagementFactory.getThreadMXBean().getThreadCount();
+        System.gc();
+        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+
+        others.println("kill");
+        MachinesBench.await(() -> station.linkCount() == job.survivors() - 1);
+        BitSet reachable = new BitSet();
+        reachable.set(0, job.survivors());
+        reachable.set(job.machines);
+        hub.onPeers(reachable);
+        int digest = loop.at(job.lastRound()).join().digest();
+        others.println(digest);
+        int goOn = Integer.parseInt(child.inputReader().readLine()) + (OtherMachines.goesOn(job, loop, digest) ? 1 : 0);
+        child.waitFor();
+
+        System.out.printf(
+                Locale.ROOT,
+                "%.1f %.1f %.0f %.0f %.2f %.2f %d %.0f %d %d%n",
+                started.processorNanos / 1e9,
+                after.inTurn(before, Usage::nanos) / 1e9,
+                after.inTurn(before, each -> each.processorNanos - each.compilerNanos) / 1e6,
+                after.inTurn(before, Usage::compilerNanos) / 1e6,
+                after.inTurn(before, Usage::sent) / 1e6,
+                after.inTurn(before, Usage::received) / 1e6,
+                threads,
+                heap / 1e6,
+                job.machines - job.survivors(),
+                goOn);
+        System.exit(goOn == job.survivors() ? 0 : 1);
+    }
+
+    /** Java's own figure is wall time, so this asks Linux. Elsewhere it is 0. */
+    private static long nanosOfCompilers() throws IOException {
+        Path tasks = Path.of("/proc/self/task");
+        try (Stream<Path> all = Files.exists(tasks) ? Files.list(tasks) : Stream.empty()) {
+            return all.mapToLong(FirstMachine::nanosIfCompiler).sum();
+        }
+    }
+
+    private static long nanosIfCompiler(Path task) {
+        try {
+            return Files.readString(task.resolve("comm")).contains("CompilerThre")
+                    ? Long.parseLong(Files.readString(task.resolve("schedstat")).split(" ")[0])
+                    : 0;
+        } catch (IOException e) {
+            return 0; // The thread has ended.
+        }
+    }
+}
