@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.stream.IntStream;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
@@ -51,5 +52,16 @@ class LoopReportTest {
     @Test
     void theTableHasTheWorkersNames() {
         assertThat(report.sections()).contains(">0</th>", ">1 (&lt;Lima&gt;)</th>");
+    }
+
+    @Test
+    void manyWorkersHaveThreeCurvesThatCoverAllAndAFoldedTable() {
+        LoopProgress progress = new LoopProgress(IntStream.range(0, 64)
+                .mapToObj(worker -> line(5, worker, 1.0 / 64).set(Field.TRAIN_LOSS, worker))
+                .toList());
+        LoopReport many = new LoopReport(progress, List.of(), List.of());
+
+        assertThat(many.plots().get(0).curves()).extracting(it -> it.y()[0]).containsExactly(31.0, 0.0, 63.0);
+        assertThat(many.sections()).containsSubsequence("<details>", ">63</th>", "</details>");
     }
 }
