@@ -1,6 +1,9 @@
 """A cluster's processes, for the scripts of this directory: members that are started, killed and started again; and
 what runs left."""
 
+from __future__ import annotations
+
+import argparse
 import csv
 import math
 import os
@@ -9,6 +12,7 @@ import shlex
 import socket
 import subprocess
 import time
+from collections.abc import Mapping, Sequence
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 LACONIC = str(ROOT / "laconic")
@@ -24,34 +28,42 @@ class Member:
         1970.
     """
 
-    def __init__(self, name, role, settings, options, java, prefix=()):
+    def __init__(
+        self,
+        name: str,
+        role: str,
+        settings: Mapping[str, object],
+        options: argparse.Namespace,
+        java: str,
+        prefix: Sequence[str] = (),
+    ) -> None:
         self.name = name
         self.environment = dict(os.environ, JDK_JAVA_OPTIONS=java)
         self.environment.update({f"LACONIC_{key}": str(value) for key, value in settings.items()})
         config = str(ROOT / "cluster-config" / f"{role}.conf")
         self.command = [*prefix, *shlex.split(options.laconic), "node", "--config", config]
         self.output = options.out / f"{name}.log"
-        self.process = None
-        self.lives = []
+        self.process: subprocess.Popen[bytes] | None = None
+        self.lives: list[dict[str, float]] = []
 
-    def start(self):
+    def start(self) -> None:
         with open(self.output, "ab") as out:
             self.process = subprocess.Popen(self.command, env=self.environment, stdout=out, stderr=out)
         self.lives.append({"began": time.time(), "ended": math.inf, "killed": False})
 
-    def running(self):
+    def running(self) -> bool:
         return self.process is not None and self.process.poll() is None
 
-    def kill(self):
+    def kill(self) -> None:
         """kill -9; of a stopped process, too."""
-        if self.running():
+        if self.process and self.running():
             self.process.kill()
             self.process.wait()
             self.lives[-1].update(ended=time.time(), killed=True)
 
-    def ended(self):
+    def ended(self) -> int | None:
         """The exit code of a process that has just been found to have ended by itself; else None."""
-        if self.running() or math.isfinite(self.lives[-1]["ended"]):
+        if not self.process or self.running() or math.isfinite(self.lives[-1]["ended"]):
             return None
         self.lives[-1].update(ended=time.time())
         return self.process.returncode
@@ -81,13 +93,13 @@ def gloo_environment(rank: int, ranks: int) -> dict[str, str]:
     )
 
 
-def laconic(options, *words):
+def laconic(options: argparse.Namespace, *words: object) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [*shlex.split(options.laconic), *map(str, words)], capture_output=True, text=True, check=False
     )
 
 
-def rows(path):
+def rows(path: pathlib.Path) -> list[dict[str, str]]:
     """The complete lines of a CSV file that may still be written."""
     if not path.exists():
         return []
@@ -95,7 +107,7 @@ def rows(path):
         return list(csv.DictReader(line for line in file if line.endswith("\n")))
 
 
-def free_ports(count):
+def free_ports(count: int) -> list[int]:
     """Ports of the loopback that nobody listens on."""
     sockets = [socket.socket() for _ in range(count)]
     for each in sockets:
