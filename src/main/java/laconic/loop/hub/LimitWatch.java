@@ -92,7 +92,9 @@ final class LimitWatch {
         if (round == null || links.size() < 2) {
             return;
         }
-        LoopProgress workers = recent.merged();
+        LoopProgress workers = new LoopProgress(recent.merged().lines().stream()
+                .filter(line -> usesLink(hosts.get(line.worker()), round.onlyHost()))
+                .toList());
         MeasuredLinks rates = links.values().iterator().next();
         verdict(workers, round, rates).filter(this::takesLead).ifPresent(verdict -> {
             announced = verdict;
@@ -146,10 +148,15 @@ final class LimitWatch {
         return Optional.of(new Verdict(isOfLinks ? ofLinks : other, NOBODY));
     }
 
-    /** The most workers of one machine. Those beside the only server use no link. */
+    /** The workers beside the only server use no link. */
+    private boolean usesLink(Host host, int onlyHost) {
+        return host != null && !host.equals(hosts.get(onlyHost));
+    }
+
+    /** The most workers of one machine. */
     private int workersOnLink(int onlyHost) {
         return hosts.values().stream()
-                .filter(host -> !host.equals(hosts.get(onlyHost)))
+                .filter(host -> usesLink(host, onlyHost))
                 .mapToInt(host -> Collections.frequency(hosts.values(), host))
                 .max()
                 .orElse(0);

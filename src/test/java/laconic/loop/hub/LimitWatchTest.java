@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import laconic.loop.choice.AutomaticChoice;
 import laconic.loop.choice.ChosenRound;
 import laconic.loop.choice.Measurement;
@@ -25,7 +26,7 @@ class LimitWatchTest {
     private double pause;
     private int fragments = 10;
     private int onlyHost;
-    private int workersOfMachine = 1;
+    private IntUnaryOperator machineOf = worker -> worker;
     private int slowUplink = -1;
 
     private List<String> causesAfter(int reports) {
@@ -33,7 +34,7 @@ class LimitWatchTest {
         for (int worker = 0; worker < busy.length; worker++) {
             watch.hear(
                     worker,
-                    new WorkerNames.Name("m" + worker / workersOfMachine, null),
+                    new WorkerNames.Name("m" + machineOf.applyAsInt(worker), null),
                     new MeasuredLinks(rate, rate, worker == slowUplink ? rate / 10 : rate, roundTrip));
             lines.add(new LoopProgress.Line()
                     .set(Field.WORKER, worker)
@@ -49,9 +50,15 @@ class LimitWatchTest {
 
     @Test
     void equallyBusyLinksToOneServerShareItsLink() {
-
         assertThat(causesAfter(20)).containsExactly("first_link");
         assertThat(told.get(0).text()).contains("30 Mbit/s", "--listen");
+    }
+
+    @Test
+    void theIdleLinksOfTheServersOwnWorkersMakeNoOtherLinkSlow() {
+        machineOf = worker -> Math.max(0, worker - 3);
+        busy = new double[] {0, 0, 0, 0, 0.8, 0.8, 0.8};
+        assertThat(causesAfter(20)).containsExactly("first_link");
     }
 
     @Test
@@ -85,7 +92,7 @@ class LimitWatchTest {
     @Test
     void theWorkersOfASecondMachineShareItsLink() {
         rate = 20e6;
-        workersOfMachine = 2;
+        machineOf = worker -> worker / 2;
         assertThat(causesAfter(20)).containsExactly("links");
     }
 
