@@ -2,6 +2,7 @@ package laconic.loop.hub;
 
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -156,13 +157,24 @@ public final class LoopHub extends NodeWrapper {
      */
     private CompletableFuture<Report.ModelFile> exportPinned() {
         if (!(node instanceof LoopCoordinatorNode peers)) {
-            return export(0, new LoopRequest.Export(0, 0));
+            return export(workers(), new LoopRequest.Export(0, 0));
         }
         pinnedMean = RemotePeers.future(peers.wantMean(0));
         CompletableFuture<Report.ModelFile> file =
-                pinnedMean.thenCompose(taken -> export(0, new LoopRequest.Export(0, rounds)));
+                pinnedMean.thenCompose(taken -> export(liveFirst(peers.live()), new LoopRequest.Export(0, rounds)));
         peers.holdMeanUntil(RemotePeers.reply(file));
         return file;
+    }
+
+    /** A peer that is about to return would answer with its own earlier model. */
+    private List<Integer> liveFirst(BitSet live) {
+        return workers().stream()
+                .sorted(Comparator.comparing(worker -> !live.get(worker)))
+                .toList();
+    }
+
+    private List<Integer> workers() {
+        return IntStream.range(0, plan.n()).boxed().toList();
     }
 
     private void finishWithSoundModel(LossWatch.Harm harm) {
@@ -329,7 +341,7 @@ public final class LoopHub extends NodeWrapper {
 
     /** A worker may have a round that this hub does not know, as with slices. */
     private void saveNewestModel() {
-        export(0, new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
+        export(workers(), new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
             if (newest != null && meter.hasSteps()) {
                 host().report(newest);
             } else {
@@ -360,7 +372,7 @@ public final class LoopHub extends NodeWrapper {
     /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
     public CompletableFuture<Report.ModelFile> newestModel() {
         return isRunning() && pinnedFile == null
-                ? export(0, new LoopRequest.Export(0, 0))
+                ? export(workers(), new LoopRequest.Export(0, 0))
                 : CompletableFuture.completedFuture(null);
     }
 
@@ -368,14 +380,14 @@ public final class LoopHub extends NodeWrapper {
         return hasStarted && end == null;
     }
 
-    /** Requests a model file from each worker in turn. The result is null if none has one. */
-    private CompletableFuture<Report.ModelFile> export(int worker, LoopRequest.Export request) {
-        if (worker == plan.n()) {
+    /** Requests a model file from these workers in turn. The result is null if none has one. */
+    private CompletableFuture<Report.ModelFile> export(List<Integer> workers, LoopRequest.Export request) {
+        if (workers.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        return fetchFile(worker, request)
-                .thenCompose(
-                        file -> file == null ? export(worker + 1, request) : CompletableFuture.completedFuture(file));
+        List<Integer> others = workers.subList(1, workers.size());
+        return fetchFile(workers.get(0), request)
+                .thenCompose(file -> file == null ? export(others, request) : CompletableFuture.completedFuture(file));
     }
 
     private CompletableFuture<Report.ModelFile> fetchFile(int worker, LoopRequest<LoopRequest.Bulk> request) {
@@ -386,9 +398,8 @@ public final class LoopHub extends NodeWrapper {
 
     private void endScripts(LoopRequest<LoopRequest.Ended> how) {
         long ended = nanos();
-        List<CompletableFuture<LoopRequest.Ended>> exits = IntStream.range(0, plan.n())
-                .mapToObj(worker -> calls.call(worker, how))
-                .toList();
+        List<CompletableFuture<LoopRequest.Ended>> exits =
+                workers().stream().map(worker -> calls.call(worker, how)).toList();
         CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
             SortedMap<Integer, String> errors = new TreeMap<>();
             for (int worker = 0; worker < plan.n(); worker++) {

@@ -211,7 +211,7 @@ public final class LoopCoordinatorNode extends Coordinator {
     /** @param mayRetry whether an attempt that has failed is repeated now. Mostly the loss of a peer is about to be noticed */
     private void followMean(boolean mayRetry, Outbox out) {
         SortedMap<Integer, Averaged> results = means.results();
-        if (results != null && means.isHeld()) {
+        if (results != null && means.isHeld() && !live().isEmpty()) {
             means.answer(granted);
         } else if (results != null) {
             means.close(granted);
