@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fine-tunes all of DistilGPT2: alone, with all-reduce, and by token. docs/guide/measurements.md has the result.
+# Fine-tunes all of DistilGPT2: alone, with all-reduce, and by token.
 #
 # usage: pretrained.sh OUT TEXT TEXT... [OPTIONS]     --help lists the options.
 # It needs Linux, root, 4 GB for each text, and a LACONIC_PYTHON with PyTorch and transformers.
