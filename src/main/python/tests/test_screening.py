@@ -155,6 +155,34 @@ def test_an_explosion_in_all_workers_leaves_the_model_sound(trained):
     assert np.abs(run.x).max() < 2 and loss(run) < GOOD_LOSS
 
 
+def continued_after_an_explosion(new_run, tmp_path, is_corrected):
+    corrected = tmp_path / "corrected"
+    change = f"toy.record(rate={RATE}); {RATE} = 10 if step > 80 and not os.path.exists('{corrected}') else {RATE}"
+    script = SCRIPT.format(
+        patience=0, change=change, optimizer=ADAM, options='pace="own"', norm="nn.Identity()", steps=200
+    )
+    run = new_run(f"    import os{script}", delay=-1, fragments=2).start()
+    while len(alarms(run)) < 2:
+        assert not run.train(1, screen=True).errors and len(run.rounds) < 100
+    run.stop()
+    if is_corrected:
+        corrected.touch()
+    run.start().train(400, screen=True).finish()
+    assert not run.errors
+    return run
+
+
+def test_a_corrected_script_goes_on_with_the_rate_from_before_the_accidents(new_run, tmp_path):
+    run = continued_after_an_explosion(new_run, tmp_path, is_corrected=True)
+    assert not retired(run) and [each[-1] for each in run.values("rate")] == [0.01, 0.01]
+    assert loss(run) < GOOD_LOSS
+
+
+def test_a_script_that_is_not_corrected_spoils_no_continued_run(new_run, tmp_path):
+    run = continued_after_an_explosion(new_run, tmp_path, is_corrected=False)
+    assert retired(run) == [0, 1] and np.abs(run.x).max() < 2
+
+
 def test_without_a_dealer_each_such_update_is_left_out(trained):
     run = trained(f"if run.rank and step > 50: {RATE} = 10", ADAM, 'pace="common"')
     assert "Such updates are left out from now on" in str(run.warnings)

@@ -58,6 +58,7 @@ from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.recovery import Recovery
 from laconic._recovery.screen import Screen
 from laconic._recovery.sizes import NAMES, Gauge, Yardstick
+from laconic._recovery.sound_rates import SoundRates
 from laconic._recovery.soundness import Soundness
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.common_model import CommonModel, Evaluate, Weights
@@ -341,6 +342,7 @@ class Loop:
         self._buffer_rounds.only_at_end, peers.topics["tensors"] = unnamed_mirrors, self._buffer_rounds.reply
         self.meetings = Meetings(connection, peers, rounds, self._buffer_rounds, self.position)
         yardsticks = {name: Yardstick() for name in NAMES}
+        self._sound_rates = SoundRates()
         self.recovery = Recovery(
             LoopParts(
                 connection,
@@ -355,6 +357,7 @@ class Loop:
                 self.admission,
                 self.multiples,
                 yardsticks,
+                self._sound_rates,
                 self.figures,
                 self.statistics,
                 self.sites,
@@ -465,7 +468,9 @@ class Loop:
         return collected
 
     def _heals(self) -> bool:
-        if not self._accidents.heals():
+        heals = self._accidents.heals()
+        self._sound_rates.on_report(is_sound=not heals)
+        if not heals:
             return False
         self._merge_check.cancel()
         self.logged.take()
@@ -554,6 +559,7 @@ class Loop:
         if not self.ended:
             self.exchange.copies.after_step(optimizer)
             self._merge_check.after_step(optimizer)
+            self._sound_rates.after_step(optimizer)
 
     def count_step(self) -> None:
         if self.channel.disconnected:

@@ -13,6 +13,7 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.sites import Sites
 from laconic._recovery.sizes import Yardstick
+from laconic._recovery.sound_rates import SoundRates
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
@@ -36,6 +37,7 @@ class LoopParts:
     admitted: admission.Admission
     multiples: Multiples
     yardsticks: dict[str, Yardstick]
+    sound_rates: SoundRates
     figures: Figures
     statistics: PooledStatistics
     sites: Sites | None  # with `data="own"`

@@ -202,9 +202,13 @@ class Screen:
     def _explosion(self, sizes: Sizes) -> str | None:
         """No witness can excuse an explosion, so a mistake in all scripts leaves the common model sound, too."""
         yardstick, size = self._yardsticks[UPDATE], sizes.by_name[UPDATE]
-        if not (yardstick.is_established and size.exceeds(self._limit(UPDATE, yardstick.recent, yardstick.peak))):
+        if yardstick.is_established:
+            usual, limit = yardstick.recent, self._limit(UPDATE, yardstick.recent, yardstick.peak)
+        else:  # A continued run has only its saved peak. A new run has none.
+            usual, limit = yardstick.peak, OVER_RECENT * yardstick.peak
+        if not (usual and sizes.has_exploded and size.exceeds(limit)):
             return None
-        return _words(UPDATE, size.trimmed / yardstick.recent, "its recent ones") if sizes.has_exploded else None
+        return _words(UPDATE, size.trimmed / usual, "its recent ones")
 
     def _ask_witnesses(self, sizes: Sizes, names: list[str]) -> str | None:
         is_established = any(map(self._is_established, names))

@@ -26,7 +26,7 @@ class Snapshots:
         self._rounds, self._meetings, self._buffer_rounds = parts.rounds, parts.meetings, parts.buffer_rounds
         self._objects, self._buffers, self._copies = parts.objects, parts.buffers, parts.copies
         self._admitted, self._multiples = parts.admitted, parts.multiples
-        self._yardsticks = parts.yardsticks
+        self._yardsticks, self._sound_rates = parts.yardsticks, parts.sound_rates
         self._sites, self._kept = parts.sites, parts.kept
         self._pass_ends = PassEnds()
         self.resumption = Resumption(parts.connection, parts.position, parts.objects, parts.buffers, parts.copies)
@@ -54,13 +54,16 @@ class Snapshots:
 
     def _place(self) -> SavedState:
         """The part of the state that belongs to the script's position."""
+        pace = self.pace and self.pace.saved()  # It moves the position, and so comes first.
+        states = {**object_states.states_of(self._objects.all), **self._objects.places.before_batch}
+        self._sound_rates.mend(states, self._objects.optimizers)
         return {
-            "pace": self.pace and self.pace.saved(),  # It moves the position, and so comes first.
+            "pace": pace,
             "position": asdict(self._position),
             "loaders": self._admitted.saved(),
             "multiples": self._multiples.told,
             "peaks": {name: each.peak for name, each in self._yardsticks.items()},
-            "states": {**object_states.states_of(self._objects.all), **self._objects.places.before_batch},
+            "states": states,
             "settings": self.resumption.settings.saved(),
             "noise": self.resumption.noise.saved(),
             "groups": self._objects.groups(),

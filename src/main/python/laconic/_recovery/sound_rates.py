@@ -1,0 +1,42 @@
+"""Keeps a learning rate that has caused an accident out of the saved states.
+
+Suppose that a line of the script sets a far too high rate, and the run diverges. The user deletes that line, and
+continues the run. A saved rate would bring the mistake back.
+"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping
+from typing import Any
+
+from torch.optim import Optimizer
+
+RISE = 4
+"""A rate is to blame for an accident if it is over so many times that of the last sound report."""
+
+
+class SoundRates:
+    def __init__(self) -> None:
+        # by the id of an optimizer, its groups' rates: of its last step, and of its last step in a sound report
+        self._used: dict[int, list[Any]] = {}
+        self._sound: dict[int, list[Any]] = {}
+        self._is_in_accident = False  # until a report has a sound step
+
+    def after_step(self, optimizer: Optimizer) -> None:
+        self._used[id(optimizer)] = [each.get("lr") for each in optimizer.param_groups]
+
+    def on_report(self, is_sound: bool) -> None:
+        if not is_sound:
+            self._is_in_accident = True
+        elif self._used:
+            self._is_in_accident = False
+            self._sound.update(self._used)
+        self._used = {}
+
+    def mend(self, states: Mapping[str, Any], optimizers: Mapping[str, Optimizer]) -> None:
+        """states: the result of each optimizer's `state_dict`, whose groups are copies."""
+        for name, optimizer in optimizers.items() if self._is_in_accident else ():
+            for group, sound in zip(states[name].get("param_groups", ()), self._sound.get(id(optimizer), ())):
+                rate = group.get("lr")
+                if isinstance(rate, (int, float)) and isinstance(sound, (int, float)) and rate > RISE * sound > 0:
+                    group["lr"] = sound
