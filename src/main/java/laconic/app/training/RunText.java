@@ -235,7 +235,8 @@ final class RunText {
 
     private String stepHint(Row row) {
         String momentum = MethodKeys.momentum(experiment.method().settings()) > 0 ? " or less momentum" : "";
-        return Double.isFinite(row.loss()) || row.round() > 0 ? "; a smaller step" + momentum + " may help" : "";
+        String remedy = experiment.hasLoop() ? "a lower learning rate" : "a smaller step" + momentum;
+        return Double.isFinite(row.loss()) || row.round() > 0 ? "; " + remedy + " may help" : "";
     }
 
     private void warn(Recorder recorder) {
