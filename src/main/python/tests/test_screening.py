@@ -151,7 +151,9 @@ def test_a_batch_that_spoils_two_workers_is_left_out(trained):
 
 def test_an_explosion_in_all_workers_leaves_the_model_sound(trained):
     run = trained(f"if step > 80: {RATE} = 10", ADAM)
-    assert retired(run) == [0, 1] and len(alarms(run)) == 4  # at the beginning and at the end of each series
+    assert retired(run) == [0, 1] and sum("It is set aside" in each for each in alarms(run)) == 2
+    # A series has one more alarm at its beginning, unless it begins with the other worker's suspect batch.
+    assert len(alarms(run)) in (3, 4)
     assert np.abs(run.x).max() < 2 and loss(run) < GOOD_LOSS
 
 
@@ -161,8 +163,10 @@ def continued_after_an_explosion(new_run, tmp_path, is_corrected):
     script = SCRIPT.format(
         patience=0, change=change, optimizer=ADAM, options='pace="own"', norm="nn.Identity()", steps=200
     )
+    if not is_corrected:  # A worker that explodes after the restart gives no sizes, so the other one waits in vain.
+        script = script.replace("AT_START_SECONDS = 60", "AT_START_SECONDS = 1")
     run = new_run(f"    import os{script}", delay=-1, fragments=2).start()
-    while len(alarms(run)) < 2:
+    while not all(f"worker {rank}" in str(run.warnings).lower() for rank in (0, 1)):
         assert not run.train(1, screen=True).errors and len(run.rounds) < 100
     run.stop()
     if is_corrected:
