@@ -33,7 +33,7 @@ def in_one_process(options: argparse.Namespace, side: str) -> float:
         "one-own": lambda step: [texts[0].row(step)],
         "all-reduce": lambda step: [text.row(step) for text in texts],
     }
-    tuning = Tuning(options.steps, options.seed)
+    tuning = Tuning(options.steps, options.seed, options.rate)
     for step in range(0 if side == "untrained" else options.steps):
         loss = tuning.step(batches[side](step))
         if step % 20 == 0:
@@ -44,13 +44,14 @@ def in_one_process(options: argparse.Namespace, side: str) -> float:
 def by_token(options: argparse.Namespace, side: str, folder: Path) -> float:
     # The machines reach no model hub, so this process fills the cache.
     Text(options.texts[0], options.seed)
-    Tuning(options.steps, options.seed)
+    Tuning(options.steps, options.seed, options.rate)
     os.environ["HF_HUB_OFFLINE"] = "1"
 
     shutil.rmtree(folder, ignore_errors=True)
     machines = len(options.texts)
     files = [Path(__file__).with_name(name) for name in ("train.py", "tuning.py")]
-    words = [side, str(options.seed), str(machines * options.steps), *(str(each.resolve()) for each in options.texts)]
+    texts = [each.resolve() for each in options.texts]
+    words = [str(each) for each in (side, options.seed, machines * options.steps, options.rate, *texts)]
     print(f"  its progress is in {folder / 'machine-0.log'}", flush=True)
     with Job(folder, machines, files, words, padding=options.step_seconds, patience=900) as job:
         switch.limit(machines, round(GPU_BITS_A_SECOND * GPU_STEP_SECONDS / options.step_seconds))
@@ -64,8 +65,8 @@ def by_token(options: argparse.Namespace, side: str, folder: Path) -> float:
 
 def loss_of(options: argparse.Namespace, side: str) -> float:
     texts = hashlib.sha256(b"".join(file.read_bytes() for file in options.texts)).hexdigest()[:8]
-    folder = options.out / f"{side}_steps{options.steps}_seed{options.seed}_{texts}"
-    file = folder.with_suffix(".loss")
+    folder = options.out / f"{side}_steps{options.steps}_rate{options.rate:g}_seed{options.seed}_{texts}"
+    file = Path(f"{folder}.loss")
     if not file.exists():
         print(f"training {side}", flush=True)
         file.write_text(str(by_token(options, side, folder) if side in ONE_MACHINE else in_one_process(options, side)))
@@ -88,14 +89,15 @@ def parse() -> argparse.Namespace:
     parser.add_argument("texts", type=Path, nargs="+", metavar="TEXT", help="a file for each machine")
     parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES, help="the last two run by token")
     parser.add_argument("--steps", type=int, default=120, help="of each machine")
+    parser.add_argument("--rate", type=float, default=5e-5, help="the peak learning rate; a Trainer has this default")
     parser.add_argument("--seed", type=int, default=1, help="of the rows' order and of dropout")
     parser.add_argument("--step-seconds", type=float, default=3, help="a shorter step is padded to this time")
     options = parser.parse_args()
     for file in options.texts:
         if not file.is_file() or file.stat().st_size < CHARACTERS:
             parser.error(f"{file} is not a file of at least {CHARACTERS // 1000} kB")
-    if len(options.texts) < 2 or min(options.steps, options.step_seconds) <= 0:
-        parser.error("give two or more texts; --steps and --step-seconds must be above 0")
+    if len(options.texts) < 2 or min(options.steps, options.rate, options.step_seconds) <= 0:
+        parser.error("give two or more texts; --steps, --rate and --step-seconds must be above 0")
     return options
 
 

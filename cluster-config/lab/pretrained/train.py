@@ -1,4 +1,7 @@
-"""Each machine's script. Its arguments: "common" or "own", the seed, the steps of all machines, and the texts."""
+"""Each machine's script.
+
+Its arguments: "common" or "own", the seed, the steps of all machines, the learning rate, and the texts.
+"""
 
 import sys
 from pathlib import Path
@@ -7,10 +10,10 @@ import laconic
 import witness
 from tuning import Text, Tuning, pooled_row
 
-has_own_data, seed, steps = sys.argv[1] == "own", int(sys.argv[2]), int(sys.argv[3])
+has_own_data, seed, steps, rate = sys.argv[1] == "own", int(sys.argv[2]), int(sys.argv[3]), float(sys.argv[4])
 machine = int(Path.cwd().name.removeprefix("machine-"))
-texts = [Text(Path(file), seed) for file in sys.argv[4:]]
-tuning = Tuning(steps, seed)
+texts = [Text(Path(file), seed) for file in sys.argv[5:]]
+tuning = Tuning(steps, seed, rate)
 
 if has_own_data:
     block = laconic.sync(tuning.model, tuning.optimizer, data="own")

@@ -12,7 +12,7 @@ MODEL = "distilbert/distilgpt2"
 CHARACTERS = 400_000  # of each text
 TOKENS = 64  # of a row
 HELD_OUT_ROWS = 32  # of each text
-LEARNING_RATE, WARM_UP = 5e-5, 0.05
+WARM_UP = 0.05
 
 
 class Text:
@@ -35,14 +35,14 @@ def pooled_row(texts: Sequence[Text], number: int) -> torch.Tensor:
 
 
 class Tuning:
-    """The model, with the optimizer, the rate and the clipping that a Hugging Face Trainer has by default."""
+    """The model, with the optimizer and the clipping that a Hugging Face Trainer has by default."""
 
-    def __init__(self, steps: int, seed: int) -> None:
+    def __init__(self, steps: int, seed: int, rate: float) -> None:
         torch.manual_seed(seed)
         torch.set_flush_denormal(True)
         self.model: torch.nn.Module = transformers.AutoModelForCausalLM.from_pretrained(MODEL)
         self.model.train()
-        self.optimizer = torch.optim.AdamW(self.model.parameters(), LEARNING_RATE, weight_decay=0, fused=True)
+        self.optimizer = torch.optim.AdamW(self.model.parameters(), rate, weight_decay=0, fused=True)
         self._schedule = torch.optim.lr_scheduler.LambdaLR(
             self.optimizer, lambda step: min((step + 1) / steps / WARM_UP, (1 - step / steps) / (1 - WARM_UP))
         )
