@@ -8,6 +8,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import laconic.math.Randomness;
+import laconic.math.SeededRandomness;
 import laconic.topology.EdgeList;
 import laconic.topology.FailingEdges;
 import laconic.topology.Graph;
@@ -172,6 +173,16 @@ public final class Topologies {
             throw s.place(EDGES).refuse("= " + file + " cannot be read; it must be a text file of edges");
         } catch (IllegalArgumentException e) {
             throw s.place(EDGES).refuse("= " + file + ": " + e.getMessage());
+        }
+    }
+
+    /** Refuses an experiment whose graph cannot be made for its workers. */
+    public static void check(Experiment experiment) {
+        if (experiment.gossips()) {
+            int n = experiment.workers();
+            mixing(
+                    experiment.topology(),
+                    new Given(n, experiment.directory(), new SeededRandomness(experiment.seed(), n)));
         }
     }
 

@@ -31,6 +31,7 @@ import laconic.cluster.member.FormerMembers;
 import laconic.cluster.rules.Roster;
 import laconic.experiment.BadInputException;
 import laconic.experiment.FaultsConfig;
+import laconic.experiment.Topologies;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
@@ -142,7 +143,7 @@ public final class JoinCommand extends Subcommand {
             if (!place.invitation.isTyped()) {
                 notices.accept(place.invitation.understood() + " --members " + members + " --name " + place.name());
             }
-            return joinWith(place.invitation.read(), JoinSetup.of(withFaults(members), place.name(), false, notices));
+            return joinWith(place.invitation.read(), checked(withFaults(members), false));
         }
         return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
     }
@@ -194,6 +195,13 @@ public final class JoinCommand extends Subcommand {
         }));
     }
 
+    /** Refuses a graph that does not fit the members at once. The run makes its graph only after a script has started. */
+    private JoinSetup checked(JoinTraining asked, boolean continues) {
+        JoinSetup setup = JoinSetup.of(asked, place.name(), continues, notices);
+        Topologies.check(setup.experiment());
+        return setup;
+    }
+
     private static WorkerFolders state() {
         return JoinMembers.ofEnvironment().recovery().workers();
     }
@@ -211,7 +219,7 @@ public final class JoinCommand extends Subcommand {
     private int joinByAddress(JoinTraining asked) throws Exception {
         ExperimentOptions.refusingCrashes(asked.read()); // Each machine validates its own input.
         JoinMembers members = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
-        JoinSetup setup = JoinSetup.of(asked, place.name(), false, notices);
+        JoinSetup setup = checked(asked, false);
         // Several processes on one machine may have the server's address. Binding the UDP port elects one of them.
         try (DatagramSocket elected = new DatagramSocket(null)) {
             try {
@@ -234,7 +242,7 @@ public final class JoinCommand extends Subcommand {
                     "the run in " + meant.resumed().path() + " has begun " + (trains() ? "with" : "without")
                             + " --no-training; continue it in the same way, or begin another with --new");
         }
-        JoinSetup setup = JoinSetup.of(meant.asked(), place.name(), takesOver, notices);
+        JoinSetup setup = checked(meant.asked(), takesOver);
         refuseOwnCrash(setup);
         setup.check().onToken();
         try (JoinState state = open(meant)) {

@@ -96,6 +96,15 @@ class GossipOptionTest {
     }
 
     @Test
+    void aGraphThatDoesNotFitTheMembersIsRefusedBeforeTheToken() {
+        Cli ran = Cli.run("join", "--invite", "127.0.0.1:1", "--members", "3", "--gossip", "hypercube", script);
+
+        assertThat(ran.code()).isEqualTo(ExitCodes.BAD_INPUT);
+        assertThat(ran.err()).contains("must be a power of two, not 3").hasLineCount(1);
+        assertThat(ran.out()).isEmpty();
+    }
+
+    @Test
     void mistakesAreNamed() {
         assertThatThrownBy(() -> read("rnig")).hasMessageContaining("one of ring, chain");
         assertThatThrownBy(() -> read("ring", "method.type=sgd")).hasMessageContaining("contradicts --set method.type");
