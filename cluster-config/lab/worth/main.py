@@ -85,10 +85,10 @@ def table(benchmark: Benchmark, speeds: list[float]) -> Iterator[str]:
     laconic = benchmark.by_token()
     yield f"Laconic ends at a test loss of {_cell(laconic)} after {mean(laconic).seconds:.0f} s.\n"
     yield (
-        "| the others' learning rate | one machine's loss | all-reduce's loss | all-reduce is worth | Laconic is "
-        "worth |\n|---|---|---|---|---|"
+        "| the learning rate of one machine and of all-reduce | one machine's loss | all-reduce's loss | all-reduce is "
+        "worth | Laconic is worth |\n|---|---|---|---|---|"
     )
-    for label, rates in ("the script's", (1,)), ("the better of that and twice that", (1, 2)):
+    for label, rates in ("the script's", (1,)), ("the script's or twice as high, whichever is better", (1, 2)):
         alone, rival = benchmark.alone(rates), benchmark.in_one_process(speeds, 1, rates)
         curve = [mean(each) for each in alone]
         yield (
