@@ -11,8 +11,10 @@ from pathlib import Path
 import pytest
 import switch
 import task
+import torch
 from elected import ElectedJob, successor, term_of
 from job import Job, again, kill, steps
+from safetensors.torch import load_file
 
 HERE = Path(__file__).parent
 NOTICE = 15
@@ -51,6 +53,16 @@ def preempt(job, machines, is_leader_first=False):
     switch.limit(len(job.machines), job.bits_a_second)
 
 
+def assert_is_trained(file):
+    """Each slice has a part of the ballast, which falls from 1 toward 0.5."""
+    weights, model = load_file(file), task.Model()
+    assert weights.pop("ballast").mean(1).max() < 0.9
+    with torch.no_grad():
+        untrained = model.test_loss()
+        model.load_state_dict(weights)
+        assert model.test_loss() < 0.9 * untrained
+
+
 def test_a_short_notice_suffices_for_all_machines_at_once_and_for_the_leader(job, monkeypatch):
     monkeypatch.setenv("LACONIC_NOTICE", f"{NOTICE}s")
     for is_leader_first in False, True:
@@ -58,6 +70,7 @@ def test_a_short_notice_suffices_for_all_machines_at_once_and_for_the_leader(job
         preempt(job, job.machines, is_leader_first)
         assert all(re.search(WRITTEN, each.printed()) for each in job.machines)
         (model,) = job.first.folder.glob("runs/*/model.safetensors")
+        assert_is_trained(model)
         model.unlink()
 
     start(job)

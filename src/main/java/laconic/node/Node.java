@@ -77,6 +77,11 @@ public interface Node {
         return 0;
     }
 
+    /** After {@link #keepNewestModel}: the model that it has stored, whose slices may be of different rounds. Null if this node cannot say. */
+    default Ranges keptModel() {
+        return null;
+    }
+
     /** For a hub of slices: only these workers' machines are meant to serve. The others do so only if none of these can. */
     default void limitServers(IntPredicate mayServe) {}
 

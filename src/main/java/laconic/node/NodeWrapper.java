@@ -113,6 +113,11 @@ public abstract class NodeWrapper extends ForwardingOutbox implements Node {
     }
 
     @Override
+    public Ranges keptModel() {
+        return node.keptModel();
+    }
+
+    @Override
     public boolean keepModel(long rounds, Outbox out) {
         return node.keepModel(rounds, out);
     }

@@ -18,6 +18,7 @@ final class StopCheckpoint {
     private final LoopCheckpoints checkpoints;
     private final LongFunction<CompletableFuture<Void>> saveState;
     private volatile long requestedNanos;
+    private volatile long keptRound;
     private CompletableFuture<String> result;
 
     /** @param saveState makes the script save its state beside the model of a round */
@@ -41,6 +42,11 @@ final class StopCheckpoint {
             result = CompletableFuture.supplyAsync(() -> writeNow(node, timeoutNanos), LoopProcesses.THREADS);
         }
         return result;
+    }
+
+    /** The round of the held model that {@link #write} has kept; 0 for none. The worker takes part in no later round. */
+    long keptRound() {
+        return keptRound;
     }
 
     /** A sentence on what the last request has kept so far; empty for nothing. */
@@ -68,6 +74,7 @@ final class StopCheckpoint {
         checkpoints.expectStop();
         try {
             long round = node.keepNewestModel();
+            keptRound = round;
             if (round == 0) {
                 return null;
             }

@@ -530,6 +530,11 @@ public final class TrainingLoop implements Loop {
         if (ofStop != null && request.rounds() == 0) {
             return ofStop;
         }
+        // A downlink may have overwritten the last round's model, and a stopped worker has no next round.
+        Ranges kept = replica == null && stop.keptRound() > request.after() ? node.keptModel() : null;
+        if (kept != null) {
+            return models.export(stop.keptRound(), machine.runStart().plus(kept));
+        }
         return replica == null
                 ? models.newestModel(request.after())
                 : models.export(request.rounds(), machine.runStart().plus(replica));

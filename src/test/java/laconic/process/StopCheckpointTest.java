@@ -44,6 +44,7 @@ class StopCheckpointTest {
 
         assertThat(stop.write(node, MINUTE).join()).isEqualTo("the checkpoint of step 90 is written");
         assertThat(writes).isOne();
+        assertThat(stop.keptRound()).isEqualTo(30);
     }
 
     @Test
@@ -56,6 +57,7 @@ class StopCheckpointTest {
         }
 
         assertThat(stop.write(node, MINUTE).join()).isEqualTo("the checkpoint of step 60 is written");
+        assertThat(stop.keptRound()).isZero();
         assertThat(writes).isZero();
     }
 

@@ -426,12 +426,24 @@ final class MainJob {
             wakeAfter(SECOND / 20, SCRIPT);
         }
 
+        /** @param ofRound null if the slices hold different rounds */
+        private void requireExportable(Ranges kept, Ranges ofRound) {
+            require(
+                    kept != null
+                            && kept.length() == StandInLoop.DIMENSION
+                            && (ofRound == null || kept.digest(0) == ofRound.digest(0)),
+                    "worker " + loop.worker + " cannot export the model that it has kept");
+        }
+
         /** The machines, and the slices of one machine, may then hold different rounds. */
         private void stopAtOnce() {
             try {
                 long round = node.keepNewestModel();
                 require(round >= loop.round || loop.hasExited, "worker " + loop.worker + " drops its newest model");
                 keptAtOnce = Math.min(keptAtOnce, round);
+                if (round > 0 && NodeWrapper.find(node, LoopPeerNode.class) == null) {
+                    requireExportable(node.keptModel(), node.heldModel(round));
+                }
                 if (round > 0) {
                     loop.saveState(round);
                 }

@@ -27,6 +27,7 @@ import laconic.replica.Increment;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
 import laconic.replica.Replica;
+import laconic.replica.Stream;
 
 /**
  * A training worker: it applies the server's downlink, takes a step of the {@link ServerMethod}, and answers with a compressed uplink.
@@ -256,11 +257,15 @@ public final class WorkerNode implements Node {
 
     @Override
     public Ranges heldModel(long rounds) {
-        return caughtUp() == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds
-                ? null
-                : Ranges.of(method.modelStreams().stream()
-                        .map(each -> streams.down(each).state())
-                        .toList());
+        return caughtUp() == Message.Downlink.NONE || Math.max(0, caughtUp) != rounds ? null : modelOf(replicas());
+    }
+
+    /** The model in these replicas of the method's streams. It is empty if the method's workers hold another point. */
+    public Ranges modelOf(List<Replica> replicas) {
+        List<Stream> all = method.streams();
+        return Ranges.of(method.modelStreams().stream()
+                .map(each -> replicas.get(each.indexIn(all)).state())
+                .toList());
     }
 
     /** The highest server term received, for invariant checks. */

@@ -234,6 +234,13 @@ public final class SlicedNode implements Node {
     }
 
     @Override
+    public Ranges keptModel() {
+        Ranges model = Ranges.joined(
+                workers.stream().map(each -> each.node.modelOf(each.replicas())).toList());
+        return model.length() == 0 ? null : model;
+    }
+
+    @Override
     public boolean keepModel(long rounds, Outbox host) {
         return checkpoints.writeIfDue(rounds, true, workers, host);
     }
