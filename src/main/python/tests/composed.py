@@ -40,6 +40,7 @@ class Stream(torch.utils.data.IterableDataset):
     def __iter__(self):
         return iter(range(self.length))
 model = torch.nn.Linear(1, 1)
+torch.nn.init.constant_(model.bias, 100)  # This loss has no minimum. Near 0, its steps would count as an explosion.
 optimizer = torch.optim.SGD(model.parameters(), 0.1, 0.5)
 """
 
