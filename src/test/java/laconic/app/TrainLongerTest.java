@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import laconic.ChildProcess;
 import laconic.Ports;
+import laconic.app.training.ExitCodes;
 import laconic.process.PythonScripts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -126,5 +127,21 @@ class TrainLongerTest {
         assertGoesOn(
                 train(20, "submit", "a.conf", "--cluster", address),
                 train(30, "runs", "a", "--cluster", address, "--continue"));
+    }
+
+    @Test
+    @Tag("slow")
+    void aFailedRunOnAPermanentClusterGoesOnWithTheCorrectedScript() throws Exception {
+        prepare("local.steps = auto");
+        start("server", address.split(":")[1]);
+        start("worker", "0");
+        String first = train(20, "submit", "a.conf", "--cluster", address);
+        Object[] goOn = {"runs", "a", "--cluster", address, "--continue"};
+        String failing = LOOP.formatted(30).replace("optimizer.zero_grad()", "assert step < 20");
+        Files.writeString(directory.resolve("train.py"), failing);
+        ChildProcess failed = ChildProcess.run(laconic(goOn));
+        assertThat(failed.code()).as(failed.stdout()).isEqualTo(ExitCodes.FAILED);
+
+        assertGoesOn(first, train(30, goOn));
     }
 }
