@@ -3,6 +3,7 @@ package laconic.lab.bench;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryType;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -68,8 +69,7 @@ final class FirstMachine {
         loop.at(job.roundOfLoss()).join();
         Usage after = Usage.of(hub, worker);
         int threads = ManagementFactory.getThreadMXBean().getThreadCount();
-        System.gc();
-        long heap = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+        long heap = liveHeap();
 
         others.println("kill");
         MachinesBench.await(() -> station.linkCount() == job.survivors() - 1);
@@ -96,6 +96,15 @@ final class FirstMachine {
                 job.machines - job.survivors(),
                 goOn);
         System.exit(goOn == job.survivors() ? 0 : 1);
+    }
+
+    /** The bytes at the end of a collection. A moment later, each busy thread has reserved a buffer that counts as used. */
+    private static long liveHeap() {
+        System.gc();
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .mapToLong(pool -> pool.getCollectionUsage().getUsed())
+                .sum();
     }
 
     /** Java's own figure is wall time, so this asks Linux. Elsewhere it is 0. */
