@@ -1,6 +1,7 @@
 """Fine-tunes DistilGPT2 with one machine for each text, and prints the held-out loss on all texts.
 
-A run that OUT has already is not repeated.
+It needs root, and 4 GB of memory for each text. The first run downloads the model. A run that OUT has already is not
+repeated.
 """
 
 from __future__ import annotations
@@ -86,8 +87,21 @@ def parse() -> argparse.Namespace:
         prog="pretrained.sh", description=__doc__, formatter_class=argparse.ArgumentDefaultsHelpFormatter
     )
     parser.add_argument("out", type=Path, metavar="OUT", help="a folder")
-    parser.add_argument("texts", type=Path, nargs="+", metavar="TEXT", help="a file for each machine")
-    parser.add_argument("--sides", nargs="+", choices=SIDES, default=SIDES, help="the last two run by token")
+    parser.add_argument(
+        "texts",
+        type=Path,
+        nargs="+",
+        metavar="TEXT",
+        help=f"a file of {CHARACTERS // 1000} kB or more for each machine",
+    )
+    parser.add_argument(
+        "--sides",
+        nargs="+",
+        choices=SIDES,
+        default=SIDES,
+        help="one-pooled is one machine with all texts, and one-own has only the first text; common and own run by "
+        "token, with all texts on each machine or with one text each",
+    )
     parser.add_argument("--steps", type=int, default=120, help="of each machine")
     parser.add_argument("--rate", type=float, default=5e-5, help="the peak learning rate; a Trainer has this default")
     parser.add_argument("--seed", type=int, default=1, help="of the rows' order and of dropout")
@@ -96,8 +110,11 @@ def parse() -> argparse.Namespace:
     for file in options.texts:
         if not file.is_file() or file.stat().st_size < CHARACTERS:
             parser.error(f"{file} is not a file of at least {CHARACTERS // 1000} kB")
-    if len(options.texts) < 2 or min(options.steps, options.rate, options.step_seconds) <= 0:
-        parser.error("give two or more texts; --steps, --rate and --step-seconds must be above 0")
+    if len(options.texts) < 2:
+        parser.error("give two or more texts")
+    for name in "steps", "rate", "step_seconds":
+        if not getattr(options, name) > 0:
+            parser.error(f"--{name.replace('_', '-')} must be above 0")
     return options
 
 
