@@ -1,6 +1,7 @@
 package laconic.app.join;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,7 @@ final class Leader {
     }
 
     private static final long POLL_MILLIS = 50;
+    private static final String LOST_LEAD = "this machine has lost the lead, and the next leader has the result";
 
     /** A good end waits so long for a scrape: a little more than the interval of dashboards/prometheus.yml. */
     private static final long GOOD_END_SECONDS = 6;
@@ -113,6 +115,7 @@ final class Leader {
                             parts.setup.experiment().script(),
                             parts.setup.check()::warnings);
             run.showOutputOf(parts.mandate::shownWorker);
+            run.explainClusterFailure(message -> isReplaced() ? LOST_LEAD : message);
             training.complete(run);
             ClusterSubmission.Client client = parts.members.client(program.localClient());
             int code = state.isResumed() ? resume(run, client) : submit(run, complete, client);
@@ -131,6 +134,18 @@ final class Leader {
             int code = ExitCodes.failed(why, command.err());
             awaitLatecomers(hub, listens);
             return ended(code, why instanceof ClusterException ? why.getMessage() : "");
+        }
+    }
+
+    /** Asks the voters. After a pause, a leader may miss its own server before it hears of its successor. */
+    private boolean isReplaced() {
+        try {
+            if (phase.get() == Phase.SERVING) {
+                parts.mandate.confirm();
+            }
+            return phase.get() == Phase.REPLACED;
+        } catch (UncheckedIOException e) {
+            return true;
         }
     }
 
@@ -273,8 +288,7 @@ final class Leader {
     /** Records nothing more, and dismisses nobody. Returns false if the run is ending anyway. The caller then interrupts {@link #serve}. */
     boolean yieldLead() {
         if (phase.compareAndSet(Phase.SERVING, Phase.REPLACED)) {
-            training.thenAccept(
-                    run -> run.abandon("this machine has lost the lead, and the next leader has the result"));
+            training.thenAccept(run -> run.abandon(LOST_LEAD));
         }
         return phase.get() == Phase.REPLACED;
     }

@@ -14,6 +14,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import laconic.app.terminal.ProgressLine;
 import laconic.cluster.client.ClusterSubmission;
 import laconic.cluster.host.EmbeddedRun;
@@ -58,6 +59,7 @@ public final class Training {
     private boolean isContinued;
     private boolean isOfMember;
     private IntSupplier shownWorker = () -> 0;
+    private UnaryOperator<String> clusterFailure = UnaryOperator.identity();
     private volatile Recorder recorder;
     private volatile ProgressLine progress;
     private volatile Checkpoint activeCheckpoint;
@@ -122,6 +124,11 @@ public final class Training {
     /** The terminal shows this worker's output in place of worker 0's. */
     public void showOutputOf(IntSupplier worker) {
         shownWorker = worker;
+    }
+
+    /** @param reason turns the message of a cluster's failure into the reason that the run directory records */
+    public void explainClusterFailure(UnaryOperator<String> reason) {
+        clusterFailure = reason;
     }
 
     /** Adds a consumer of the run's reports. */
@@ -386,7 +393,7 @@ public final class Training {
             try {
                 host.run(trial, shown.andThen(watcher.apply(trial)));
             } catch (ClusterException e) {
-                why = e.getMessage();
+                why = clusterFailure.apply(e.getMessage());
                 throw e;
             } catch (OutOfMemoryError e) {
                 why = "Java ran out of memory";
