@@ -16,7 +16,14 @@ import pytest
 os.environ.setdefault("OMP_NUM_THREADS", "1")
 
 collect_ignore = (
-    ["test_accelerate.py", "test_lightning_pace.py", "test_site_marks.py", "test_site_trainer.py", "test_trainers.py"]
+    [
+        "test_accelerate.py",
+        "test_lightning_pace.py",
+        "test_site_changes_trainers.py",
+        "test_site_marks.py",
+        "test_site_trainer.py",
+        "test_trainers.py",
+    ]
     if sys.version_info < (3, 10) and not find_spec("accelerate")
     else []
 )
