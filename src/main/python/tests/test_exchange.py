@@ -62,7 +62,6 @@ def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, see
     monkeypatch.setattr(torch, "get_num_threads", lambda: threads)
     monkeypatch.setenv("LACONIC_CORES", cores)
     monkeypatch.setattr(host_pass, "BLOCK", 4)
-    monkeypatch.setattr(host_pass, "SHARED_FROM", 3)
     random, model = np.random.default_rng(seed), torch.nn.Linear(9, 10)
     a, b, c, d, e = sorted(random.choice(90, 5, replace=False).tolist())
     first = b - seed % 2  # With an odd seed the fragments overlap.
@@ -89,7 +88,6 @@ def test_one_pass_merges_and_reports_as_two_passes_do(tmp_path, monkeypatch, see
 def second_thread(monkeypatch):
     monkeypatch.setattr(torch, "get_num_threads", lambda: 1)
     monkeypatch.setattr(host_pass, "BLOCK", 4)
-    monkeypatch.setattr(host_pass, "SHARED_FROM", 3)
     monkeypatch.setenv("LACONIC_CORES", "2")
     with ThreadPoolExecutor(1) as executor:
         monkeypatch.setattr(host_pass, "_second_thread", executor)

@@ -17,13 +17,10 @@ from typing import Any, Callable, NamedTuple
 import numpy as np
 import torch
 
-BLOCK = 1 << 16
-"""So many numbers of the window stay in a core's own cache, from the merge until the check of the report.
+BLOCK = 1 << 19
+"""So many numbers of the window stay in the cache from a thread's merge until its check of the report."""
 
-That cache has about 1 MB, and the merged and the reported numbers pass through it, too.
-"""
-
-SHARED_FROM = 16
+SHARED_FROM = 3
 """The fewest blocks that are worth waking the second thread."""
 
 _second_thread = ThreadPoolExecutor(1, "laconic-pass")
