@@ -62,6 +62,7 @@ public final class RunMetrics implements Consumer<Report> {
 
         private final AtomicLong responses = new AtomicLong();
         private volatile double answered = Double.NaN;
+        private boolean hasWorked;
         private long joins;
         private String cause = "restarted";
     }
@@ -230,6 +231,7 @@ public final class RunMetrics implements Consumer<Report> {
         joins = 0;
         for (NodeState node : nodes) {
             node.answered = Double.NaN;
+            node.hasWorked = false;
             node.joins = 0;
             node.cause = "restarted";
         }
@@ -291,6 +293,9 @@ public final class RunMetrics implements Consumer<Report> {
         recent = recent.after(report);
         loops = recent.current();
         for (int node : loops.byWorker().keySet()) {
+            if (node < nodes.size()) {
+                nodes.get(node).hasWorked = true;
+            }
             if (node < nodesMax && !timed.get(node)) {
                 timed.set(node);
                 String number = Integer.toString(node);
@@ -382,6 +387,7 @@ public final class RunMetrics implements Consumer<Report> {
             if (node < nodes.size()) {
                 nodes.get(node).responses.addAndGet(Math.max(1, several ? closedRounds : 1));
                 nodes.get(node).answered = closed.round();
+                nodes.get(node).hasWorked = true;
             }
         }
     }
@@ -398,8 +404,11 @@ public final class RunMetrics implements Consumer<Report> {
     /** A worker reports why it drops its replicas before it joins again. */
     private void incident(Report.Incident incident) {
         incidents.get(incident.kind()).increment();
-        followLoss(incident);
         NodeState node = incident.node() >= 0 && incident.node() < nodes.size() ? nodes.get(incident.node()) : null;
+        // With a range of members, the hub also gives up the places that no machine has taken yet.
+        if (node != null && node.hasWorked) {
+            followLoss(incident);
+        }
         if (incident.kind() == Report.Incident.Kind.JOINED) {
             joins++;
             rejoins.get(node == null ? "restarted" : node.cause).increment();

@@ -217,13 +217,24 @@ class RunMetricsTest {
     @Test
     void aWorkerIsLostFromTheMomentInWhichTheHubGivesItUp() {
         metrics.begins(RunOutline.unknown(4, false));
-        metrics.accept(progress(0));
+        metrics.accept(progress(0, 2));
 
         metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_LOST, 2, 5, "it is silent"));
         assertThat(value("laconic_workers_lost")).isOne();
 
         metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_RETURNED, 2, 9, ""));
         assertThat(value("laconic_workers_lost")).isZero();
+    }
+
+    @Test
+    void aPlaceThatNoMachineHasTakenIsNoLostWorker() {
+        metrics.begins(RunOutline.unknown(4, false));
+        metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_LOST, 3, 0, "it is unreachable"));
+        metrics.accept(new Report.RoundClosed(0, 4, new int[] {0, 1, 2}, 800, 1600, 0));
+        assertThat(value("laconic_workers_lost")).isZero();
+
+        metrics.accept(new Report.Incident(Report.Incident.Kind.WORKER_LOST, 2, 1, "it is silent"));
+        assertThat(value("laconic_workers_lost")).isOne();
     }
 
     @Test
