@@ -4,7 +4,6 @@ The test plays the JVM: it reads and writes the vector, and has the common model
 """
 
 import threading
-from concurrent.futures import ThreadPoolExecutor
 
 import numpy as np
 import pytest
@@ -15,6 +14,7 @@ from laconic._exchange import host_pass
 from laconic._exchange.exchange import CACHED, Exchange
 from laconic._exchange.ranges import Ranges
 from laconic._exchange.residual_check import ResidualCheck
+from laconic._exchange.second_thread import SecondThread
 from laconic._exchange.trained_parameters import TrainedParameters
 
 WHOLE = [(0, 27)]
@@ -89,8 +89,8 @@ def second_thread(monkeypatch):
     monkeypatch.setattr(torch, "get_num_threads", lambda: 1)
     monkeypatch.setattr(host_pass, "BLOCK", 4)
     monkeypatch.setenv("LACONIC_CORES", "2")
-    with ThreadPoolExecutor(1) as executor:
-        monkeypatch.setattr(host_pass, "_second_thread", executor)
+    monkeypatch.setattr(host_pass, "_second_thread", SecondThread())
+    with host_pass._second_thread.executor as executor:
         yield executor
 
 

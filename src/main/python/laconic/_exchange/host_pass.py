@@ -10,12 +10,13 @@ from __future__ import annotations
 import math
 import os
 from collections import defaultdict, deque
-from concurrent.futures import ThreadPoolExecutor
 from functools import partial
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 import numpy as np
 import torch
+
+from laconic._exchange.second_thread import SecondThread
 
 BLOCK = 1 << 19
 """So many numbers of the window stay in the cache from a thread's merge until its check of the report."""
@@ -23,7 +24,7 @@ BLOCK = 1 << 19
 SHARED_FROM = 3
 """The fewest blocks that are worth waking the second thread."""
 
-_second_thread = ThreadPoolExecutor(1, "laconic-pass")
+_second_thread = SecondThread()
 
 
 class Part(NamedTuple):
@@ -71,19 +72,7 @@ def merge_and_report(window: torch.Tensor, merged: list[Part], reported: list[Pa
                 blocks[first].append(step)
     work = partial(_work, flat(window), deque(blocks.items()), length)
     shares = threads == 1 and len(blocks) >= SHARED_FROM and int(os.environ.get("LACONIC_CORES", "1")) > 1
-    return _on_two_threads(work) if shares else work()
-
-
-def _on_two_threads(work: Callable[[], bool]) -> bool:
-    try:
-        other = _second_thread.submit(work)
-    except RuntimeError:  # Python is exiting, and a notebook's last rounds come only then.
-        return work()
-    try:
-        is_finite = work()
-    finally:
-        is_rest_finite = other.cancel() or other.result()
-    return is_finite and is_rest_finite
+    return _second_thread.share(work) if shares else work()
 
 
 def _work(window: Vector, blocks: deque[tuple[int, _Steps]], length: int) -> bool:
