@@ -275,12 +275,12 @@ public final class Recorder implements Consumer<Report> {
     }
 
     private void log(Report.Incident incident) throws IOException {
-        incidents++;
         if (incident.kind() == Report.Incident.Kind.DECLINED) {
             declined++;
             lastDeclined = incident;
         }
         boolean vacant = isVacancy(incident);
+        incidents += vacant ? 0 : 1;
         IncidentMark mark = vacant
                 ? new IncidentMark(incident.round(), Double.NaN, Absences.VACANT, incident.node())
                 : incident.isEndOfLoop() ? null : IncidentMark.of(incident);

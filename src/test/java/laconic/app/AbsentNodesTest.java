@@ -90,6 +90,16 @@ class AbsentNodesTest {
     }
 
     @Test
+    void aPlaceThatNoWorkerHasTakenIsNoIncident() throws IOException {
+        train("simulate", SERVER, NEVER_THERE, "stop={ rounds = 20 }", "workers-min=1");
+
+        List<String> log = Files.readAllLines(directory.resolve("run").resolve("log.txt"));
+        assertThat(log).anyMatch(line -> line.endsWith("worker 1 has not come yet"));
+        long listed = log.stream().filter(line -> line.contains(", node ")).count();
+        assertThat(log.get(log.size() - 1)).endsWith(listed == 0 ? "ended: rounds" : "; " + listed + " incidents");
+    }
+
+    @Test
     void isExitCodeOneWhereOneIsStrict() throws IOException {
         Cli ran = train("run", SERVER, NEVER_THERE, "stop={ rounds = 20 }", "--strict", "--json");
 
