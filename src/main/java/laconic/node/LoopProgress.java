@@ -307,6 +307,12 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         return known(field).max().orElse(Double.NaN);
     }
 
+    /** Of two middle values the larger. */
+    public double median(Field field) {
+        double[] values = known(field).sorted().toArray();
+        return values.length == 0 ? Double.NaN : values[values.length / 2];
+    }
+
     public double sum(Field field) {
         return known(field).reduce(Double::sum).orElse(Double.NaN);
     }
@@ -374,8 +380,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
 
     /** The other workers' median. Of two middle values the larger: a worker on the server's machine has next to no link time. */
     public double medianOfOthers(Line worker, Field field) {
-        double[] others = where(line -> line != worker).known(field).sorted().toArray();
-        return others.length == 0 ? Double.NaN : others[others.length / 2];
+        return where(line -> line != worker).median(field);
     }
 
     /** A slow worker, or its slow link. */

@@ -38,6 +38,9 @@ public final class ProgressLine implements Consumer<Report> {
     /** Below this fraction of the run no remaining time is estimated. */
     private static final double LEAST_SHARE = 1e-3;
 
+    /** The exchange waits if no round has ended in the time of so many usual windows. */
+    private static final double LATE_WINDOWS = 2;
+
     private static final String CLEAR = "\r\u001b[K";
 
     private final PrintWriter out;
@@ -227,7 +230,7 @@ public final class ProgressLine implements Consumer<Report> {
             String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + LoopText.listed(awaited));
             return String.join("  ", parts) + Units.seconds(ofAll) + whom + still;
         }
-        if (reported.sum(Field.WINDOW_S) == 0 && reported.max(Field.STEP) > now.max(Field.STEP) && now.isDealt()) {
+        if (now.isDealt() && reported.max(Field.STEP) > now.max(Field.STEP) && isRoundLate()) {
             return parts.get(0) + "  the exchange waits" + still; // Losses and speeds come with the exchanges.
         }
         parts.addAll(LoopText.speeds(now, now.shares(), names));
@@ -237,6 +240,12 @@ public final class ProgressLine implements Consumer<Report> {
                 .min()
                 .orElse(Double.NaN);
         return String.join("  ", parts) + (Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left)) + still;
+    }
+
+    /** A window has only whole rounds. So a round that is longer than the time between two reports has a window of its own length. */
+    private boolean isRoundLate() {
+        double sinceLastRound = reported.max(Field.TIME_S) - loops.max(Field.TIME_S);
+        return reported.sum(Field.WINDOW_S) == 0 && sinceLastRound >= LATE_WINDOWS * loops.median(Field.WINDOW_S);
     }
 
     private double stillSeconds(LoopProgress.Line worker) {

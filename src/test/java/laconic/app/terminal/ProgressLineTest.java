@@ -105,9 +105,25 @@ class ProgressLineTest {
     @Test
     void oldFiguresDoNotStandBesideANewStep() {
         progress.accept(new Report.Script(1, 0, LoopProgress.parse("5,0,20,,,,0.5,,,0.25,1,0,0,0,5,,,1\n")));
-        progress.accept(new Report.Script(1, 0, LoopProgress.parse("10,0,40,,,,0.5,,,0.25,1,0,0,0,0,,,1\n")));
+        progress.accept(new Report.Script(1, 0, LoopProgress.parse("15,0,60,,,,0.5,,,0.25,1,0,0,0,0,,,1\n")));
 
-        assertThat(progress.ofLoops(0)).isEqualTo("step 40  the exchange waits");
+        assertThat(progress.ofLoops(0)).isEqualTo("step 60  the exchange waits");
+    }
+
+    /** A round ends every 15 s, until the one that began at 45 s. */
+    @Test
+    void aLongRoundIsLateOnlyAfterTwiceItsUsualTime() {
+        List<Integer> waiting = new ArrayList<>();
+        for (int seconds = 15; seconds <= 80; seconds += 5) {
+            int window = seconds <= 45 && seconds % 15 == 0 ? 15 : 0;
+            String line = "%d,0,%d,,,,0.5,,,0.25,1,0,0,0,%d,,,1\n".formatted(seconds, 4 * seconds, window);
+            progress.accept(new Report.Script(1, 0, LoopProgress.parse(line)));
+            if (progress.ofLoops(0).contains("the exchange waits")) {
+                waiting.add(seconds);
+            }
+        }
+
+        assertThat(waiting).containsExactly(75, 80);
     }
 
     @Test
