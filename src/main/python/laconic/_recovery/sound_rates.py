@@ -9,6 +9,7 @@ from __future__ import annotations
 from collections.abc import Mapping
 from typing import Any
 
+import torch
 from torch.optim import Optimizer
 
 RISE = 4
@@ -23,7 +24,11 @@ class SoundRates:
         self._is_in_accident = False  # until a report has a sound step
 
     def after_step(self, optimizer: Optimizer) -> None:
-        self._used[id(optimizer)] = [each.get("lr") for each in optimizer.param_groups]
+        """A rate may be a tensor, as for `torch.compile`. A schedule then changes it in place."""
+        rates = [each.get("lr") for each in optimizer.param_groups]
+        self._used[id(optimizer)] = [
+            each.detach().clone() if isinstance(each, torch.Tensor) else each for each in rates
+        ]
 
     def on_report(self, is_sound: bool) -> None:
         if not is_sound:
@@ -37,6 +42,12 @@ class SoundRates:
         """states: the result of each optimizer's `state_dict`, whose groups are copies."""
         for name, optimizer in optimizers.items() if self._is_in_accident else ():
             for group, sound in zip(states[name].get("param_groups", ()), self._sound.get(id(optimizer), ())):
-                rate = group.get("lr")
-                if isinstance(rate, (int, float)) and isinstance(sound, (int, float)) and rate > RISE * sound > 0:
+                if _number(group.get("lr")) > RISE * _number(sound) > 0:
                     group["lr"] = sound
+
+
+def _number(rate: object) -> float:
+    """0 for an optimizer without a rate."""
+    if isinstance(rate, torch.Tensor) and rate.numel() == 1:
+        return rate.item()
+    return rate if isinstance(rate, (int, float)) else 0

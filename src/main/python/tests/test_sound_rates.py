@@ -1,0 +1,33 @@
+"""Tests which learning rate a state gets that is saved during an accident."""
+
+import pytest
+
+torch = pytest.importorskip("torch", reason="there is no torch here")
+
+from laconic._recovery.sound_rates import SoundRates
+
+
+def set_rate(group, rate):
+    """As PyTorch's schedules do it."""
+    if torch.is_tensor(group["lr"]):
+        group["lr"].fill_(rate)
+    else:
+        group["lr"] = rate
+
+
+@pytest.mark.parametrize("kind", [float, torch.tensor])
+@pytest.mark.parametrize(("later", "saved"), [(8.0, 0.25), (0.5, 0.5)])
+def test_only_a_far_higher_rate_is_kept_from_the_state(kind, later, saved):
+    optimizer, rates = torch.optim.SGD([torch.zeros(1, requires_grad=True)], lr=kind(0.25)), SoundRates()
+    rates.after_step(optimizer)
+    rates.on_report(is_sound=True)
+    set_rate(optimizer.param_groups[0], later)
+    rates.after_step(optimizer)
+    rates.on_report(is_sound=False)
+    states = {"sgd": optimizer.state_dict()}
+
+    rates.mend(states, {"sgd": optimizer})
+
+    rate = states["sgd"]["param_groups"][0]["lr"]
+    assert rate == saved and type(rate) is type(kind(0.25))
+    assert optimizer.param_groups[0]["lr"] == later
