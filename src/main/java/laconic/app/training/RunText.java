@@ -164,7 +164,9 @@ final class RunText {
                 out.println("  " + String.join(", ", parts));
                 LoopText.few(List.copyOf(loops.findings().values()))
                         .forEach(each -> out.println("  " + recorder.names().in(each)));
-                recorder.limit().ifPresent(limit -> out.println("  " + limit.text()));
+                if (finished != null && finished.outcome() == Report.Outcome.STOPPED) {
+                    recorder.limit().ifPresent(limit -> out.println("  " + limit.text()));
+                }
             }
             List<String> result = result(recorder, diverged, !loops.lines().isEmpty());
             if (!result.isEmpty()) {

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.Experiment;
 import laconic.node.Column;
+import laconic.node.Limit;
+import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
@@ -17,6 +19,8 @@ import laconic.report.Recorder;
 import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tests which of a run's warnings reach the terminal. */
 class RunTextTest {
@@ -68,6 +72,27 @@ class RunTextTest {
                 .containsOnlyOnce("warning: ")
                 .contains("1 warning in all")
                 .doesNotContain("mean of the peers");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"STOPPED, true", "DIVERGED, false", "FAILED, false"})
+    void onlyASoundRunEndsWithAdviceOnItsSpeed(Report.Outcome outcome, boolean advises, @TempDir Path directory)
+            throws IOException {
+        String settings = "workers = 2, problem { type = quadratic, dimension = 3 }, method { type = sgd, step = 1 }";
+        Trial trial = Trial.of(Experiment.parse(settings, "a", Path.of(""), List.of()));
+        StringWriter printed = new StringWriter();
+        PrintWriter lines = new PrintWriter(printed);
+        Recorder recorder = new Recorder(directory, trial);
+        recorder.accept(new Report.Evaluated(new Row().set(Column.ROUND, 0)));
+        recorder.accept(new Report.Script(1, 0, LoopProgress.parse("5,0,20,,,,0.5,,,0.25,1,0,0,0,5,,,1\n")));
+        recorder.accept(new Report.Script(1, 0, new Limit("processor", "Leave more cores.")));
+        recorder.accept(new Report.Finished(outcome, "rounds", new double[0]));
+        recorder.close("ended");
+
+        new RunText(trial.experiment(), RunFolder.existing(directory), ShowOptions.of(false), lines, lines)
+                .conclude(recorder, 1, false);
+
+        assertThat(printed.toString().contains("Leave more cores.")).isEqualTo(advises);
     }
 
     @Test
