@@ -22,7 +22,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Every entry of the jar carries this time, so that equal sources give equal bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-    <main.class>laconic.app.Main</main.class>
+    <main.class>laconic.command.Main</main.class>
     <!-- Which commit was built; empty where the sources are no git checkout. -->
     <git.commit.id.abbrev></git.commit.id.abbrev>
     <!-- Set by the profiles below, per JDK. -->
@@ -355,7 +355,7 @@
         <targetPath>META-INF</targetPath>
       </resource>
       <resource>
-        <!-- The other end of laconic.process: Python imports it from the jar. -->
+        <!-- The other end of laconic.script.process: Python imports it from the jar. -->
         <directory>src/main/python</directory>
         <includes>
           <include>laconic/**/*.py</include>
@@ -795,7 +795,7 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <version>3.11.3</version>
             <configuration>
-              <excludePackageNames>laconic.actor:laconic.app:laconic.app.*:laconic.batch:laconic.check:laconic.cluster.*:laconic.frame:laconic.lab.*:laconic.metrics:laconic.report:laconic.report.*:laconic.sim:laconic.store:laconic.trial</excludePackageNames>
+              <excludePackageNames>laconic.actor:laconic.actor.*:laconic.command:laconic.command.*:laconic.experiment.trial:laconic.job:laconic.job.*:laconic.network:laconic.network.*:laconic.report:laconic.report.*:laconic.research.*:laconic.simulator:laconic.simulator.*:laconic.store</excludePackageNames>
               <additionalOptions>--add-modules jdk.incubator.vector</additionalOptions>
               <doclint>none</doclint>
               <quiet>true</quiet>

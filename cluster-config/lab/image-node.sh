@@ -49,7 +49,7 @@ in_image() {
         mount -t proc proc "$root/proc"
         mount --rbind /dev "$root/dev"
         exec unshare --root "$root" --wd /var/lib/laconic --setgid 10001 --setuid 10001 \
-            /opt/java/bin/java ${JAVA_FLAGS:-} -cp @/app/jib-classpath-file laconic.app.Main "$@"
+            /opt/java/bin/java ${JAVA_FLAGS:-} -cp @/app/jib-classpath-file laconic.command.Main "$@"
     ' in-image "$out/root" "$@"
 }
 

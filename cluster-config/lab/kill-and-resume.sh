@@ -20,7 +20,7 @@ RANDOM=${SEED:-1}
 mkdir -p -- "$out"
 
 laconic() {
-    exec java ${JAVA_FLAGS:--Xmx512m} -cp "$class_path" laconic.app.Main "$@"
+    exec java ${JAVA_FLAGS:--Xmx512m} -cp "$class_path" laconic.command.Main "$@"
 }
 
 rows() { # run directory: its rows without what a clock or a network measures

@@ -35,7 +35,7 @@ trap end_all EXIT
 
 laconic() {
     # shellcheck disable=SC2086
-    exec java ${JAVA_FLAGS:--Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1} -cp "$jar" laconic.app.Main "$@"
+    exec java ${JAVA_FLAGS:--Xmx256m -XX:+UseSerialGC -XX:TieredStopAtLevel=1} -cp "$jar" laconic.command.Main "$@"
 }
 
 member() { # role, name: starts a process, whose number is in $!

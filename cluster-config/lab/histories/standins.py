@@ -201,7 +201,7 @@ def started() -> Iterator[Callable[[Path], StandIns]]:
         "-XX:+UseSerialGC",
         "-cp",
         "target/test-classes:target/laconic.jar",
-        "laconic.app.join.RecordServer",
+        "laconic.job.host.RecordServer",
     ]
     with (
         subprocess.Popen(java, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as records,

@@ -135,7 +135,7 @@ def test_a_job_survives_its_first_node_and_a_time_limit(slurm: Slurm) -> None:
     assert "this is a run under Slurm, as with --leaders node1:" in job.output()
     assert secret.stat().st_mode & 0o077 == 0
     processes = slurm("srun", f"--jobid={job.number}", "--overlap", "ps", "-eww", "-o", "args")
-    assert "laconic.app.Main join" in processes
+    assert "laconic.command.Main join" in processes
     assert secret.read_text() not in processes
 
     slurm("off", job["BatchHost"])

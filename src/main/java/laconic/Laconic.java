@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
-import laconic.cluster.host.EmbeddedRun;
-import laconic.cluster.host.InjectedFaults;
+import laconic.actor.host.EmbeddedRun;
+import laconic.actor.host.InjectedFaults;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
 import laconic.math.Vectors;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.report.Recorder;
-import laconic.sim.Simulation;
-import laconic.trial.Trial;
+import laconic.simulator.Simulation;
 
 /**
  * The library's entry point: runs or simulates an experiment from Java, without the command line.

@@ -35,18 +35,18 @@ def check(directory: Path, *options: str) -> subprocess.CompletedProcess[str]:
         ),
         ("laconic.math.WideKernelsTest", "c", "<skipped/>", 0, "skipped: laconic.math.WideKernelsTest#c\n"),
         (
-            "laconic.app.PageCommandsTest",
+            "laconic.command.PageCommandsTest",
             "run(Block, Path)[18]",
             "<skipped/>",
             0,
-            "skipped: laconic.app.PageCommandsTest#run\n",
+            "skipped: laconic.command.PageCommandsTest#run\n",
         ),
         (
-            "laconic.app.PageCommandsTest",
+            "laconic.command.PageCommandsTest",
             "other",
             '<skipped message="why"/>',
             1,
-            "FAILED: laconic.app.PageCommandsTest#other was skipped, and .ci/skipped-tests does not list it: why\n",
+            "FAILED: laconic.command.PageCommandsTest#other was skipped, and .ci/skipped-tests does not list it: why\n",
         ),
     ],
 )

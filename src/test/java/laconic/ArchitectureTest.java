@@ -32,15 +32,34 @@ class ArchitectureTest {
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             .importPackages("laconic");
 
-    private static final String[] CORE = {
-        "node", "method", "objective", "replica", "topology", "compress", "coding", "math"
-    };
+    /** Each package uses only those before it. */
+    private static final List<String> PACKAGES = List.of(
+            "math",
+            "compress",
+            "objective",
+            "replica",
+            "method",
+            "node",
+            "process",
+            "store",
+            "script",
+            "experiment",
+            "report",
+            "network",
+            "actor",
+            "simulator",
+            "job",
+            "research",
+            "command");
 
-    /** What runs nodes on actors. The package {@code actor} has the one class whose name other releases know. */
-    private static final String[] ACTORS = {"cluster", "actor"};
+    private static final String[] CORE = {"node", "method", "objective", "replica", "compress", "math"};
 
     /** Where a result is a function of the inputs alone, bit-equal on every JDK and in every run. */
-    private static final String[] DETERMINISTIC = packages(with(CORE, "sim", "check", "cluster.election"));
+    private static final String[] DETERMINISTIC = packages(with(CORE, "simulator", "job.election"));
+
+    /** The parts of {@code script} that only decide. */
+    private static final String[] LOOPS =
+            packages("script.choice", "script.deal", "script.hub", "script.message", "script.worker");
 
     /** Functions of {@link Math} whose last bits may differ between JDKs and processors; use {@link StrictMath}. */
     private static final Set<String> INEXACT_MATH = Set.of(
@@ -63,94 +82,32 @@ class ArchitectureTest {
             "java.util.random.RandomGeneratorFactory.create/0");
 
     @Test
-    void layersKnowOnlyThoseBelow() {
-        LayeredArchitecture layers =
-                layeredArchitecture().consideringOnlyDependenciesInLayers().withOptionalLayers(true);
-        for (String layer : with(
-                CORE,
-                "data",
-                "experiment",
-                "trial",
-                "metrics",
-                "frame",
-                "timing",
-                "store",
-                "loop",
-                "process",
-                "check",
-                "sim",
-                "report",
-                "batch",
-                "lab",
-                "app")) {
-            layers = layers.layer(layer).definedBy(packages(layer));
-        }
-        layers = layers.layer("library").definedBy("laconic").layer("actors").definedBy(packages(ACTORS));
-        layers.whereLayer("math")
-                .mayNotAccessAnyLayer()
-                .whereLayer("coding")
-                .mayOnlyAccessLayers("math")
-                .whereLayer("compress")
-                .mayOnlyAccessLayers("coding", "math")
-                .whereLayer("topology")
-                .mayOnlyAccessLayers("math")
-                .whereLayer("objective")
-                .mayOnlyAccessLayers("math")
-                .whereLayer("replica")
-                .mayOnlyAccessLayers("compress", "coding", "math")
-                .whereLayer("method")
-                .mayOnlyAccessLayers("replica", "objective", "topology", "compress", "coding", "math")
-                .whereLayer("node")
-                .mayOnlyAccessLayers("method", "replica", "objective", "topology", "compress", "coding", "math")
-                .whereLayer("data")
-                .mayOnlyAccessLayers("objective", "math")
-                .whereLayer("experiment")
-                .mayOnlyAccessLayers(with(CORE, "data", "loop", "process", "store"))
-                .whereLayer("trial")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "loop", "process", "store"))
-                .whereLayer("metrics")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
-                .whereLayer("frame")
-                .mayOnlyAccessLayers(CORE)
-                .whereLayer("timing")
-                .mayNotAccessAnyLayer()
-                .whereLayer("store")
-                .mayOnlyAccessLayers(with(CORE, "timing"))
-                .whereLayer("loop")
-                .mayOnlyAccessLayers(CORE)
-                .whereLayer("process")
-                .mayOnlyAccessLayers(with(CORE, "loop", "store", "timing"))
-                .whereLayer("check")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial"))
-                .whereLayer("sim")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "metrics"))
-                .whereLayer("actors")
-                .mayOnlyAccessLayers(
-                        with(CORE, "experiment", "trial", "metrics", "frame", "store", "process", "timing"))
-                .whereLayer("report")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "data"))
+    void packagesUseOnlyThoseBefore() {
+        inOrder(PACKAGES)
+                .layer("library")
+                .definedBy("laconic")
                 .whereLayer("library")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "actors", "sim", "report"))
-                .whereLayer("batch")
-                .mayOnlyAccessLayers(with(CORE, "experiment", "trial", "store", "sim", "check", "report"))
-                .whereLayer("lab")
-                .mayOnlyAccessLayers(with(
-                        CORE,
-                        "experiment",
-                        "trial",
-                        "frame",
-                        "timing",
-                        "loop",
-                        "process",
-                        "sim",
-                        "actors",
-                        "report",
-                        "batch"))
-                .whereLayer("app")
                 .mayNotBeAccessedByAnyLayer()
+                .ignoreDependency(
+                        resideInAnyPackage(packages("network.link")), resideInAnyPackage(packages("job", "actor")))
                 .ensureAllClassesAreContainedInArchitecture()
-                .allowEmptyShould(true)
                 .check(MAIN);
+    }
+
+    @Test
+    void problemsKnowOnlyMath() {
+        usesNone(packages("objective", "method.topology"), "compress", "replica");
+        usesNone(packages("replica"), "objective");
+    }
+
+    @Test
+    void simulatorAndActorsDoNotKnowEachOther() {
+        usesNone(packages("simulator"), "actor", "network", "store", "process");
+    }
+
+    @Test
+    void loopsAndTheirHubKnowOnlyTheCore() {
+        usesNone(LOOPS, "script.process", "script.channel", "script.vector", "store", "process");
     }
 
     @Test
@@ -181,48 +138,34 @@ class ArchitectureTest {
     void onlyItsOwnCommandsKnowTheLaboratory() {
         noClasses()
                 .that()
-                .resideOutsideOfPackage("laconic.lab..")
+                .resideOutsideOfPackages(packages("research.bench", "research.claims"))
                 .and()
-                .haveNameNotMatching("laconic\\.app\\.(Reproduce|Bench|List)Command(\\$.*)?")
+                .haveNameNotMatching("laconic\\.command\\.(Reproduce|Bench|List)Command(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
-                .resideInAPackage("laconic.lab..")
+                .resideInAnyPackage(packages("research.bench", "research.claims"))
                 .check(MAIN);
     }
 
-    /** Each package of the cluster uses only those before it. */
     @Test
-    void clusterPackagesUseOnlyThoseBefore() {
-        List<String> parts = List.of(
-                "cluster.protocol",
-                "cluster.rules",
-                "cluster.election",
-                "cluster.tls",
-                "cluster.link",
-                "cluster.wire",
-                "cluster.host",
-                "cluster.client",
-                "cluster.web",
-                "cluster.member");
-        LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
-        for (String part : parts) {
-            layers = layers.layer(part).definedBy(packages(part));
-        }
-        for (int k = 0; k < parts.size(); k++) {
-            String[] before = parts.subList(0, k).toArray(String[]::new);
-            layers = k == 0
-                    ? layers.whereLayer(parts.get(k)).mayNotAccessAnyLayer()
-                    : layers.whereLayer(parts.get(k)).mayOnlyAccessLayers(before);
-        }
-        layers.check(MAIN);
+    void packagesOfActorsUseOnlyThoseBefore() {
+        inOrder(List.of(
+                        "actor.protocol",
+                        "actor.rules",
+                        "actor.wire",
+                        "actor.host",
+                        "actor.client",
+                        "actor.web",
+                        "actor.member"))
+                .check(MAIN);
     }
 
     @Test
     void akkaStaysWithTheActors() {
-        onlyIn(List.of("cluster", "actor", "app"), "akka..", "scala..");
+        onlyIn(List.of("actor", "job.host", "network.tls"), "akka..", "scala..");
         noClasses()
                 .that()
-                .resideInAPackage("laconic.cluster.rules..")
+                .resideInAPackage("laconic.actor.rules..")
                 .should()
                 .dependOnClassesThat(resideInAnyPackage("akka..", "scala.."))
                 .check(MAIN);
@@ -230,22 +173,26 @@ class ArchitectureTest {
 
     @Test
     void jacksonStaysWhereJsonIsSpoken() {
-        onlyIn(List.of("cluster", "app", "report", "process"), "com.fasterxml.jackson..");
+        onlyIn(
+                List.of("actor", "command", "job", "report", "script.process", "script.channel", "research.advise"),
+                "com.fasterxml.jackson..");
     }
 
     @Test
     void hoconIsReadByTheExperimentAndTheHost() {
-        onlyIn(List.of("experiment", "cluster", "batch", "app", "timing"), "com.typesafe.config..");
+        onlyIn(
+                List.of("experiment", "actor", "network.tls", "research", "command", "job", "process"),
+                "com.typesafe.config..");
     }
 
     @Test
     void metersAreBoundInMetrics() {
-        onlyIn(List.of("metrics", "app"), "io.micrometer..", "io.prometheus..");
+        onlyIn(List.of("report.metrics", "command"), "io.micrometer..", "io.prometheus..");
     }
 
     @Test
     void ojAlgoServesSetUpOnly() {
-        onlyIn(List.of("topology", "objective", "experiment", "data"), "org.ojalgo..");
+        onlyIn(List.of("method.topology", "objective", "experiment"), "org.ojalgo..");
     }
 
     @Test
@@ -277,7 +224,7 @@ class ArchitectureTest {
                 || target.getName().matches(".*(Async|Timeout|Executor)|parallel.*|wait");
         noClasses()
                 .that()
-                .resideInAPackage("laconic.loop..")
+                .resideInAnyPackage(LOOPS)
                 .should()
                 .accessTargetWhere(describe("a clock or a thread", access -> forbidden.test(access.getTarget())))
                 .check(MAIN);
@@ -332,6 +279,30 @@ class ArchitectureTest {
                 .that(describe("are a message", ArchitectureTest::isMessage))
                 .should(beRecords())
                 .allowEmptyShould(true)
+                .check(MAIN);
+    }
+
+    private static LayeredArchitecture inOrder(List<String> parts) {
+        LayeredArchitecture layers = layeredArchitecture().consideringOnlyDependenciesInLayers();
+        for (String part : parts) {
+            layers = layers.layer(part).definedBy(packages(part));
+        }
+        for (int k = 0; k < parts.size(); k++) {
+            String[] before = parts.subList(0, k).toArray(String[]::new);
+            layers = k == 0
+                    ? layers.whereLayer(parts.get(k)).mayNotAccessAnyLayer()
+                    : layers.whereLayer(parts.get(k)).mayOnlyAccessLayers(before);
+        }
+        return layers;
+    }
+
+    private static void usesNone(String[] users, String... layers) {
+        noClasses()
+                .that()
+                .resideInAnyPackage(users)
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(packages(layers))
                 .check(MAIN);
     }
 

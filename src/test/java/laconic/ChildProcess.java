@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.timing.Timeouts;
+import laconic.process.Timeouts;
 
 /** Runs a child process to its end and holds its exit code and standard output. */
 public record ChildProcess(int code, String stdout) {
@@ -61,7 +61,7 @@ public record ChildProcess(int code, String stdout) {
     public static List<String> laconic(Object... arguments) {
         List<String> words = new ArrayList<>(List.of(java()));
         words.addAll(quickStart());
-        words.addAll(List.of("-cp", classPath(), "laconic.app.Main"));
+        words.addAll(List.of("-cp", classPath(), "laconic.command.Main"));
         Stream.of(arguments).map(Object::toString).forEach(words::add);
         return words;
     }

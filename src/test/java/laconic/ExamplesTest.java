@@ -56,7 +56,7 @@ class ExamplesTest {
     @Test
     void runsFromTheCommandLineByItsNames() throws IOException, InterruptedException {
         String output = java(
-                "laconic.app.Main",
+                "laconic.command.Main",
                 "simulate",
                 PROJECT.resolve("own.conf").toString(),
                 "--set",
@@ -85,11 +85,11 @@ class ExamplesTest {
         Path out = classes.resolve("method");
 
         JsonNode simulated = new ObjectMapper()
-                .readTree(java("laconic.app.Main", "simulate", file, "--json", "--out", out.toString()));
+                .readTree(java("laconic.command.Main", "simulate", file, "--json", "--out", out.toString()));
         JsonNode run = new ObjectMapper()
-                .readTree(java("laconic.app.Main", "run", file, "--json", "--out", out + "-on-actors"));
+                .readTree(java("laconic.command.Main", "run", file, "--json", "--out", out + "-on-actors"));
         JsonNode swarm = new ObjectMapper()
-                .readTree(java("laconic.app.Main", "simulate", file, "--json", "--swarm", "--seeds", "1..40"));
+                .readTree(java("laconic.command.Main", "simulate", file, "--json", "--swarm", "--seeds", "1..40"));
 
         assertThat(simulated.get("gap").asDouble()).isLessThan(1e-12);
         assertThat(run.get("digest")).isEqualTo(simulated.get("digest"));
@@ -109,7 +109,7 @@ class ExamplesTest {
         String out = classes.resolve("sliced").toString();
 
         JsonNode sliced = new ObjectMapper()
-                .readTree(java("laconic.app.Main", "simulate", file, "--json", "--out", out, "--set", "slices=2"));
+                .readTree(java("laconic.command.Main", "simulate", file, "--json", "--out", out, "--set", "slices=2"));
 
         assertThat(sliced.get("gap").asDouble()).isLessThan(1e-10);
         assertThat(Path.of(out, "experiment.conf")).content().contains("slices = 2");
@@ -135,7 +135,7 @@ class ExamplesTest {
         assertThat(lazy("run").get("digest")).isEqualTo(lazy.get("digest"));
         JsonNode swarm = new ObjectMapper()
                 .readTree(java(
-                        "laconic.app.Main",
+                        "laconic.command.Main",
                         "simulate",
                         PROJECT.resolve("lazy.conf").toString(),
                         "--json",
@@ -147,7 +147,7 @@ class ExamplesTest {
 
     private static JsonNode lazy(String command, String... options) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(List.of(
-                "laconic.app.Main", command, PROJECT.resolve("lazy.conf").toString(), "--json"));
+                "laconic.command.Main", command, PROJECT.resolve("lazy.conf").toString(), "--json"));
         words.addAll(List.of("--out", Files.createTempDirectory(classes, "lazy").toString()));
         words.addAll(List.of(options));
         return new ObjectMapper().readTree(java(words.toArray(String[]::new)));

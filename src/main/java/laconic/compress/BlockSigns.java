@@ -2,7 +2,7 @@ package laconic.compress;
 
 import java.util.Arrays;
 import java.util.function.BiConsumer;
-import laconic.coding.Sink;
+import laconic.compress.coding.Sink;
 import laconic.math.Draw;
 import laconic.math.FloatSignKernels;
 import laconic.math.FloatSource;

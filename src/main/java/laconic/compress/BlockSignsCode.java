@@ -3,9 +3,9 @@ package laconic.compress;
 import static laconic.compress.BlockSigns.BLOCK;
 
 import java.util.Arrays;
-import laconic.coding.DecodeException;
-import laconic.coding.Sink;
-import laconic.coding.Source;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Sink;
+import laconic.compress.coding.Source;
 import laconic.math.Draw;
 import laconic.math.FloatProductKernels;
 import laconic.math.FloatSignKernels;

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import java.util.Arrays;
 import java.util.function.IntPredicate;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /**

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /** The decoder of one kind of compressed vector: reads the body after the tag. Each implementation has the matching writer, too. */

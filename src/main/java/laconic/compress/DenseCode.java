@@ -1,8 +1,8 @@
 package laconic.compress;
 
 import java.util.function.IntToDoubleFunction;
-import laconic.coding.DecodeException;
-import laconic.coding.Source;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Source;
 import laconic.math.Draw;
 import laconic.math.Float32Summary;
 

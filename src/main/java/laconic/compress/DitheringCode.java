@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The wire format of {@link Dithering}: s and the norm's name, b unless it is two, the scale, the levels. */
 final class DitheringCode extends LevelCode {

@@ -1,9 +1,9 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.coding.DecodeException;
-import laconic.coding.Sink;
-import laconic.coding.Source;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Sink;
+import laconic.compress.coding.Source;
 
 /**
  * The wire format of one vector of a low-rank factor. Each block of 64 numbers has a bfloat16 scale, and for each number a level from −7 to

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.Sink;
+import laconic.compress.coding.Sink;
 import laconic.math.Draw;
 import laconic.math.FloatProductKernels;
 import laconic.math.ParallelPasses;

@@ -1,7 +1,7 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.coding.LevelCode;
+import laconic.compress.coding.LevelCode;
 import laconic.math.Draw;
 import laconic.math.ParallelPasses;
 import laconic.math.Quantisation;

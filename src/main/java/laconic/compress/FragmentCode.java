@@ -1,7 +1,7 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 import laconic.math.Span;
 

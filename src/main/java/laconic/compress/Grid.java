@@ -2,7 +2,7 @@ package laconic.compress;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The magnitudes to which {@link GridRounding} rounds: m - 1 steps from a_1 to a_m, repeated endlessly both ways by the ratio a_m/a_1. */
 final class Grid {

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The wire format of {@link GridRounding}: the grid, the largest point, then 1 + each entry's steps below that point. */
 final class GridCode extends LevelCode {

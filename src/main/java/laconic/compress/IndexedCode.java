@@ -1,7 +1,7 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
-import laconic.coding.IndexSet;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.IndexSet;
 import laconic.math.Draw;
 
 /** The wire format of a sparse vector with explicit positions: its k values as a nested part, and the index set. */

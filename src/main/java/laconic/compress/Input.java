@@ -1,7 +1,7 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
-import laconic.coding.Source;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Source;
 import laconic.math.Draw;
 import laconic.math.Span;
 

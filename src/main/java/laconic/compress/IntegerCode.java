@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The wire format of {@link IntegerRounding}: the factor χ, then the integers, which the reader divides by χ. */
 final class IntegerCode extends LevelCode {

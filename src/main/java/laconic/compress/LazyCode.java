@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /** The wire format of lazy {@link Bernoulli} compression: a sent vector is one nested part, a skipped vector is the zero vector. */

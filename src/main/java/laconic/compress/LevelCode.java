@@ -1,7 +1,7 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
-import laconic.coding.LevelReader;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.LevelReader;
 import laconic.math.Draw;
 
 /** The base of the quantisers' wire formats: a header, then a small signed integer (level) for each coordinate. Level 0 means zero. */

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.LevelCode;
+import laconic.compress.coding.LevelCode;
 import laconic.math.Quantisation;
 
 /** The base of the quantisers' encoders: holds the buffers for turning every coordinate into a small signed integer. */

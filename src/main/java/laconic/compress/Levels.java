@@ -3,8 +3,8 @@ package laconic.compress;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
-import laconic.coding.LevelCode;
 import laconic.compress.LevelCode.Scale;
+import laconic.compress.coding.LevelCode;
 import laconic.math.ParallelPasses;
 
 /**

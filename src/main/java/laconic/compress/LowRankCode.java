@@ -1,7 +1,7 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /** The wire format of {@link PowerSgd}'s low-rank matrix P Qᵀ: the rank, the columns of P, the columns of Q. */

@@ -2,7 +2,7 @@ package laconic.compress;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.coding.Sink;
+import laconic.compress.coding.Sink;
 import laconic.math.Draw;
 import laconic.math.FloatProductKernels;
 import laconic.math.FloatSource;

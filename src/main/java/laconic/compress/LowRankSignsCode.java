@@ -2,8 +2,8 @@ package laconic.compress;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.Sink;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Sink;
 import laconic.math.Draw;
 import laconic.math.FloatProductKernels;
 import laconic.math.ParallelPasses;

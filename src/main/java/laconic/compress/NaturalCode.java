@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The wire format of {@link NaturalCompression}: the largest exponent, then 1 + each exponent's distance below it, with signs. */
 final class NaturalCode extends LevelCode {

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.Sink;
+import laconic.compress.coding.Sink;
 import laconic.math.Vectors;
 
 /** Writes one compressed vector's bytes: a buffer that knows the payload's wire type and writes its header. */

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** The wire format of {@link Qsgd}: s and the norm's name, the scale, then the levels, which count multiples of scale / s. */
 final class QsgdCode extends LevelCode {

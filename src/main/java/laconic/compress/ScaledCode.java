@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /** The wire format of {@link Scaled}: a factor in (0, 1], then the compressed vector that it multiplies. */

@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 
 /** The wire format of a sparse vector whose positions both sides derive from the seed: only the values are sent, as a nested part. */

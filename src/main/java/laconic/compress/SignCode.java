@@ -1,9 +1,9 @@
 package laconic.compress;
 
-import laconic.coding.BitReader;
-import laconic.coding.DecodeException;
-import laconic.coding.IndexSet;
-import laconic.coding.Source;
+import laconic.compress.coding.BitReader;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.IndexSet;
+import laconic.compress.coding.Source;
 import laconic.math.Draw;
 import laconic.math.ParallelPasses;
 

@@ -10,9 +10,9 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.Stream;
-import laconic.loop.choice.AutomaticChoice;
-import laconic.loop.choice.GossipRule;
-import laconic.loop.choice.ServerRule;
+import laconic.script.choice.AutomaticChoice;
+import laconic.script.choice.GossipRule;
+import laconic.script.choice.ServerRule;
 
 /** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
 final class AutomaticSettings {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.data.ReadOptions;
+import laconic.experiment.data.ReadOptions;
 
 /**
  * The configured source of training samples: a data file, or the seeded generator.

@@ -7,9 +7,9 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
-import laconic.coding.Sha256;
 import laconic.compress.Senders;
 import laconic.compress.Wire;
+import laconic.compress.coding.Sha256;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.node.Durable;
@@ -20,7 +20,7 @@ import laconic.node.slice.SliceLayout;
 import laconic.process.Script;
 import laconic.process.Scripts;
 
-/** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.trial.Trial}. */
+/** A parsed and validated experiment file; immutable. Data files are opened later, by {@link laconic.experiment.trial.Trial}. */
 public final class Experiment {
 
     /** Limits the peers, because the mixing weights of n peers are an n × n matrix. */

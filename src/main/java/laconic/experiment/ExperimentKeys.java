@@ -5,12 +5,12 @@ import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
 import java.util.List;
 import laconic.compress.Wire;
-import laconic.loop.choice.LocalStepPlan;
 import laconic.method.GossipMethod;
 import laconic.node.Durable;
 import laconic.node.gossip.CoordinatorNode.Divided;
 import laconic.node.server.Participation;
-import laconic.process.ScriptSetup;
+import laconic.script.choice.LocalStepPlan;
+import laconic.script.process.ScriptSetup;
 
 /** Declares the experiment file's top-level keys and sections, with their defaults. */
 public final class ExperimentKeys {

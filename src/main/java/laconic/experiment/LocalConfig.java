@@ -2,12 +2,12 @@ package laconic.experiment;
 
 import java.util.List;
 import java.util.Locale;
-import laconic.loop.choice.GossipRule;
-import laconic.loop.choice.LocalStepPlan;
-import laconic.loop.choice.RoundRule;
-import laconic.loop.choice.ServerRule;
 import laconic.method.Method;
 import laconic.node.StoredText;
+import laconic.script.choice.GossipRule;
+import laconic.script.choice.LocalStepPlan;
+import laconic.script.choice.RoundRule;
+import laconic.script.choice.ServerRule;
 
 /** The experiment's section {@code local}: the local optimizer steps that replace each gradient, and their delay. */
 public final class LocalConfig {

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.compress.Wire;
-import laconic.loop.choice.LocalStepPlan;
 import laconic.math.Randomness;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Loss;
 import laconic.objective.Problem;
-import laconic.process.ScriptModel;
 import laconic.process.Scripts;
+import laconic.script.choice.LocalStepPlan;
+import laconic.script.process.ScriptModel;
 
 /** The catalogue entries of the optimization problems: their names, keys and factories. */
 public final class Problems {

@@ -18,18 +18,18 @@ import laconic.math.StartVector;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
-import laconic.process.ModelDescription;
-import laconic.process.ModelProcess;
-import laconic.process.ModelProcesses;
 import laconic.process.Script;
-import laconic.process.ScriptEvaluator;
-import laconic.process.ScriptModel;
-import laconic.process.ScriptSetup;
 import laconic.process.Scripts;
-import laconic.process.channel.ProcessException;
-import laconic.process.channel.Watchdog;
-import laconic.process.vector.Precision;
-import laconic.process.vector.StoredVector;
+import laconic.script.channel.ProcessException;
+import laconic.script.channel.Watchdog;
+import laconic.script.process.ModelDescription;
+import laconic.script.process.ModelProcess;
+import laconic.script.process.ModelProcesses;
+import laconic.script.process.ScriptEvaluator;
+import laconic.script.process.ScriptModel;
+import laconic.script.process.ScriptSetup;
+import laconic.script.vector.Precision;
+import laconic.script.vector.StoredVector;
 
 /** Defines the problem type {@code process}, whose model comes from a user's script: declares its keys and starts the script. */
 public final class ProcessProblem {

@@ -15,8 +15,6 @@ import laconic.compress.Fragments;
 import laconic.compress.LowRankSigns;
 import laconic.compress.Tiling;
 import laconic.compress.Wire;
-import laconic.loop.choice.RoundSettings;
-import laconic.loop.choice.UplinkFactors;
 import laconic.math.FloatProductKernels;
 import laconic.math.Span;
 import laconic.method.Aggregation;
@@ -26,11 +24,13 @@ import laconic.method.Optimiser;
 import laconic.method.StepSize;
 import laconic.method.split.PeerRule;
 import laconic.method.split.SplitRule;
+import laconic.method.topology.Mixing;
+import laconic.method.topology.MixingMatrix;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.replica.Stream;
-import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
+import laconic.script.choice.RoundSettings;
+import laconic.script.choice.UplinkFactors;
 
 /**
  * A method's configuration: its settings from the experiment file, and the problem with its constants. If the file leaves a number to

@@ -9,7 +9,7 @@ public final class SampleKeys {
 
     private static final Kind<String> DIGEST = Kind.text("16 hexadecimal digits", "[0-9a-f]{16}");
 
-    /** How rows are split among workers; the first three are those of {@link laconic.data.Split}. */
+    /** How rows are split among workers; the first three are those of {@link laconic.experiment.data.Split}. */
     enum Split {
         CONTIGUOUS,
         SHUFFLED,

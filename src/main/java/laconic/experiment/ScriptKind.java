@@ -1,6 +1,6 @@
 package laconic.experiment;
 
-import laconic.loop.choice.RoundSettings;
+import laconic.script.choice.RoundSettings;
 
 /**
  * The facts about a user's script that a method needs.

@@ -6,10 +6,10 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.compress.Compressor;
 import laconic.compress.Wire;
-import laconic.loop.choice.LocalStepPlan;
 import laconic.method.ChocoSgd;
 import laconic.method.DoubleSqueeze;
 import laconic.method.ServerMethod;
+import laconic.script.choice.LocalStepPlan;
 
 /**
  * Checks whether an experiment's model can be cut into slices, ranges or fragments. The method must be {@link ServerMethod.Coordinatewise}. Compressors

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import laconic.data.DataException;
+import laconic.experiment.data.DataException;
 import laconic.objective.Layer;
 
 /**

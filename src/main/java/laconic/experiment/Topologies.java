@@ -9,14 +9,14 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
-import laconic.topology.EdgeList;
-import laconic.topology.FailingEdges;
-import laconic.topology.Graph;
-import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
-import laconic.topology.OnePeerExponential;
-import laconic.topology.RandomGraph;
-import laconic.topology.RandomMatching;
+import laconic.method.topology.EdgeList;
+import laconic.method.topology.FailingEdges;
+import laconic.method.topology.Graph;
+import laconic.method.topology.Mixing;
+import laconic.method.topology.MixingMatrix;
+import laconic.method.topology.OnePeerExponential;
+import laconic.method.topology.RandomGraph;
+import laconic.method.topology.RandomMatching;
 
 /** The catalogue entries of the gossip topologies: communication graphs and their mixing weights. */
 public final class Topologies {

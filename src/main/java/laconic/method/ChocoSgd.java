@@ -4,10 +4,10 @@ import java.util.BitSet;
 import laconic.compress.Compressor;
 import laconic.math.Formula;
 import laconic.math.Vectors;
+import laconic.method.topology.Mixing;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
-import laconic.topology.Mixing;
 
 /**
  * CHOCO-SGD: decentralized SGD with compressed gossip. Its steps have the order of 1907.09356, algorithm 1 ({@link Order#MIX_FIRST}, the

@@ -8,11 +8,11 @@ import laconic.math.ParallelPasses;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.split.PeerRule;
+import laconic.method.topology.Mixing;
+import laconic.method.topology.MixingMatrix;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
-import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
 
 /**
  * {@link ChocoSgd} for a training loop, one fragment in each tick. The order is that of 1902.00340, algorithm 2, and the loop's own optimizer

@@ -5,11 +5,11 @@ import laconic.compress.Compressor;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.math.Vectors;
+import laconic.method.topology.Mixing;
+import laconic.method.topology.MixingMatrix;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
-import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
 
 /**
  * The interface of decentralized training methods, in which peers exchange updates without a server. Every peer sends increments of one

@@ -6,10 +6,10 @@ import java.util.List;
 import laconic.compress.Compressor;
 import laconic.compress.Concatenation;
 import laconic.math.Vectors;
+import laconic.method.topology.Mixing;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
 import laconic.replica.Writer;
-import laconic.topology.Mixing;
 
 /**
  * MoTEF: decentralized SGD with compressed gossip whose peers track the mean gradient, with momentum. Source: Islamov, Gao, Stich

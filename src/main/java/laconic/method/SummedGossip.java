@@ -2,9 +2,9 @@ package laconic.method;
 
 import java.util.BitSet;
 import laconic.math.StartVector;
+import laconic.method.topology.Mixing;
 import laconic.replica.Fold;
 import laconic.replica.Stream;
-import laconic.topology.Mixing;
 
 /**
  * Wraps a gossip method so that each peer stores three vectors, however many neighbours it has. They are x_i, x̂_i and s_i = Σ_j w_ij x̂_j,

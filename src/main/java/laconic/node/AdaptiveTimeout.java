@@ -1,8 +1,8 @@
 package laconic.node;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /**
  * The retry time-out for requests to one node: four times the measured response time, doubled whenever it expires. Real transports lose a

@@ -1,7 +1,7 @@
 package laconic.node;
 
 import java.util.function.Supplier;
-import laconic.coding.SavedState;
+import laconic.compress.coding.SavedState;
 
 /** Decides when a hub stores a checkpoint or a log entry, as the run's durability policy says. */
 public final class Checkpointer {

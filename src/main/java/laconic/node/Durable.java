@@ -1,7 +1,7 @@
 package laconic.node;
 
 import java.util.function.BooleanSupplier;
-import laconic.coding.SavedState;
+import laconic.compress.coding.SavedState;
 
 /**
  * A checkpoint or log entry that a node asks its host to store, so that its state survives a crash.

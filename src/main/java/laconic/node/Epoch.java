@@ -3,10 +3,10 @@ package laconic.node;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.stream.IntStream;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
-import laconic.topology.Mixing;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
+import laconic.method.topology.Mixing;
 
 /**
  * A period of a gossip run with fixed membership: which peers take part, in which processes, and with which mixing weights. The coordinator

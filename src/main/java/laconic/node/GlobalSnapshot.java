@@ -1,7 +1,7 @@
 package laconic.node;
 
 import java.util.List;
-import laconic.coding.SavedState;
+import laconic.compress.coding.SavedState;
 
 /**
  * A consistent checkpoint of all nodes of a run, from which the run continues unchanged. No message that the run needs is in flight between

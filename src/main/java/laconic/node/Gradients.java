@@ -1,10 +1,10 @@
 package laconic.node;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
 import laconic.compress.Payload;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;

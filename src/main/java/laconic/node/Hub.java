@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
-import laconic.coding.Chunks;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.Chunks;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Vectors;
 import laconic.node.Report.Finished.Cause;
 

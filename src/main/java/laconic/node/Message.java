@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.OptionalLong;
-import laconic.coding.Chunks;
+import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 import laconic.math.SeededRandomness;
 import laconic.replica.CatchUp;

@@ -3,8 +3,8 @@ package laconic.node;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.IntPredicate;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
 import laconic.math.Ranges;
 
 /**

@@ -3,7 +3,7 @@ package laconic.node;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.Supplier;
-import laconic.coding.Chunks;
+import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 
 /**

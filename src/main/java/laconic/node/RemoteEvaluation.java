@@ -2,7 +2,7 @@ package laconic.node;
 
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import laconic.coding.Chunks;
+import laconic.compress.coding.Chunks;
 
 /**
  * Settings for evaluating a script's model on a worker or peer: whether the model is sent, and which model files come back.

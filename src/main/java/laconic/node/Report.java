@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
-import laconic.coding.Chunks;
+import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 
 /** An event that a node reports to its host: a closed round, an evaluation, a model file, an incident, or the run's end. */

@@ -1,11 +1,11 @@
 package laconic.node;
 
 import java.util.function.Consumer;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.NonFiniteException;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
 import laconic.method.Oracle;

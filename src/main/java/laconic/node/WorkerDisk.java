@@ -1,7 +1,7 @@
 package laconic.node;
 
-import laconic.coding.Ring;
-import laconic.coding.SavedState;
+import laconic.compress.coding.Ring;
+import laconic.compress.coding.SavedState;
 
 /** Stores a worker's latest checkpoint, so that the worker's next process can load it. */
 public interface WorkerDisk {

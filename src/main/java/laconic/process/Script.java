@@ -1,11 +1,9 @@
 package laconic.process;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +34,7 @@ public record Script(
     public static final String GPUS = "LACONIC_GPUS_PER_WORKER";
 
     /** The environment variable with a training loop's worker number. */
-    static final String RANK = "LACONIC_RANK";
+    public static final String RANK = "LACONIC_RANK";
 
     /** The environment variable with the number of processes in a worker's group. */
     private static final String GROUP = "LACONIC_PROCESSES";
@@ -45,7 +43,7 @@ public record Script(
     private static final String USUAL_GROUP = "LACONIC_USUAL_PROCESSES";
 
     /** The file beside the socket that starts a training loop's script. */
-    static final String LAUNCHER = "laconic_launch.py";
+    public static final String LAUNCHER = "laconic_launch.py";
 
     private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps|prepare)\\(");
     private static final Pattern SERVES = Pattern.compile("\\bserve\\(");
@@ -99,7 +97,7 @@ public record Script(
         return with(Map.of("LACONIC_EVALUATE_EVERY", every, "LACONIC_DIMENSION", Integer.toString(dimension)));
     }
 
-    int groupSize() {
+    public int groupSize() {
         return Integer.parseInt(environment.getOrDefault(GROUP, "1"));
     }
 
@@ -119,46 +117,12 @@ public record Script(
     }
 
     /** Guesses from the source, because a script may fail on its rows before it says that it has {@code data="own"}. */
-    boolean seemsToHaveOwnData() {
+    public boolean seemsToHaveOwnData() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
             return OWN_DATA.matcher(text).find();
         } catch (IOException e) {
             return false; // Starting it will report the error.
         }
-    }
-
-    /** Starts the script, which will connect to the socket. */
-    Process start(Path socket, Path output) throws IOException {
-        List<String> command = new ArrayList<>(python);
-        String rank = environment.get(RANK);
-        if (rank != null) {
-            // The launcher is a file, because the command need not be Python itself: it may be a profiler, or uv run.
-            Path launcher = socket.resolveSibling(LAUNCHER);
-            command.add(Files.writeString(launcher, "from laconic.launch import main\nmain()\n")
-                    .toString());
-        }
-        command.add(file.toAbsolutePath().toString());
-        arguments.forEach(each -> command.add(rank == null ? each : each.replace("$RANK", rank)));
-        ProcessBuilder builder = new ProcessBuilder(command)
-                .directory(directory.toFile())
-                .redirectInput(new File("/dev/null"))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(output.toFile()));
-        Map<String, String> variables = builder.environment();
-        // Otherwise idle OpenMP threads spin, and take the CPU from this JVM and from each other.
-        variables.putIfAbsent("OMP_WAIT_POLICY", "passive");
-        // Otherwise the order of a set of strings, and so a numbering of classes, differs between the processes.
-        variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
-        // Libraries such as experiment trackers record a script's environment.
-        variables.keySet().removeAll(List.of("LACONIC_TOKEN", "LACONIC_SECRET"));
-        Path models = this.output == null ? Path.of("site-models") : this.output.resolveSibling("site-models");
-        variables.putIfAbsent("LACONIC_SITE_MODELS", models.toAbsolutePath().toString());
-        variables.putAll(environment);
-        variables.put("LACONIC_SOCKET", socket.toString());
-        variables.put("PYTHONUNBUFFERED", "1"); // Otherwise a killed process's last output is lost.
-        variables.merge(
-                "PYTHONPATH", PythonPackage.path().toString(), (others, ours) -> ours + File.pathSeparator + others);
-        return builder.start();
     }
 }

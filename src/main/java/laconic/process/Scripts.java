@@ -37,7 +37,7 @@ public record Scripts(
         return new Scripts(python, directory, closed, output, workers, named);
     }
 
-    /** A copy whose training loops outlive SIGTERM for a while, as {@link TrainingLoop#depart} needs it. */
+    /** A copy whose training loops outlive SIGTERM for a while, as {@link laconic.script.process.TrainingLoop#depart} needs it. */
     public Scripts departing() {
         return with(Map.of("LACONIC_DEPARTS", "1"));
     }

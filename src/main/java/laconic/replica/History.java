@@ -3,7 +3,7 @@ package laconic.replica;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.List;
-import laconic.coding.Ring;
+import laconic.compress.coding.Ring;
 
 /** The increments that a worker's replica has applied lately. A server on the same node replays them to a machine that returns. */
 public final class History {

@@ -1,8 +1,8 @@
 package laconic.replica;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /**
  * One compressed update of a replicated vector, as it is sent: its round and its bytes.

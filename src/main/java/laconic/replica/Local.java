@@ -1,8 +1,8 @@
 package laconic.replica;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /**
  * A worker's private vector, such as a residual or momentum, whose changes commit only when the server acknowledges the step's uplink. What

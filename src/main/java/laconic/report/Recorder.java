@@ -17,9 +17,10 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import laconic.data.SplitFile;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
+import laconic.experiment.data.SplitFile;
+import laconic.experiment.trial.Trial;
 import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Limit;
@@ -43,7 +44,6 @@ import laconic.report.directory.SummaryJson;
 import laconic.report.directory.TopologyFile;
 import laconic.report.directory.Warning;
 import laconic.report.page.RunReport;
-import laconic.trial.Trial;
 
 /**
  * Writes the run directory from the nodes' reports. The experiment is written at once, rows as they arrive, and model, summary and report

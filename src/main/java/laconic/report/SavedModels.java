@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import laconic.experiment.trial.Trial;
 import laconic.node.ModelRetention;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.ModelFiles;
-import laconic.trial.Trial;
 
 /** Writes a run's model files: the last model, and the best or periodic ones that the section {@code keep} requests. */
 final class SavedModels {

@@ -14,6 +14,7 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.experiment.trial.Trial;
 import laconic.node.Limit;
 import laconic.node.LoopProgress;
 import laconic.node.Report;
@@ -31,7 +32,6 @@ import laconic.report.directory.SummaryJson;
 import laconic.report.directory.ValidationCsv;
 import laconic.report.directory.Warning;
 import laconic.report.page.RunReport;
-import laconic.trial.Trial;
 
 /** Records a run's training scripts in the run directory: their output, progress, validation loss, detected setup, warnings and exit code. */
 final class ScriptRecord {

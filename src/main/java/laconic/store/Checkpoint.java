@@ -15,12 +15,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.node.GlobalSnapshot;
-import laconic.timing.Timeouts;
+import laconic.process.Timeouts;
 
 /**
  * Stores and loads the checkpoint of a run in one JVM. The directory {@code checkpoint/} has the newest {@link GlobalSnapshot} in one file,

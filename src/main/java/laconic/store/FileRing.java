@@ -2,7 +2,7 @@ package laconic.store;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import laconic.coding.Ring;
+import laconic.compress.coding.Ring;
 
 /** A {@link Ring} in a temporary file. A full disk loses entries, and is no error. */
 public final class FileRing implements Ring {

@@ -13,7 +13,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
-import laconic.timing.Timeouts;
+import laconic.process.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

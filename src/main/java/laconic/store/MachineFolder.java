@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import laconic.coding.SavedState;
+import laconic.compress.coding.SavedState;
 
 /** What one machine of {@code laconic join} stores about itself for one run. One process at a time has the folder. */
 public final class MachineFolder implements Closeable {

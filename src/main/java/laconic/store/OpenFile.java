@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
-import laconic.coding.Chunks;
+import laconic.compress.coding.Chunks;
 
 /**
  * An open file handle that reads bytes on demand, even after the file is deleted or replaced. The garbage collector closes it. Any thread

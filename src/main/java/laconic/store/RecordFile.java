@@ -13,8 +13,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
-import laconic.coding.Chunks;
-import laconic.coding.SavedState;
+import laconic.compress.coding.Chunks;
+import laconic.compress.coding.SavedState;
 
 /**
  * An append-only file of checksummed records, for checkpoints and logs. Only its owner may read it. It begins with its format's name. A

@@ -19,8 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
 import laconic.node.Durable;
 
 /**

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 
 /** Manages a server's state directory, which has one {@link RunLog} per run: lists, creates and prunes them. */
 public record RunLogs(Path directory) {

@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /** Encodes the records of a run's files {@code log} and {@code reports}, and reads them back when a server recovers. */
 final class RunRecords {

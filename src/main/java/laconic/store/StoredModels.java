@@ -7,8 +7,8 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.function.LongPredicate;
-import laconic.coding.Chunks;
-import laconic.coding.SavedState;
+import laconic.compress.coding.Chunks;
+import laconic.compress.coding.SavedState;
 
 /** Stores a run's model files in its directory at the server, one per round. Any thread may read them. */
 public record StoredModels(Path directory) {

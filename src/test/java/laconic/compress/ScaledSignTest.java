@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.math.Draw;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;

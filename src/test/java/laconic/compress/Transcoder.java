@@ -1,10 +1,10 @@
 package laconic.compress;
 
 import java.util.Arrays;
-import laconic.coding.DecodeException;
-import laconic.coding.IndexSet;
-import laconic.coding.LevelCode;
-import laconic.coding.LevelReader;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.IndexSet;
+import laconic.compress.coding.LevelCode;
+import laconic.compress.coding.LevelReader;
 import laconic.math.Draw;
 
 /** Decodes a payload to its symbols and encodes them again with the production writers. It also documents the payload grammar. */

@@ -9,9 +9,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import laconic.experiment.trial.Trial;
 import laconic.node.Report;
-import laconic.sim.PlainLoop;
-import laconic.trial.Trial;
+import laconic.simulator.PlainLoop;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

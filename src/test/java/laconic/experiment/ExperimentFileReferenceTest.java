@@ -17,7 +17,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import laconic.cluster.member.MemberConfig;
+import laconic.actor.member.MemberConfig;
 import org.junit.jupiter.api.Test;
 
 /** Checks the tables of configuration keys in docs/ against the program. {@code -Dlaconic.docs=write} regenerates them. */

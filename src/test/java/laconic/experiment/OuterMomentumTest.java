@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.within;
 
 import java.nio.file.Path;
 import java.util.List;
+import laconic.experiment.trial.Trial;
 import laconic.node.Report;
-import laconic.sim.Simulation;
-import laconic.trial.Trial;
+import laconic.simulator.Simulation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;

@@ -7,10 +7,14 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import laconic.compress.Wire;
+import laconic.experiment.trial.LocalData;
+import laconic.experiment.trial.LocalSteps;
 import laconic.math.Randomness;
 import laconic.method.GossipMethod;
 import laconic.method.ServerMethod;
 import laconic.method.SharedScratch;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
@@ -28,11 +32,7 @@ import laconic.node.server.Participation;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
 import laconic.objective.Problem;
-import laconic.sim.Network;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
-import laconic.trial.LocalData;
-import laconic.trial.LocalSteps;
+import laconic.simulator.Network;
 
 /**
  * Runs a golden file through the production nodes in the simulator, over an ideal network with a float64 wire. Its trajectory is keyed as

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 
 /** Computes the spectra of the graphs in {@code topologies.json}, keyed as graph/weights/quantity. */
 final class SpectrumCheck {

@@ -14,11 +14,11 @@ import laconic.compress.TopK;
 import laconic.compress.Wire;
 import laconic.math.Randomness;
 import laconic.math.SeededRandomness;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.objective.GeneratedProblems;
 import laconic.objective.Problem;
-import laconic.sim.Network;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
+import laconic.simulator.Network;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 

@@ -7,11 +7,11 @@ import laconic.compress.Fragments;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.math.Span;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.replica.Fold;
 import laconic.replica.Outlet;
 import laconic.replica.Stream;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
 /** Tests Choco-SGD in fragments against numbers that were computed by hand. */

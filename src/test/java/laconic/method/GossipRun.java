@@ -3,6 +3,7 @@ package laconic.method;
 import java.util.List;
 import laconic.compress.Wire;
 import laconic.math.Randomness;
+import laconic.method.topology.Mixing;
 import laconic.node.Epoch;
 import laconic.node.Evaluator;
 import laconic.node.Gradients;
@@ -18,8 +19,7 @@ import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
 import laconic.objective.Objective;
 import laconic.objective.Problem;
-import laconic.sim.Network;
-import laconic.topology.Mixing;
+import laconic.simulator.Network;
 
 /**
  * Runs a gossip method on the production nodes in the simulator and holds the result.

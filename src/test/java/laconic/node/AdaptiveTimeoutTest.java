@@ -2,9 +2,9 @@ package laconic.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import org.junit.jupiter.api.Test;
 
 /** Tests the time-out that adapts to reply times. In arbitrary units it starts at 100 and stays between 10 and 1000. */

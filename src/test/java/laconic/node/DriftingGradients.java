@@ -1,8 +1,8 @@
 package laconic.node;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /** A stateful gradient source for tests: its gradients drift further with every step that counted. */
 public final class DriftingGradients extends WatchedGradients {

@@ -3,8 +3,8 @@ package laconic.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import laconic.coding.DecodeException;
-import laconic.coding.Records;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Records;
 import laconic.node.RunEvent.WentBack;
 import org.junit.jupiter.api.Test;
 

@@ -3,7 +3,7 @@ package laconic.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import laconic.coding.Records;
+import laconic.compress.coding.Records;
 import laconic.node.WorkerNames.Name;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;

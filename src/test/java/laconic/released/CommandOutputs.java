@@ -15,7 +15,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipFile;
-import laconic.app.Cli;
+import laconic.command.Cli;
 
 /** Lists the commands' JSON fields, output files and exit codes, from small runs, for the compatibility test. */
 final class CommandOutputs {

@@ -8,9 +8,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Set;
 import java.util.TreeSet;
-import laconic.cluster.web.ServedRuns;
-import laconic.metrics.Metric;
-import laconic.metrics.MetricNames;
+import laconic.actor.web.ServedRuns;
+import laconic.report.metrics.Metric;
+import laconic.report.metrics.MetricNames;
 
 /** Lists the members' HTTP responses and metric names for the compatibility test. */
 final class HttpResponses {

@@ -28,9 +28,9 @@ import java.util.stream.Stream;
 import laconic.Laconic;
 import laconic.experiment.DataSource;
 import laconic.experiment.Hocon;
-import laconic.trial.LocalData;
-import laconic.trial.LocalSteps;
-import laconic.trial.Trial;
+import laconic.experiment.trial.LocalData;
+import laconic.experiment.trial.LocalSteps;
+import laconic.experiment.trial.Trial;
 
 /** Lists the public Java API with erased types: the public classes of {@link #BEGIN} and all of Laconic's in their signatures. */
 final class JavaMembers {

@@ -18,10 +18,10 @@ import laconic.Sources;
 import laconic.compress.Compressor;
 import laconic.experiment.Experiment;
 import laconic.experiment.Key;
+import laconic.experiment.trial.Trial;
 import laconic.node.Column;
 import laconic.node.Row;
-import laconic.process.PythonScripts;
-import laconic.trial.Trial;
+import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -33,7 +33,7 @@ class ProgramsTest {
     private static final Path PROGRAMS = Path.of("src", "test", "resources", "released", "programs");
     private static final Path OF_467F363 = PROGRAMS.resolveSibling("467f363").resolve("programs");
 
-    private static final String MAIN = "laconic.app.Main";
+    private static final String MAIN = "laconic.command.Main";
 
     @TempDir
     private static Path classes;

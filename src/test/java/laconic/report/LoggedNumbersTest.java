@@ -12,8 +12,9 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import laconic.coding.Records;
+import laconic.compress.coding.Records;
 import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
 import laconic.node.Column;
 import laconic.node.Logged;
 import laconic.node.Report;
@@ -21,7 +22,6 @@ import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.report.directory.LoggedCsv;
 import laconic.report.directory.RunDirectory;
-import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

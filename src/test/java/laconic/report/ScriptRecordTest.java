@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
 import laconic.node.Column;
 import laconic.node.Limit;
 import laconic.node.Report;
@@ -23,7 +24,6 @@ import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SummaryJson;
 import laconic.report.page.Comparison;
-import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

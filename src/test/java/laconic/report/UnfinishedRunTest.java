@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
 import laconic.node.Column;
 import laconic.node.LoopProgress;
 import laconic.node.LoopProgress.Field;
@@ -15,7 +16,6 @@ import laconic.node.Row;
 import laconic.node.RunEvent;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.Warning;
-import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

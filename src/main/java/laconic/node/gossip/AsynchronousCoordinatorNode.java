@@ -3,11 +3,12 @@ package laconic.node.gossip;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.method.GossipMethod;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Column;
 import laconic.node.Epoch;
@@ -19,7 +20,6 @@ import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Schedule;
 import laconic.node.Timer;
-import laconic.topology.MixingMatrix;
 
 /**
  * Starts, evaluates and stops an asynchronous gossip run, in which each peer steps at its own pace. A round is n steps, by any peers.

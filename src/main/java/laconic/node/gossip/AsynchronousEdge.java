@@ -5,18 +5,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import laconic.replica.Outlet;
-import laconic.topology.MixingMatrix;
 
 /**
  * One peer's end of an edge in asynchronous gossip: runs the numbered exchanges of vectors with one neighbour. Each end sends its current

@@ -2,11 +2,12 @@ package laconic.node.gossip;
 
 import java.util.Arrays;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.method.GossipMethod;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Epoch;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -14,7 +15,6 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Timer;
-import laconic.topology.MixingMatrix;
 
 /**
  * A peer in asynchronous gossip: trains at its own pace and exchanges vectors with each neighbour independently, without global rounds. It

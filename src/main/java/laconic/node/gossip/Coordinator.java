@@ -4,12 +4,14 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Ranges;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
+import laconic.method.topology.Mixing;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Column;
 import laconic.node.Epoch;
 import laconic.node.Hub;
@@ -24,8 +26,6 @@ import laconic.node.Row;
 import laconic.node.Schedule;
 import laconic.node.StoredText;
 import laconic.node.Timer;
-import laconic.topology.Mixing;
-import laconic.topology.MixingMatrix;
 
 /**
  * Base class of the nodes that start, evaluate and stop a gossip run. A coordinator does not train. It tracks each peer's current process

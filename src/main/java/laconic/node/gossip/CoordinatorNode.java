@@ -5,11 +5,12 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.method.GossipMethod;
+import laconic.method.topology.Mixing;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Epoch;
 import laconic.node.Hub;
@@ -19,7 +20,6 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Schedule;
 import laconic.node.Timer;
-import laconic.topology.Mixing;
 
 /**
  * Starts, evaluates and stops a synchronous gossip run: grants the peers some ticks, waits for all their reports, and grants the next

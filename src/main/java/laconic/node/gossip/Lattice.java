@@ -1,10 +1,10 @@
 package laconic.node.gossip;
 
 import java.util.Arrays;
-import laconic.coding.BitReader;
-import laconic.coding.DecodeException;
-import laconic.coding.Sink;
-import laconic.coding.Source;
+import laconic.compress.coding.BitReader;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.Sink;
+import laconic.compress.coding.Source;
 
 /**
  * Rounds a part of a model to whole multiples of a step, and encodes the multiples. Each block has a step of its own.

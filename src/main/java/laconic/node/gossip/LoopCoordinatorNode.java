@@ -9,12 +9,13 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Vectors;
 import laconic.method.GossipMethod;
+import laconic.method.topology.Mixing;
 import laconic.node.Column;
 import laconic.node.Epoch;
 import laconic.node.Fault;
@@ -29,7 +30,6 @@ import laconic.node.RunEvent;
 import laconic.node.Schedule;
 import laconic.node.Timer;
 import laconic.node.gossip.PeerCalls.Averaged;
-import laconic.topology.Mixing;
 
 /**
  * Coordinates {@link LoopPeerNode}s. It grants one tick at a time, because the scripts' meetings need all peers in one round. The scripts

@@ -6,6 +6,7 @@ import laconic.math.Ranges;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.GossipMethod;
+import laconic.method.topology.Mixing;
 import laconic.node.Gradients;
 import laconic.node.Message;
 import laconic.node.Outbox;
@@ -14,7 +15,6 @@ import laconic.node.Report;
 import laconic.node.RunEvent.WentBack;
 import laconic.node.Timer;
 import laconic.replica.Replica;
-import laconic.topology.Mixing;
 
 /**
  * A peer whose training loop gossips in fragments. It reports a {@link Sketch} in place of its model.

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.stream.IntStream;
-import laconic.topology.Mixing;
+import laconic.method.topology.Mixing;
 
 /**
  * The tree along which the peers compute their mean, in one attempt.

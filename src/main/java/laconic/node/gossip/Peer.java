@@ -1,7 +1,7 @@
 package laconic.node.gossip;
 
-import laconic.coding.DecodeException;
 import laconic.compress.NonFiniteException;
+import laconic.compress.coding.DecodeException;
 import laconic.method.GossipMethod;
 import laconic.node.DeclinedException;
 import laconic.node.Epoch;

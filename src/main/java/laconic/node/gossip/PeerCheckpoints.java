@@ -1,9 +1,9 @@
 package laconic.node.gossip;
 
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.StateVector;
 import laconic.node.CheckpointSchedule;
 import laconic.node.Gradients;

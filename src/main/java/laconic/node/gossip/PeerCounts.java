@@ -1,8 +1,8 @@
 package laconic.node.gossip;
 
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.node.Column;
 import laconic.node.Message;
 import laconic.node.Row;

@@ -2,12 +2,13 @@ package laconic.node.gossip;
 
 import java.util.Arrays;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.method.GossipMethod;
 import laconic.method.SummedGossip;
+import laconic.method.topology.Mixing;
 import laconic.node.Epoch;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -15,7 +16,6 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.WorkerDisk;
-import laconic.topology.Mixing;
 
 /**
  * A peer in synchronous gossip: in each tick it trains one step, exchanges increments with its neighbours, and averages with their vectors.

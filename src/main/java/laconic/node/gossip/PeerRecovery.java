@@ -1,6 +1,6 @@
 package laconic.node.gossip;
 
-import laconic.coding.DecodeException;
+import laconic.compress.coding.DecodeException;
 import laconic.method.GossipMethod;
 import laconic.node.Message;
 import laconic.node.Outbox;

@@ -2,9 +2,9 @@ package laconic.node.gossip;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.Span;
 import laconic.math.StateVector;
 import laconic.method.GossipMethod;

@@ -4,19 +4,19 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.Payload;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.math.StateVector;
 import laconic.method.GossipMethod;
+import laconic.method.topology.Mixing;
 import laconic.node.Epoch;
 import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import laconic.replica.Outlet;
-import laconic.topology.Mixing;
 
 /** One peer's end of an edge in synchronous gossip: sends, acknowledges and buffers the increments exchanged with one neighbour. */
 final class TickingEdge extends Edge {

@@ -1,11 +1,11 @@
 package laconic.node.server;
 
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
 import laconic.compress.Payload;
 import laconic.compress.Wire;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 import laconic.node.Column;
 import laconic.node.Row;
 import laconic.replica.CatchUp;

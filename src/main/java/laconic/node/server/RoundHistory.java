@@ -2,9 +2,9 @@ package laconic.node.server;
 
 import java.util.Arrays;
 import java.util.stream.IntStream;
-import laconic.coding.DecodeException;
-import laconic.coding.StateReader;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
 
 /** The server's statistics of past rounds: when each worker was asked, which workers answered, response times and staleness. */
 final class RoundHistory {

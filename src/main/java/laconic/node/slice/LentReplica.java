@@ -1,9 +1,9 @@
 package laconic.node.slice;
 
 import java.util.stream.IntStream;
-import laconic.coding.Chunks;
-import laconic.coding.Ring;
-import laconic.coding.StateWriter;
+import laconic.compress.coding.Chunks;
+import laconic.compress.coding.Ring;
+import laconic.compress.coding.StateWriter;
 import laconic.replica.Replica;
 
 /**

@@ -9,7 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import laconic.topology.Mixing;
+import laconic.method.topology.Mixing;
 
 /**
  * The file {@code topology.json}: the communication graph of a gossip run and its spectral gap.

@@ -12,10 +12,10 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import laconic.experiment.trial.Trial;
 import laconic.method.ServerMethod;
 import laconic.node.Plan;
 import laconic.node.Report;
-import laconic.trial.Trial;
 
 /** A warning about a run's result, for the terminal and the summary. {@code nodes} lists the absent nodes that it concerns, if any. */
 public record Warning(String text, List<Report.Absent> nodes) {

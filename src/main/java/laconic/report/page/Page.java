@@ -13,7 +13,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
-import laconic.coding.Sha256;
+import laconic.compress.coding.Sha256;
 import laconic.node.Column;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.IncidentMark;

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.BitSet;
 import java.util.List;
-import laconic.coding.DecodeException;
 import laconic.compress.Wire;
+import laconic.compress.coding.DecodeException;
 import laconic.math.SeededRandomness;
 import laconic.method.DPsgd;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Durable;
 import laconic.node.Evaluator;
 import laconic.node.Message;
@@ -18,8 +20,6 @@ import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.StoredText;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a restarted gossip coordinator grants the peers again the ticks that its predecessor granted. */

@@ -8,6 +8,8 @@ import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.math.Vectors;
 import laconic.method.DPsgd;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Epoch;
 import laconic.node.Gradients;
 import laconic.node.Message;
@@ -15,8 +17,6 @@ import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.Report;
 import laconic.node.RoundGradients;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a restarted peer recovers its lost state from its two neighbours. */

@@ -7,6 +7,8 @@ import java.util.BitSet;
 import laconic.compress.Wire;
 import laconic.math.SeededRandomness;
 import laconic.method.DPsgd;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.DeclinedException;
 import laconic.node.Epoch;
 import laconic.node.Gradients;
@@ -14,8 +16,6 @@ import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.Report;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 
 /** Tests a peer that sends its model to its neighbour and then waits for a gradient from an external process. */

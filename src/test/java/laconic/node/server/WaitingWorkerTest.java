@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.coding.DecodeException;
-import laconic.coding.SavedState;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.SavedState;
 import laconic.method.SharedScratch;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;

@@ -10,6 +10,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
 import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;
@@ -17,7 +18,6 @@ import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.SliceMessage;
 import laconic.node.Timer;
-import laconic.trial.Trial;
 import org.junit.jupiter.api.Test;
 
 /** Worker 2 is lost with its slice. The hub's assignments are slower than all other messages, and no retry ever comes. */

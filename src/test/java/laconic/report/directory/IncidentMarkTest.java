@@ -7,9 +7,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.FaultsConfig;
+import laconic.method.topology.Graph;
+import laconic.method.topology.MixingMatrix;
 import laconic.node.Report;
-import laconic.topology.Graph;
-import laconic.topology.MixingMatrix;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -19,7 +19,7 @@ import java.util.zip.ZipFile;
 import laconic.ChildProcess;
 import laconic.objective.Layer;
 import laconic.objective.NetworkShape;
-import laconic.process.PythonScripts;
+import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

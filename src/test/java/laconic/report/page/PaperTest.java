@@ -16,11 +16,11 @@ import laconic.experiment.Catalogue;
 import laconic.node.Column;
 import laconic.report.directory.Run;
 import laconic.report.directory.SampleRuns;
-import laconic.report.paper.AxisScale;
-import laconic.report.paper.FigureFile;
-import laconic.report.paper.Legend;
-import laconic.report.paper.PaperTable;
-import laconic.report.paper.SeedSpread;
+import laconic.research.figures.AxisScale;
+import laconic.research.figures.FigureFile;
+import laconic.research.figures.Legend;
+import laconic.research.figures.PaperTable;
+import laconic.research.figures.SeedSpread;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 

@@ -1,0 +1,148 @@
+package laconic.actor.host;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.experiment.FaultsConfig;
+import laconic.math.Purpose;
+import laconic.math.SeededRandomness;
+import laconic.network.link.ServerEndpoint;
+import laconic.node.Fault;
+import laconic.node.Odds;
+
+/**
+ * Injects network faults for one node's process: it decides whether each sent message is lost, corrupted, duplicated or delayed. The random
+ * draw depends only on the run's seed, the link and the message's number on that link, not on timing.
+ *
+ * <p>The hub applies partitions between a worker and itself, in both directions, by its own clock. With a token the hub has
+ * the machines cut their own links instead, so that the cluster reacts as to a real fault.
+ */
+final class FaultInjector {
+
+    /** The offset between the message numbers of a node's successive processes. */
+    private static final long NUMBERS_PER_PROCESS = 1L << 40;
+
+    private static final long LATENESS_NANOS = 10_000_000L;
+
+    /** Linux's shortest time-out before TCP sends a packet again. */
+    private static final long RETRANSMISSION_NANOS = 200_000_000L;
+
+    private final InjectedFaults injected;
+    private final FaultsConfig faults;
+    private final SeededRandomness randomness;
+    private final int self;
+    private final int n;
+    private final long process;
+    private final long[] sent;
+    private final int[] inFlight;
+
+    FaultInjector(InjectedFaults injectedFaults, int self, int n, long process) {
+        injected = injectedFaults;
+        faults = injectedFaults.faults();
+        randomness = new SeededRandomness(injectedFaults.seed(), n);
+        this.self = self;
+        this.n = n;
+        this.process = process;
+        sent = new long[n + 1];
+        inFlight = new int[n + 1];
+    }
+
+    /** Decides the faults of a message sent at {@code now}, in nanoseconds of the run. */
+    Odds.Fate fate(int to, long now) {
+        long number = process * NUMBERS_PER_PROCESS + sent[to]++;
+        boolean calm = now >= faults.untilNanos();
+        boolean full = !calm && faults.queue() > 0 && inFlight[to] >= faults.queue();
+        if (full || (to != n || self == n) && cuts(self, to, now)) {
+            return new Odds.Fate(true, false, 0, -1);
+        }
+        if (calm) {
+            return Odds.Fate.FAIR;
+        }
+        Odds.Fate fate =
+                faults.odds().fate(randomness.draw(Purpose.NETWORK, self * (n + 1) + to, number), LATENESS_NANOS);
+        return fate.later(faults.slowNanos(self));
+    }
+
+    /** When a message that is lost now is sent again; −1 if that is left to the protocol. */
+    long retransmissionNanos(int to, long now) {
+        return injected.retransmits() && !cuts(self, to, now) ? RETRANSMISSION_NANOS : -1;
+    }
+
+    /** Whether a partition drops a message that arrives now. Only ever true at the hub. */
+    boolean loses(int from, long now) {
+        return self == n && cuts(from, self, now);
+    }
+
+    /** A copy of the frame with one wrong bit. */
+    static byte[] corrupt(byte[] frame) {
+        byte[] copy = frame.clone();
+        copy[copy.length / 2] ^= 1;
+        return copy;
+    }
+
+    private boolean cuts(int from, int to, long now) {
+        return injected.endpoint() == null && faults.partitions().stream().anyMatch(each -> each.cuts(from, to, now));
+    }
+
+    /** Counts a message as in flight. */
+    void onSent(int to) {
+        inFlight[to]++;
+    }
+
+    /** Counts a message as delivered. */
+    void onDelivered(int to) {
+        inFlight[to]--;
+    }
+
+    /** The faults that this node begins and reports. A continued run does not repeat those before {@code now}. */
+    List<Fault> timed(long now) {
+        return faults.timed().stream()
+                .filter(each -> self == n && injected.isReported() && each.atNanos() >= now)
+                .toList();
+    }
+
+    /** The faults that an earlier leader has begun, and whose end this node reports. */
+    List<Fault> inherited(long now) {
+        boolean hasElection = injected.endpoint() != null && injected.endpoint().hasElection();
+        return timed(0).stream()
+                .filter(each -> hasElection && each.atNanos() < now && each.heals() && each.backNanos() > now)
+                .toList();
+    }
+
+    /**
+     * Begins a fault, and returns it with the workers that it has hit. Of a partition's two sides, the one without the hub is cut off.
+     *
+     * @param hosts each worker's endpoint; empty for a worker that has none
+     */
+    Fault begin(Fault fault, IntFunction<String> hosts) {
+        if (!(injected.endpoint() instanceof ServerEndpoint first)) {
+            return fault;
+        }
+        Set<String> named = fault.workers().stream().map(hosts::apply).collect(Collectors.toSet());
+        if (fault.kind().isInNode()) {
+            named.forEach(endpoint -> first.inject(endpoint, fault));
+            return fault;
+        }
+        boolean isOtherSide = fault.kind() == Fault.Kind.PARTITION && named.contains(first.name());
+        List<Integer> hit = new ArrayList<>();
+        IntStream.range(0, n)
+                .boxed()
+                .collect(Collectors.groupingBy(hosts::apply))
+                .forEach((endpoint, workers) -> {
+                    if (named.contains(endpoint) != isOtherSide && first.inject(endpoint, fault.of(workers))) {
+                        hit.addAll(workers);
+                    }
+                });
+        return fault.of(hit.stream().sorted().toList());
+    }
+
+    /** The pauses to inject into this process. A restarted process has none. */
+    List<FaultsConfig.Pause> pauses() {
+        return process > 0
+                ? List.of()
+                : faults.pauses().stream().filter(each -> each.worker() == self).toList();
+    }
+}

@@ -1,0 +1,440 @@
+package laconic.actor.member;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import laconic.actor.host.NodeActor;
+import laconic.actor.host.Program;
+import laconic.compress.coding.DecodeException;
+import laconic.network.frame.CompositeBuffer;
+import laconic.network.frame.FrameCodec;
+import laconic.network.frame.NodeKeys;
+import laconic.node.Durable;
+import laconic.node.LoopProgress;
+import laconic.node.Node;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.store.CheckpointException;
+import laconic.store.RunHead;
+import laconic.store.RunLog;
+import laconic.store.RunLogs;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A run's state at the server: its program, its hub node, and the log on disk from which a restarted server resumes it. Opening and
+ * building a run may take long. After that, the hub's actor uses it.
+ */
+final class PersistentRun implements NodeActor.StateStore {
+
+    /** What remains on disk when a run is closed. */
+    enum Retention {
+        /** Everything, so that a server can resume the run. */
+        STATE,
+        /** The reports, because the run has ended, and a training loop's last state. */
+        REPORTS,
+        /** Nothing, because the run never started. */
+        NOTHING
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+
+    private static final Pattern NAME = Pattern.compile("(?m)^name = \"?([A-Za-z0-9._-]+)");
+
+    /** How many runs are retained on disk: the newest, ended or not. */
+    private static final int RUNS_MAX = 32;
+
+    final RunHead head;
+    private final RunLog log;
+    private final List<Report> reports = new ArrayList<>();
+    private final FrameCodec codec;
+    private RunLog.Recovered recovered;
+    private Program.Assembler owner;
+    private Program program;
+    private Node hub;
+    /** Null until {@link #make}, and for a run that is not stored. */
+    private ServerModels models;
+
+    private String firstMember = "";
+    private boolean isLonger;
+    private long forwarded;
+    private long rowReported = -1;
+    private long newestRow = -1;
+    private long roundReported = Long.MIN_VALUE;
+
+    /** The time of the earlier servers' last progress. Training loops go on for long without a new state of their hub. */
+    private long progressNanos;
+
+    private PersistentRun(RunHead head, RunLog log) {
+        this.head = head;
+        this.log = log;
+        codec = new FrameCodec(head.session(), 0);
+    }
+
+    /**
+     * Creates a new run.
+     *
+     * @param states the state directory; null if the run is not stored
+     * @throws IOException if the run cannot be stored there; the message is one sentence
+     */
+    static PersistentRun create(long session, String experiment, int membersMin, Path states) throws IOException {
+        RunHead head = new RunHead(session, NodeKeys.newSecret(), experiment, membersMin, new TreeMap<>());
+        if (states == null) {
+            return new PersistentRun(head, null);
+        }
+        try {
+            return new PersistentRun(head, new RunLogs(states).begin(head, RUNS_MAX));
+        } catch (IOException e) {
+            throw new IOException("the run cannot be kept in " + states + ": " + e, e);
+        }
+    }
+
+    /**
+     * Opens a run that this server or an earlier one stored.
+     *
+     * @param isLonger whether a run that has ended goes on from its last checkpoint
+     * @throws IOException if the run is missing or unreadable; the message is one sentence
+     */
+    static PersistentRun open(long session, Path states, boolean isLonger) throws IOException {
+        RunLog log = RunLog.open(states, session, isLonger);
+        if (log.repaired() > 0) {
+            LOG.warn(
+                    "the last {} bytes of the file log or reports in {} are damaged or incomplete, and are not used",
+                    log.repaired(),
+                    log.models().directory());
+        }
+        PersistentRun run = new PersistentRun(log.head(), log);
+        run.isLonger = isLonger;
+        run.recovered = log.takeRecovered();
+        try {
+            for (RunLog.LogRecord one : log.takeReports()) {
+                run.earlier(run.codec.decode(CompositeBuffer.of(one.frame())).report());
+            }
+            for (RunLog.LogRecord one : log.takeLostReports()) {
+                run.noteTime(run.codec.decode(CompositeBuffer.of(one.frame())).report());
+            }
+            return run;
+        } catch (DecodeException e) {
+            log.close();
+            throw unusable(e);
+        }
+    }
+
+    /**
+     * Stores a new run whose workers have a checkpoint already. A server opens it like a run that all workers have left.
+     *
+     * @param last as {@link RunLog#adopt}; null for a hub of slices, which needs no state
+     * @throws Exception as {@link #make}
+     */
+    static void storeContinued(
+            long session, String experiment, int membersMin, Path states, Path last, Program.Assembler assembler)
+            throws Exception {
+        new RunLogs(states).prepare();
+        PersistentRun run = create(session, experiment, membersMin, states);
+        try {
+            run.make(assembler);
+            if (last == null) {
+                run.hub.expectCheckpoint();
+                run.persist(new Durable(true, 0, run.hub.save()), 0, 0);
+            } else {
+                run.log.adopt(last);
+            }
+        } finally {
+            run.close(Retention.STATE);
+        }
+    }
+
+    private static CheckpointException unusable(DecodeException e) {
+        return new CheckpointException("the state of the run cannot be used: " + e.getMessage());
+    }
+
+    private void noteTime(Report report) {
+        LoopProgress progress = LoopProgress.in(report);
+        if (progress != null) {
+            progressNanos = Math.max(progressNanos, (long) (1e9 * progress.max(LoopProgress.Field.TIME_S)));
+        }
+    }
+
+    private void earlier(Report report) {
+        reports.add(report);
+        noteTime(report);
+        if (report instanceof Report.Evaluated evaluated) {
+            rowReported = Math.max(rowReported, evaluated.row().round());
+        } else if (report instanceof Report.RoundClosed closed) {
+            roundReported = Math.max(roundReported, closed.round());
+        }
+    }
+
+    /**
+     * Builds the program and the hub, and restores the stored state.
+     *
+     * @throws Exception if this machine cannot run the experiment; the message is one sentence
+     */
+    void make(Program.Assembler assembler) throws Exception {
+        owner = assembler;
+        program = assembler.assemble(head.experiment());
+        if (program.n() > FrameCodec.NODES_MAX) {
+            throw new IOException(program.n() + " nodes; a cluster runs at most " + FrameCodec.NODES_MAX);
+        }
+        if (recovered != null) {
+            Map<String, String> begun = new TreeMap<>(head.contract());
+            begun.compute(Program.RELEASE, (key, former) -> program.contract().get(key));
+            String difference = program.difference(begun);
+            if (difference != null) {
+                throw new IOException("it cannot go on with the run, because " + difference + " that began it");
+            }
+        } else if (log != null) {
+            log.agree(program.contract());
+        }
+        hub = program.factory().start(program.n(), term(), term() > 0);
+        hub.limitServers(assembler.seating()::mayServe);
+        assembler.onHub(hub);
+        List<Row> rows = reports.stream()
+                .filter(report -> report instanceof Report.Evaluated)
+                .map(report -> ((Report.Evaluated) report).row())
+                .toList();
+        if (log != null) {
+            models = new ServerModels(log.models(), program.factory().retention());
+            rows.forEach(models::evaluated);
+            models.persisted();
+        }
+        if (recovered != null) {
+            try {
+                hub.restore(recovered.state(), recovered.entries());
+            } catch (DecodeException e) {
+                throw unusable(e);
+            }
+            hub.recall(rows);
+            if (isLonger) {
+                hub.expectCheckpoint();
+            }
+            recovered =
+                    new RunLog.Recovered(null, List.of(), recovered.round(), recovered.nanos(), recovered.wireBytes());
+        }
+        if (log != null && program.durability() == Durable.Mode.RELAXED) {
+            log.inBackground();
+        }
+    }
+
+    /** Whether the run continues from a stored state. */
+    boolean resumes() {
+        return recovered != null;
+    }
+
+    /** Whether the run had ended, and is trained longer. */
+    boolean isLonger() {
+        return isLonger;
+    }
+
+    /** Whether the run had already ended when it was opened. */
+    boolean ended() {
+        return log != null && log.ended();
+    }
+
+    Program program() {
+        return program;
+    }
+
+    Node hub() {
+        return hub;
+    }
+
+    long session() {
+        return head.session();
+    }
+
+    /** The name in the resolved experiment text; empty if there is none. */
+    String name() {
+        Matcher match = NAME.matcher(head.experiment());
+        return match.find() ? match.group(1) : "";
+    }
+
+    /** Names the member that is to host worker 0, as host:port. It counts only for the first placement, and is not stored. */
+    PersistentRun beginningAt(String member) {
+        firstMember = member;
+        return this;
+    }
+
+    /** The member that is to host worker 0, as host:port; empty for any. */
+    String firstMember() {
+        return firstMember;
+    }
+
+    /** The server's term: 0 for the run's first server. */
+    int term() {
+        return log == null ? 0 : log.term();
+    }
+
+    /** Whether the run continues without clients, and survives this server. */
+    boolean isPersistent() {
+        return log != null;
+    }
+
+    /** Whether members retain the run's nodes for the next server when this one is gone. */
+    boolean holdsNodes() {
+        return log != null && program.durability() != Durable.Mode.NONE;
+    }
+
+    /**
+     * The last round whose rows a client may retain; -1 for none. Later rows were lost with an earlier server that stored no newer state,
+     * and may differ when they are computed again.
+     */
+    long settledRound() {
+        return term() == 0 ? Long.MAX_VALUE : recovered == null ? -1 : recovered.round();
+    }
+
+    /**
+     * Replays the logged reports that follow a round.
+     *
+     * @param hasOutput whether the client already has the scripts' output from earlier servers
+     * @param forwarded receives the reports in order
+     * @return the number that {@link #report} gives to the next report
+     */
+    long reportedAfter(long round, boolean hasOutput, Consumer<Report> forwarded) throws IOException {
+        if (log == null) {
+            return 0;
+        }
+        RunLog.History history = log.history();
+        try {
+            long earlier = history.logged().size() - history.sinceOpen();
+            for (RunLog.LogRecord one : history.logged()) {
+                boolean isEarlier = earlier-- > 0;
+                Report report = one.done() <= round
+                        ? null
+                        : ServerModels.completed(
+                                codec.decode(CompositeBuffer.of(one.frame())).report(), log.models());
+                boolean output = report instanceof Report.Script script && script.event() instanceof RunEvent.Output;
+                if (report != null && !(output && isEarlier && hasOutput)) {
+                    forwarded.accept(report);
+                }
+            }
+        } catch (DecodeException e) {
+            throw unusable(e);
+        }
+        return history.sinceOpen();
+    }
+
+    /** Returns the reports of earlier servers, and forgets them. */
+    List<Report> takeReports() {
+        List<Report> all = List.copyOf(reports);
+        reports.clear();
+        return all;
+    }
+
+    /** Whether an earlier server already made this report. */
+    boolean wasReported(Report report) {
+        return report instanceof Report.Evaluated evaluated && evaluated.row().round() <= rowReported
+                || report instanceof Report.RoundClosed closed && closed.round() <= roundReported;
+    }
+
+    /** Logs a report for clients. Returns its number, which starts at 0 with each server. */
+    long report(Report report) {
+        if (log != null) {
+            log.report(new RunLog.LogRecord(
+                    roundsRequired(report), codec.encode(0, logged(report)).toBytes()));
+        }
+        return forwarded++;
+    }
+
+    /** The form in which a report is logged. A model goes into its own file, and the log gets a placeholder. */
+    private Report logged(Report report) {
+        try {
+            if (report instanceof Report.ModelFile model) {
+                return models.store(model);
+            }
+            if (report instanceof Report.Evaluated evaluated) {
+                newestRow = evaluated.row().round();
+                models.evaluated(evaluated.row());
+                models.prune();
+            } else if (report instanceof Report.Finished end && models != null && !end.cancelled()) {
+                models.persisted();
+                models.prune();
+            }
+            return report;
+        } catch (IOException e) {
+            throw new UncheckedIOException(new IOException(
+                    "a model of the run could not be kept in " + log.models().directory() + ": " + e.getMessage(), e));
+        }
+    }
+
+    /** How many rounds a state must have completed for this report to be valid. */
+    private long roundsRequired(Report report) {
+        if (report instanceof Report.ModelFile model) {
+            // A client that already has the round's row must still get the model.
+            return model.round() > Math.max(rowReported, newestRow) ? model.round() : RunLog.ALWAYS;
+        }
+        if (report instanceof Report.Evaluated evaluated) {
+            return evaluated.row().round();
+        }
+        if (report instanceof Report.Script script
+                && (script.event() instanceof RunEvent.Exit || script.event() instanceof RunEvent.Refused)) {
+            return RunLog.ALWAYS - 1; // No state has so many rounds, so a run that goes on forgets the exit code.
+        }
+        if (report instanceof Report.Script script) {
+            // A reconnecting client must not append output twice. It recognizes a repeated warning by itself.
+            return script.round() + (script.event() instanceof RunEvent.Output ? 0 : 1);
+        }
+        return report instanceof Report.RoundClosed closed
+                ? closed.round() + 1
+                : report instanceof Report.Incident incident
+                        ? incident.round() + 1
+                        : report instanceof Report.Finished ? RunLog.END : RunLog.ALWAYS;
+    }
+
+    @Override
+    public void persist(Durable part, long nanos, long wireBytes) {
+        if (holdsNodes()) {
+            log.persist(part, nanos, wireBytes);
+            if (part.isCheckpoint()) {
+                owner.onStored(
+                        log.head(), new RunLog.Recovered(part.saved(), List.of(), part.round(), nanos, wireBytes));
+            }
+            models.persisted();
+        }
+    }
+
+    @Override
+    public long nanos() {
+        return recovered == null ? 0 : Math.max(recovered.nanos(), progressNanos);
+    }
+
+    /** The hub's network traffic under earlier servers, in bytes. */
+    long wireBytes() {
+        return recovered == null ? 0 : recovered.wireBytes();
+    }
+
+    /** Sets the callback that receives the log's size after each durable write. */
+    void onDurable(LongConsumer bytes) {
+        if (log != null) {
+            log.onDurable(bytes);
+        }
+    }
+
+    void close(Retention retention) {
+        if (log == null) {
+            return;
+        }
+        try (log) {
+            if (retention == Retention.NOTHING) {
+                log.discard();
+            } else if (retention == Retention.REPORTS) {
+                // A run that is cancelled in the queue has no program. Only a loop's contract has the release.
+                log.finish(
+                        program == null
+                                ? head.contract().containsKey(Program.RELEASE)
+                                : program.factory().keepsLastCheckpoint());
+            }
+        } catch (IOException e) {
+            LOG.warn("the files of run {} could not be closed: {}", name(), e.toString());
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package laconic.actor.member;
+
+import akka.actor.typed.ActorRef;
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import laconic.actor.host.LocalClient;
+import laconic.actor.protocol.Commands;
+import laconic.actor.protocol.Control;
+import laconic.actor.wire.FrameSender;
+import laconic.actor.wire.TransportMessage;
+import laconic.compress.coding.Chunks;
+import laconic.network.ClusterException;
+import laconic.network.frame.CompositeBuffer;
+import laconic.network.frame.FrameCodec;
+import laconic.node.Message;
+import laconic.node.Report;
+
+/** Sends a run's reports to its subscribed clients: each report once, in order, and with flow control per client. */
+final class ReportSubscribers {
+
+    /** The reports from before a client subscribed. */
+    interface History {
+
+        /** Replays the reports. Returns the number of the first report that is still to come. */
+        long deliver(Consumer<Report> receiver) throws IOException;
+    }
+
+    private final class Subscriber {
+        private final ActorRef<Commands.Submit> client;
+        private final int number;
+        private final Control.Started started;
+        private final FrameCodec codec;
+        private final FrameSender sender;
+        /** The number of the first report that was not in this subscriber's history. */
+        private long next;
+
+        Subscriber(int number, Control.Started started, ActorRef<Commands.Submit> client) {
+            this.client = client;
+            this.number = number;
+            this.started = started;
+            sender = new FrameSender(number, true, REPORTS_WAITING_MAX, client::tell);
+            codec = new FrameCodec(started.session(), 0);
+            codec.speak(started.wire());
+        }
+
+        boolean deliver(Report report) {
+            return frames(local.toSend(client, report)).stream()
+                    .allMatch(frame -> sender.send(frame, System.nanoTime()));
+        }
+
+        /** A model file's chunks are read only when the sender reaches them. */
+        private List<CompositeBuffer> frames(Report report) {
+            if (report instanceof Report.ModelFile model
+                    && model.content().all().size() > 1) {
+                List<Chunks.Chunk> chunks = model.content().all();
+                return IntStream.range(0, chunks.size())
+                        .mapToObj(k ->
+                                codec.encode(0, new Message.FileChunk(model.round(), k, chunks.size(), chunks.get(k))))
+                        .toList();
+            }
+            return codec.frames(0, report, FrameSender.FRAME_BYTES_MAX);
+        }
+    }
+
+    private static final int REPORTS_WAITING_MAX = 1 << 20;
+
+    private final Map<ActorRef<Commands.Submit>, Subscriber> all = new LinkedHashMap<>();
+    private final LocalClient local;
+    private int numbers;
+
+    ReportSubscribers(LocalClient local) {
+        this.local = local;
+    }
+
+    /** Repeats the reply to a client that retries. Returns false for a new client. */
+    boolean repeatReply(ActorRef<Commands.Submit> client) {
+        Subscriber known = all.get(client);
+        if (known != null) {
+            client.tell(known.started);
+        }
+        return known != null;
+    }
+
+    /** Subscribes a client that has been sent {@code started}, and replays the history to it. */
+    void add(ActorRef<Commands.Submit> client, Control.Started started, History earlier) throws IOException {
+        Subscriber subscriber = new Subscriber(numbers++, started, client);
+        all.put(client, subscriber);
+        subscriber.next = earlier.deliver(subscriber::deliver);
+    }
+
+    /** A view: a client that is removed from it gets no more reports. */
+    Set<ActorRef<Commands.Submit>> clients() {
+        return all.keySet();
+    }
+
+    /** Forwards a report. A client with too many queued reports is notified and unsubscribed. */
+    void deliver(long number, Report report) {
+        all.entrySet().removeIf(each -> {
+            boolean slow = number >= each.getValue().next && !each.getValue().deliver(report);
+            if (slow) {
+                String reason = "the client did not take " + REPORTS_WAITING_MAX + " reports";
+                each.getKey().tell(new Control.Rejected(ClusterException.NOT_FINISHED, reason, false));
+            }
+            return slow;
+        });
+    }
+
+    void credit(TransportMessage.Credit credit) {
+        all.values().stream()
+                .filter(each -> each.number == credit.from())
+                .findFirst()
+                .ifPresent(each -> each.sender.credit(credit.received(), System.nanoTime()));
+    }
+
+    /** Whether all subscribers have received all reports. */
+    boolean idle() {
+        return all.values().stream().allMatch(each -> each.sender.idle());
+    }
+}

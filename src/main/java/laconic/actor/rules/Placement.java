@@ -1,0 +1,608 @@
+package laconic.actor.rules;
+
+import java.time.Duration;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.network.ClusterException;
+import laconic.network.frame.FrameVersions;
+import laconic.node.Fault;
+
+/**
+ * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the
+ * member's side. Requests are retried until answered, so a lost message delays a run but never leaves a slot empty.
+ *
+ * <p>It waits for members, has them host all slots, sends them the table of node addresses, and starts the run. A server that resumes a run
+ * first asks every member which slots it still holds. It starts once all slots are found, except those lost earlier. Slots that are not
+ * found in time go to other members.
+ *
+ * <p>A lost member costs a run time or rounds. It ends a run that cannot continue without the lost nodes' state.
+ *
+ * <p>A cluster for one run limits its number of members. The slots of members that have not arrived count as lost. A surplus member is
+ * refused, but only after all hosts have answered since it arrived: it may replace a member that has just been killed.
+ *
+ * @param <M> a member
+ * @param <N> a node's address
+ */
+public final class Placement<M, N> {
+
+    /** A request to a member. */
+    public sealed interface Request permits Recall, Host, Begin {}
+
+    /** Asks which slots of this run the member holds. */
+    enum Recall implements Request {
+        HOLD
+    }
+
+    /**
+     * Asks the member to host these slots.
+     *
+     * @param process the increasing number of the slots' new processes
+     * @param returning whether the run has begun without these processes
+     */
+    public record Host(long process, List<Integer> slots, boolean returning) implements Request {}
+
+    /** Sends version {@code table} of the node addresses, and starts the nodes of {@code process} if needed. Versions increase. */
+    public record Begin(long process, long table) implements Request {}
+
+    /** The actions that the state machine triggers. */
+    public interface Effects<M, N> {
+
+        /** Sends or resends a request. */
+        void ask(M member, Request request);
+
+        /** Lets the member drop its nodes of this run. */
+        void release(M member);
+
+        /** Makes a member leave the cluster. It is repeated until the member is gone. */
+        default void refuse(M member, String reason) {}
+
+        /** Whether a member that is gone has left in order. */
+        default boolean hasLeft(M member) {
+            return false;
+        }
+
+        default Seating seating() {
+            return Seating.ANY;
+        }
+
+        /** Gives the hub these nodes' addresses. */
+        void connect(Map<Integer, N> nodes);
+
+        /** Starts the hub, once all nodes are hosted and have the address table. */
+        void begin();
+
+        /** Notifies the hub that only these slots are reachable. */
+        void reachable(BitSet slots);
+
+        /** Shows a progress message to the user. */
+        void notice(String text);
+
+        /** Ends a run that cannot start or continue. */
+        void end(int exitCode, String reason);
+    }
+
+    /**
+     * The run's requirements for placement.
+     *
+     * @param n the number of slots
+     * @param peerToPeer whether nodes send to each other, and not only to the hub
+     * @param survives whether the run continues when nodes are lost
+     * @param members how many members to wait for and use; 0 for all that are present, at least one
+     * @param term how many servers had the run before this one
+     * @param resumes whether members may still hold nodes of the run
+     * @param known how many members the previous server had; 0 if unknown
+     * @param lost the slots that were already lost under the previous server
+     * @param wires the wire versions that this server supports
+     * @param timeout how long to wait for members
+     * @param most the largest number of members of a cluster for one run, at least {@code members}; 0 in a permanent cluster
+     */
+    public record Terms(
+            int n,
+            boolean peerToPeer,
+            boolean survives,
+            int members,
+            int term,
+            boolean resumes,
+            int known,
+            BitSet lost,
+            FrameVersions wires,
+            Duration timeout,
+            int most) {
+
+        /** Whether the run begins with {@code members} members, and admits more later. */
+        private boolean grows() {
+            return most > members;
+        }
+
+        private int least() {
+            return Math.max(1, Math.min(members, n));
+        }
+    }
+
+    private enum Phase {
+        RECALLING,
+        WAITING,
+        HOSTING,
+        BEGINNING,
+        RUNNING,
+        OVER
+    }
+
+    private record PendingRequest(Request request, long at) {}
+
+    private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
+    private static final long RETRY_NANOS = 2_000_000_000L;
+
+    /** How long a resumed run that has enough members waits for more of its former ones. */
+    private static final long RECALL_GRACE_NANOS = 10_000_000_000L;
+
+    private final Terms terms;
+    private final Function<? super M, String> name;
+    private final Effects<M, N> effects;
+    private final Roster<M> roster;
+    private final RecallState<M> recalling = new RecallState<>();
+    private final Map<M, PendingRequest> open = new LinkedHashMap<>();
+    private final Map<M, Long> processes = new HashMap<>();
+    private final Map<Integer, N> nodes = new HashMap<>();
+    /** The members beyond the limit. They are refused unless a host fails to answer. */
+    private final Set<M> surplus = new HashSet<>();
+
+    private final Set<M> refused = new HashSet<>();
+    /** The name of the last member of each slot that was lost under this server. */
+    private final Map<Integer, String> formerHosts = new HashMap<>();
+
+    private Phase phase;
+    private BitSet reachable = new BitSet();
+    private FrameVersions wires;
+    private long process;
+    private long table;
+    private String waitsFor;
+    private long now;
+    private long deadline;
+    private String timeoutReason;
+
+    /**
+     * @param order of members, which is that of their slots
+     * @param now the time of any clock in nanoseconds
+     */
+    public Placement(
+            Terms terms,
+            Comparator<? super M> order,
+            Function<? super M, String> name,
+            Effects<M, N> effects,
+            long now) {
+        this.terms = terms;
+        this.name = name;
+        this.effects = effects;
+        this.now = now;
+        roster = new Roster<>(order);
+        wires = terms.wires;
+        // Process and table numbers must differ from those of earlier servers.
+        process = (long) terms.term << Integer.SIZE;
+        table = process;
+        if (terms.term == 0) {
+            enter(Phase.WAITING, terms.timeout, null);
+        } else {
+            enter(Phase.RECALLING, terms.resumes ? terms.timeout : Duration.ZERO, null);
+        }
+    }
+
+    private void enter(Phase next, Duration atMost, String reason) {
+        phase = next;
+        deadline = now + atMost.toNanos();
+        timeoutReason = reason;
+    }
+
+    /** Updates the members of one kind: {@code all} are in the cluster, and {@code up} are reachable. */
+    public void members(String kind, Set<M> all, Set<M> up) {
+        roster.update(kind, all, up);
+        switch (phase) {
+            case RECALLING -> recall();
+            case WAITING -> place();
+            case OVER -> {}
+            default -> reconcile();
+        }
+    }
+
+    /** Advances the clock, retries unanswered requests, and handles time-outs. */
+    public void tick(long to) {
+        now = to;
+        for (Map.Entry<M, PendingRequest> each : List.copyOf(open.entrySet())) {
+            if (now - each.getValue().at >= RETRY_NANOS) {
+                ask(each.getKey(), each.getValue().request);
+            }
+        }
+        refused.retainAll(roster.reachableMembers());
+        refused.forEach(this::refuse);
+        if (phase == Phase.RECALLING && now >= deadline) {
+            resumeRun();
+        } else if (phase == Phase.WAITING && now >= deadline) {
+            int there = roster.presentMembers();
+            if (there < terms.least() && !terms.resumes) {
+                end(
+                        ClusterException.NOT_FINISHED,
+                        "the run needs " + terms.least() + (terms.least() == 1 ? " member" : " members")
+                                + " for workers, and the cluster has " + there + "; it has waited for "
+                                + terms.timeout.toSeconds() + " s");
+            }
+        } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
+            end(ClusterException.NOT_FINISHED, timeoutReason);
+        }
+    }
+
+    private void ask(M member, Request request) {
+        open.put(member, new PendingRequest(request, now));
+        effects.ask(member, request);
+    }
+
+    private boolean isExpectedReply(M member, Class<? extends Request> kind, long number) {
+        PendingRequest asked = open.get(member);
+        if (asked == null || !kind.isInstance(asked.request)) {
+            return false;
+        }
+        return !(asked.request instanceof Host host && host.process != number
+                || asked.request instanceof Begin begin && begin.table != number);
+    }
+
+    private void recall() {
+        recalling.unasked(roster.reachableMembers()).forEach(member -> ask(member, Recall.HOLD));
+        int slots = recalling.slots();
+        boolean answered = Collections.disjoint(open.keySet(), roster.reachableMembers());
+        // As many members as before have replied, so the missing slots were lost with their processes.
+        boolean allReplied = answered
+                && terms.survives
+                && terms.known > 0
+                && roster.reachableMembers().size() >= terms.known;
+        if (slots == terms.n || slots > 0 && answered && recalling.isComplete(terms.n, terms.lost) || allReplied) {
+            resumeRun();
+        } else {
+            if (terms.grows() && answered && roster.reachableMembers().size() >= terms.least()) {
+                deadline = Math.min(deadline, now + RECALL_GRACE_NANOS);
+            } else if (terms.most > 0 && terms.survives && answered && 2 * slots > terms.n) {
+                deadline =
+                        Math.min(deadline, now + 2 * RECALL_GRACE_NANOS); // A member may die while its server changes.
+            }
+            reportWaiting("looking for workers that are still running: " + slots + " of " + terms.n + " are found");
+        }
+    }
+
+    private void reportWaiting(String what) {
+        if (!what.equals(waitsFor)) {
+            waitsFor = what;
+            effects.notice(what);
+        }
+    }
+
+    /**
+     * Handles a member's reply to a recall: the slots that it holds, possibly none.
+     *
+     * @param theirs the wire versions with which the nodes can go on
+     */
+    public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
+        boolean asked = isExpectedReply(member, Recall.class, 0);
+        if (asked) {
+            open.remove(member);
+        }
+        if (!there.isEmpty() && !processes.containsKey(member)) { // otherwise the member has newer nodes by now
+            boolean usable =
+                    phase == Phase.RECALLING && asked && !wires.and(theirs).none();
+            if (usable && recalling.found(member, there.keySet(), terms.n)) {
+                effects.seating()
+                        .onSeated(
+                                name.apply(member),
+                                there.keySet().stream().sorted().toList());
+                processes.put(member, number);
+                nodes.putAll(there);
+                narrow(member, theirs);
+            } else {
+                effects.release(member);
+            }
+        }
+        if (phase == Phase.RECALLING) {
+            recall();
+        }
+    }
+
+    /** This member has the run's checkpoint on its disk. So it is taken first if the run needs only some of the free members. */
+    public void prefer(M member) {
+        roster.prefer(member);
+    }
+
+    private long process(M member) {
+        return processes.getOrDefault(member, -1L);
+    }
+
+    /** Resumes the run on the members that hold slots. If no member holds any, places all slots anew. */
+    private void resumeRun() {
+        open.clear();
+        if (recalling.slots() == 0) {
+            enter(Phase.WAITING, terms.timeout, null);
+            place();
+        } else {
+            roster.adopt(terms.n, recalling.tasks, Math.max(1, terms.most));
+            enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
+            if (terms.survives) { // Slots that a free member can host do not miss a round.
+                hostUnhosted();
+            }
+            beginIfHosted();
+        }
+    }
+
+    private void place() {
+        int here = roster.reachableMembers().size();
+        int busy = roster.presentMembers() - here;
+        if (here >= terms.least()) {
+            enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
+            int most = terms.members == 0 ? terms.n : Math.max(terms.members, terms.most);
+            List<Roster.Task<M>> inOrder = roster.place(terms.n, most, terms.grows());
+            if (terms.resumes && effects.seating() != Seating.ANY) {
+                inOrder.forEach(task -> roster.release(task.member()));
+                hostUnhosted();
+            } else {
+                inOrder.forEach(this::host);
+            }
+        } else {
+            reportWaiting(Roster.waiting(terms.least(), here)
+                    + (busy > 0 ? "; others are silent or have another run: " + busy : ""));
+        }
+    }
+
+    /** A machine gets its former slots back if they are free, because it has their state on its disk. Its port may be new. */
+    private void hostUnhosted() {
+        roster.assignUnhosted((member, slot) ->
+                        machine(name.apply(member)).equals(machine(formerHosts.getOrDefault(slot, ""))))
+                .forEach(this::host);
+        IntStream.iterate(Seating.BEST, fit -> fit >= 0, fit -> fit - 1).forEach(fit -> roster.assignUnhosted(
+                        (member, slot) -> effects.seating().fit(name.apply(member), slot) >= fit)
+                .forEach(this::host));
+    }
+
+    private static String machine(String hostPort) {
+        return hostPort.replaceFirst(":\\d+$", "");
+    }
+
+    private void host(Roster.Task<M> task) {
+        effects.seating().onSeated(name.apply(task.member()), task.slots());
+        processes.put(task.member(), process);
+        ask(task.member(), new Host(process++, task.slots(), phase == Phase.RUNNING || terms.term > 0));
+    }
+
+    /** Handles a member's reply that it hosts the slots of this process. */
+    public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
+        if (!isExpectedReply(member, Host.class, number)
+                || !((Host) open.get(member).request).slots.containsAll(there.keySet())) {
+            return;
+        }
+        if (wires.and(theirs).none()) {
+            declined(member, number, "wire versions differ: " + theirs + " there, " + wires + " in this run");
+            return;
+        }
+        open.remove(member);
+        roster.confirm(member);
+        boolean again = !Collections.disjoint(nodes.keySet(), there.keySet());
+        nodes.putAll(there);
+        narrow(member, theirs);
+        if (phase == Phase.RUNNING) {
+            effects.notice(Roster.readable(name.apply(member)) + " runs " + Roster.workers(there.keySet())
+                    + (again || !terms.grows() ? " again" : ""));
+            effects.connect(there);
+            table++;
+            (terms.peerToPeer ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
+            reportReachable();
+        } else {
+            beginIfHosted();
+        }
+    }
+
+    /** A new run needs all its slots, or those of its fewest members. A resumed run needs only those that have a member. */
+    private void beginIfHosted() {
+        boolean enough = terms.grows() ? open.isEmpty() && roster.hosts().size() >= terms.least() : roster.isComplete();
+        if (recalling.slots() > 0 ? open.isEmpty() : enough) {
+            beginAll();
+        }
+    }
+
+    /** Restricts the run's wire versions to those that the member supports. */
+    private void narrow(M member, FrameVersions theirs) {
+        FrameVersions all = wires.and(theirs);
+        if (all.newest() < wires.newest()) {
+            effects.notice("the run speaks wire version " + all.newest() + ", the newest of "
+                    + Roster.readable(name.apply(member)));
+        }
+        wires = all;
+    }
+
+    private void beginAll() {
+        enter(Phase.BEGINNING, SETUP_TIMEOUT, "the members did not begin in time");
+        wires = wires.after(wires.newest());
+        table++;
+        effects.connect(nodes);
+        roster.hosts().forEach(this::begin);
+    }
+
+    private void begin(M member) {
+        ask(member, new Begin(process(member), table));
+    }
+
+    /** The wire versions that the run can use. It speaks the newest. */
+    public FrameVersions wires() {
+        return wires;
+    }
+
+    /** The node addresses, by slot. */
+    public Map<Integer, N> nodes() {
+        return nodes;
+    }
+
+    /** Handles a member's reply that its nodes have the address table and have started. */
+    public void begun(M member, long number) {
+        if (!isExpectedReply(member, Begin.class, number)) {
+            return;
+        }
+        open.remove(member);
+        reconcile();
+    }
+
+    /** Handles a member's refusal to host slots. */
+    public void declined(M member, long number, String why) {
+        if (!isExpectedReply(member, Host.class, number)) {
+            return;
+        }
+        open.remove(member);
+        String reason = Roster.readable(name.apply(member)) + " declined: " + why;
+        if (phase != Phase.RUNNING && recalling.slots() == 0) {
+            end(ClusterException.BAD_INPUT, reason);
+            return;
+        }
+        effects.notice(reason);
+        roster.decline(member);
+        reconcile();
+    }
+
+    /** Handles a member's report that it no longer hosts this process, although the run continues. */
+    public void released(M member, long number) {
+        if (phase != Phase.OVER && number == process(member)) {
+            lost(roster.release(member));
+            reconcile();
+        }
+    }
+
+    /** The process number of each member that has confirmed its slots. */
+    public Map<M, Long> hosts() {
+        Map<M, Long> hosts = new LinkedHashMap<>();
+        roster.confirmedHosts().forEach(member -> hosts.put(member, process(member)));
+        return hosts;
+    }
+
+    /** Which slots each member hosts, or is about to. */
+    public List<Roster.Task<M>> tasks() {
+        return roster.tasks();
+    }
+
+    /** The members that the run needs to begin, in words; null if they are there. */
+    public String missingMembers() {
+        int here = roster.reachableMembers().size();
+        return (phase == Phase.RECALLING || phase == Phase.WAITING) && here < terms.least()
+                ? (terms.least() == 1
+                        ? "a member"
+                        : (terms.least() - here) + " more of its " + terms.least() + " members")
+                : null;
+    }
+
+    /** The slots that no member hosts, with their former members, in words; null if there are none. */
+    public String missing() {
+        BitSet hosted = roster.confirmedSlots();
+        Map<String, List<Integer>> byMember = IntStream.range(0, terms.n)
+                .filter(slot -> !hosted.get(slot))
+                .boxed()
+                .collect(Collectors.groupingBy(
+                        slot -> formerHosts.getOrDefault(slot, ""), LinkedHashMap::new, Collectors.toList()));
+        return byMember.isEmpty()
+                ? null
+                : byMember.entrySet().stream()
+                        .map(each -> Fault.names(each.getValue())
+                                + (each.getKey().isEmpty() ? "" : " of " + Roster.readable(each.getKey())))
+                        .collect(Collectors.joining(", or "));
+    }
+
+    /** The members that are not free for other runs. */
+    public Set<M> taken() {
+        return phase == Phase.RECALLING ? involved() : phase == Phase.OVER ? Set.of() : Set.copyOf(roster.hosts());
+    }
+
+    /** The members that may hold nodes of this run. */
+    public Set<M> involved() {
+        return Set.copyOf(processes.keySet());
+    }
+
+    /** Handles lost members, gives unhosted slots to free members, and advances the phase. */
+    private void reconcile() {
+        lost(roster.lost());
+        if (phase == Phase.BEGINNING && open.isEmpty()) {
+            phase = Phase.RUNNING;
+            reachable.set(0, terms.n + 1);
+            if (terms.grows()) { // The hub must not wait for workers that have not come.
+                reportReachable();
+            }
+            effects.begin();
+        }
+        if (phase == Phase.HOSTING || phase == Phase.RUNNING) {
+            hostUnhosted();
+        }
+        if (phase == Phase.HOSTING) {
+            beginIfHosted();
+        }
+        if (phase == Phase.RUNNING) {
+            reportReachable();
+            refuseSurplus();
+        }
+    }
+
+    /** Refuses surplus members. A new address table first checks that the hosts are alive, because each must answer it. */
+    private void refuseSurplus() {
+        List<M> extra = terms.most == 0 ? List.of() : roster.surplus(terms.most);
+        surplus.retainAll(extra);
+        if (surplus.addAll(extra)) {
+            table++;
+            roster.confirmedHosts().forEach(this::begin);
+        } else if (open.isEmpty()) {
+            for (M member : extra) {
+                effects.notice(Roster.readable(name.apply(member)) + " is refused: the run has its " + terms.most
+                        + (terms.most == 1 ? " member" : " members"));
+                roster.decline(member);
+                refused.add(member);
+                refuse(member);
+            }
+        }
+    }
+
+    private void refuse(M member) {
+        effects.refuse(
+                member,
+                "this machine is one too many: the run already has the " + terms.most + " that --members allows");
+    }
+
+    private void lost(List<Roster.Task<M>> tasks) {
+        for (Roster.Task<M> task : tasks) {
+            open.remove(task.member());
+            processes.remove(task.member());
+            task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
+            String reason = Roster.readable(name.apply(task.member())) + ", which ran " + Roster.workers(task.slots())
+                    + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
+            if (phase != Phase.HOSTING && !terms.survives) {
+                end(ClusterException.NOT_FINISHED, reason);
+                return;
+            }
+            effects.notice(reason);
+        }
+    }
+
+    /**
+     * Notifies the hub of the reachable slots: those whose members the cluster has not removed. The run waits for a member that is merely
+     * silent, such as during garbage collection or under load, so that pauses do not change a result.
+     */
+    private void reportReachable() {
+        BitSet slots = roster.confirmedSlots();
+        slots.set(terms.n);
+        if (!slots.equals(reachable)) {
+            reachable = slots;
+            effects.reachable((BitSet) slots.clone());
+        }
+    }
+
+    private void end(int exitCode, String reason) {
+        phase = Phase.OVER;
+        open.clear();
+        effects.end(exitCode, reason);
+    }
+}

@@ -1,0 +1,2 @@
+/** How bytes get from one machine to another. Begin with {@link laconic.actor.wire.FrameSender}. */
+package laconic.actor.wire;

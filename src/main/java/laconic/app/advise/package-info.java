@@ -1,2 +1,0 @@
-/** Predicts a run's time from a link, this machine and a short probe run. Begin with {@link laconic.app.advise.Costs}. */
-package laconic.app.advise;

@@ -1,2 +1,0 @@
-/** The commands of {@code laconic}: they parse options, connect the layers and print results. Begin with {@link laconic.app.Main}. */
-package laconic.app;

@@ -1,2 +1,0 @@
-/** Runs without actors: sweeps over all cores, checks of many seeds, and replays. Begin with {@link laconic.batch.RunHistory}. */
-package laconic.batch;

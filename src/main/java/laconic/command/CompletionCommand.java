@@ -1,0 +1,17 @@
+package laconic.command;
+
+import laconic.job.training.ExitCodes;
+import laconic.job.training.Subcommand;
+import picocli.AutoComplete;
+import picocli.CommandLine.Command;
+
+/** {@code laconic completion}: prints a shell script for tab completion. */
+@Command(name = "completion", description = "Prints shell completions for bash, and for zsh with bashcompinit.")
+final class CompletionCommand extends Subcommand {
+
+    @Override
+    public Integer call() {
+        out().print(AutoComplete.bash("laconic", spec.parent().commandLine()));
+        return ExitCodes.DONE;
+    }
+}

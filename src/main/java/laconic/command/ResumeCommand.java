@@ -1,0 +1,115 @@
+package laconic.command;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+import laconic.actor.client.ClusterSubmission;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.job.training.ClusterRun;
+import laconic.job.training.ResumeOverrides;
+import laconic.job.training.RunFolder;
+import laconic.job.training.ShowOptions;
+import laconic.job.training.Subcommand;
+import laconic.job.training.Training;
+import laconic.report.terminal.ProgressLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code laconic resume}: continues an interrupted run from its checkpoint, in this JVM or on a cluster. */
+@Command(
+        name = "resume",
+        description =
+                "Continues an interrupted run with the same result, or trains a finished one longer. A training loop's state= must name all that the loop changes.")
+final class ResumeCommand extends Subcommand {
+
+    /** A moved script is searched in the run directory, its parent {@code runs}, and the parent of that. */
+    private static final int FOLDERS_SOUGHT = 3;
+
+    @Parameters(index = "0", paramLabel = "DIR", description = "The run directory.")
+    private Path directory;
+
+    @Option(
+            names = "--set",
+            paramLabel = "PATH=VALUE",
+            description =
+                    "Changes a key of stop or keep, or method.step for later rounds, also after the end; repeatable.")
+    private List<String> changes = new ArrayList<>();
+
+    @Option(
+            names = "--script",
+            paramLabel = "FILE",
+            description = "The script, unless it is in the run directory or the two folders above.")
+    private Path script;
+
+    @Option(
+            names = "--cluster",
+            paramLabel = "HOST:PORT",
+            description = "For a run on a cluster: any member, if the one it was submitted to is gone.")
+    private String cluster;
+
+    @Mixin
+    private ClientOptions client;
+
+    @Mixin
+    private ShowOptions options;
+
+    @Override
+    public Integer call() throws Exception {
+        RunFolder folder = RunFolder.interrupted(directory, !changes.isEmpty());
+        if (folder.isOfJoin()) {
+            throw new BadInputException(directory + " is of a run of laconic join: " + RunFolder.JOIN_HINT);
+        }
+        if (!changes.isEmpty()) {
+            if (ClusterRun.isIn(folder)) {
+                throw new BadInputException("--set " + changes.get(0)
+                        + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
+            }
+            ResumeOverrides longer = ResumeOverrides.of(folder, changes);
+            return new Training(withMovedScript(longer.experiment()), folder, options, this).resume(longer::begin);
+        }
+        Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
+        if (!ClusterRun.isIn(folder)) {
+            if (cluster != null) {
+                throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
+            }
+            return new Training(withMovedScript(experiment), folder, options, this).resume(folder::reopen);
+        }
+        ClusterRun run = ClusterRun.of(folder);
+        return new Training(experiment, folder, options, this)
+                .resumeOnCluster(newest -> ClusterSubmission.resume(
+                        cluster == null ? run.cluster() : cluster,
+                        client.client(),
+                        run.session(),
+                        newest,
+                        ProgressLine.notices(options.quiet(), err())));
+    }
+
+    /** Finds a moved script. Starting it later verifies that its model and initial parameters are the run's. */
+    private Experiment withMovedScript(Experiment experiment) {
+        Path recorded = experiment.script();
+        if (recorded == null && script != null) {
+            throw new BadInputException("--script: the run of " + directory + " has no script");
+        }
+        if (recorded == null || script == null && Files.exists(recorded)) {
+            return experiment;
+        }
+        Path found = script != null
+                ? script.toAbsolutePath().normalize()
+                : Stream.iterate(directory.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
+                        .limit(FOLDERS_SOUGHT)
+                        .map(each -> each.resolve(recorded.getFileName()))
+                        .filter(Files::isRegularFile)
+                        .findFirst()
+                        .orElseThrow(() -> new BadInputException("the run's script " + recorded
+                                + " is not there any more; --script FILE says where it is now"));
+        ProgressLine.notices(options.quiet(), err())
+                .accept("the run's script was " + recorded + ", and is now " + found);
+        return experiment.withScript(found);
+    }
+}

@@ -1,0 +1,17 @@
+package laconic.compress.coding;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+
+/** Computes SHA-256 hashes. */
+public final class Sha256 {
+    private Sha256() {}
+
+    public static byte[] of(byte[] bytes) {
+        try {
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every JDK has SHA-256", e);
+        }
+    }
+}

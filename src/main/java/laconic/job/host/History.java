@@ -1,0 +1,119 @@
+package laconic.job.host;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import laconic.network.link.OwnerCall;
+import laconic.network.link.SharedInvitation;
+import laconic.network.link.Threads;
+import laconic.process.Timeouts;
+import laconic.store.FolderMirror;
+import laconic.store.TemporaryFolder;
+
+/** Keeps a standby's copy of the leader's run directory, without its models. With that copy, a successor's report shows the whole run. */
+final class History {
+
+    private static final long PASS_MILLIS = 250;
+    private static final long RETRY_MILLIS = 500;
+
+    /** Rows, logs and warnings; the script's hash, the serving machines, and the server's reports. */
+    static final Predicate<String> COPIED = Pattern.compile(
+                    "[^/]*\\.(csv|txt|conf)|checkpoint/(script|machines|server/\\w+/(log|reports))")
+            .asMatchPredicate();
+
+    private final Path copy;
+    private final SharedInvitation invitation;
+    private long followedTerm;
+
+    History(Path copy, SharedInvitation invitation) {
+        this.copy = copy;
+        this.invitation = invitation;
+    }
+
+    /** For a leader: sends its directory to one standby. */
+    static void serve(Path directory, DataOutputStream out, BooleanSupplier leads)
+            throws IOException, InterruptedException {
+        FolderMirror mirror = new FolderMirror(directory, COPIED);
+        while (leads.getAsBoolean()) {
+            mirror.sendPass(out);
+            Thread.sleep(PASS_MILLIS);
+        }
+    }
+
+    /** For a leader that is about to go: gives its standbys the time for another pass. */
+    static void awaitPass() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2 * PASS_MILLIS));
+    }
+
+    /** Copies from the leader of this term, in the background, and from no earlier one. */
+    synchronized void follow(long term, String address) {
+        if (term != followedTerm) {
+            followedTerm = term;
+            Threads.daemon("laconic-history", () -> copyFrom(term, address));
+        }
+    }
+
+    private void copyFrom(long term, String address) {
+        while (follows(term)) {
+            try {
+                OwnerCall.MIRROR.make(invitation, address, Timeouts.current().reply(), in -> {
+                    while (follows(term)) {
+                        apply(term, new FolderMirror.Pass(in, copy));
+                    }
+                });
+            } catch (IOException e) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS));
+            }
+        }
+    }
+
+    private synchronized boolean follows(long term) {
+        return term == followedTerm;
+    }
+
+    private synchronized void apply(long term, FolderMirror.Pass pass) throws IOException {
+        if (follows(term)) {
+            pass.apply();
+        }
+    }
+
+    /** Moves the copy into this machine's own run directory. Returns whether there was one. */
+    synchronized boolean moveTo(Path directory) throws IOException {
+        boolean exists = Files.exists(copy.resolve("rounds.csv"));
+        new FolderMirror(copy, COPIED).copyTo(directory);
+        discard();
+        return exists;
+    }
+
+    /** Takes a keeper's copy, unless this machine has one. */
+    synchronized void fillFrom(Path backup) throws IOException {
+        if (!Files.exists(copy.resolve("rounds.csv"))) {
+            new FolderMirror(backup, COPIED).copyTo(copy);
+        }
+    }
+
+    /** Takes a keeper's copy in place of an older one. */
+    synchronized void replaceBy(Path backup) throws IOException {
+        if (Files.exists(backup.resolve("rounds.csv"))) {
+            discard();
+            fillFrom(backup);
+        }
+    }
+
+    Path folder() {
+        return copy;
+    }
+
+    synchronized void discard() throws IOException {
+        followedTerm = 0;
+        if (Files.exists(copy)) {
+            TemporaryFolder.remove(copy);
+        }
+    }
+}

@@ -1,0 +1,46 @@
+package laconic.job.training;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import laconic.experiment.Experiment;
+import laconic.process.Script;
+import laconic.store.CheckedFile;
+
+/** Keeps a hash of a run's script and its modules with the run's state, so that a continued run can say that the script has changed. */
+final class ScriptVersion {
+
+    private final RunFolder folder;
+    private Path file;
+    private String before;
+
+    ScriptVersion(RunFolder folder) {
+        this.folder = folder;
+    }
+
+    /** Stores the script's present hash. Returns a sentence if the run has had another one. */
+    Optional<String> update(Path script) throws IOException {
+        List<SourceFile> sources = SourceFile.withImports(script);
+        if (sources.isEmpty()) {
+            return Optional.empty();
+        }
+        Path states = folder.isOfJoin() ? folder.checkpoint() : RunFolder.makePrivate(folder.file(Script.STATES));
+        file = states.resolve("script");
+        String now = Experiment.hash(sources.stream().map(SourceFile::digest).collect(Collectors.joining()));
+        before = CheckedFile.textIfSound(file).orElse(now);
+        CheckedFile.write(file, now);
+        return before.equals(now)
+                ? Optional.empty()
+                : Optional.of("The script has changed since the run was stopped (hash " + before + " then, " + now
+                        + " now).");
+    }
+
+    /** Undoes {@link #update}, for a script that is refused. */
+    void restore() throws IOException {
+        if (file != null) {
+            CheckedFile.write(file, before);
+        }
+    }
+}

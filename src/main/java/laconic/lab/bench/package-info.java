@@ -1,2 +1,0 @@
-/** The benchmarks of {@code laconic bench}, one class each. Each measures a limit or a baseline in the same run. */
-package laconic.lab.bench;

@@ -1,5 +1,0 @@
-/**
- * Deals a run's steps and batches to the workers: as fast as each can take them, by the sites' shares, or equally. Begin with
- * {@link laconic.loop.deal.Dealer}. The dealer and the hands have no clock and no thread, so a simulation runs them under faults.
- */
-package laconic.loop.deal;

@@ -1,2 +1,0 @@
-/** Turns the nodes' reports into meters that Prometheus scrapes. Begin with {@link laconic.metrics.Metric}, which lists them all. */
-package laconic.metrics;

@@ -1,0 +1,59 @@
+package laconic.network.link;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import laconic.network.frame.CompositeBuffer;
+
+/**
+ * A message between two endpoints. A link that breaks loses packets, and their senders retry.
+ *
+ * @param from the endpoint that has made it. A receiver believes this only if the packet comes from the server endpoint, which relays
+ * @param to the endpoint; for Akka's bytes followed by {@code :port}, and for a frame also by a space and the actor
+ */
+record Packet(Kind kind, String from, String to, CompositeBuffer content) {
+
+    /** The order is the format on a link. */
+    enum Kind {
+        HEARTBEAT,
+        /** Akka's stream number, and whole frames of Akka. */
+        AKKA,
+        /** A frame for a node. */
+        FRAME,
+        /** From the server endpoint: a {@link Directory}. */
+        DIRECTORY,
+        /** A sentence for the user. To the server endpoint: why the sender is refused. */
+        NOTICE,
+        /** From the server endpoint: begin to measure the links. See {@link Filler}. */
+        MEASURE,
+        FILLER,
+        /** To the server endpoint: a report of {@link Filler}. From the server endpoint: what {@link LinkRates} knows. */
+        RATE,
+        /** From the server endpoint: a {@link laconic.node.Fault} that hits the receiver now. */
+        FAULT,
+        /** From a new leader's server endpoint: the machines that its directory lacks are lost. */
+        TAKEOVER,
+        /** From the server endpoint: the name of a member that the cluster has removed while the link was down. */
+        REMOVED,
+        /** From the server endpoint: the run is over, and its members are dismissed. */
+        END
+    }
+
+    Packet(Kind kind, String from, String to, byte[] bytes) {
+        this(kind, from, to, CompositeBuffer.of(bytes));
+    }
+
+    void writeHeader(DataOutputStream out) throws IOException {
+        out.write(kind.ordinal());
+        out.writeUTF(from);
+        out.writeUTF(to);
+    }
+
+    String endpoint() {
+        int colon = to.indexOf(':');
+        return colon < 0 ? to : to.substring(0, colon);
+    }
+
+    Packet withFrom(String endpoint) {
+        return new Packet(kind, endpoint, to, content);
+    }
+}

@@ -1,0 +1,63 @@
+package laconic.report.metrics;
+
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.node.Report;
+import laconic.node.Row;
+
+/** Collects the progress and the loss curve of a run's training loops for the live web page. */
+final class LiveLoops {
+
+    private static final int POINTS_MAX = 400;
+
+    private LoopProgress recent = LoopProgress.NONE;
+    /** The step, the seconds and the mean training loss. */
+    private final List<double[]> points = new ArrayList<>();
+
+    /** Returns whether the loops have finished a round since the last report. */
+    boolean accept(Report report) {
+        double before = recent.max(Field.TIME_S);
+        recent = recent.after(report);
+        LoopProgress now = recent.current();
+        if (Double.isFinite(now.trainLoss())) {
+            points.add(new double[] {now.position(Field.STEP), now.max(Field.TIME_S), now.trainLoss()});
+        }
+        for (int k = points.size() > POINTS_MAX ? POINTS_MAX / 2 : 0; k > 0; k--) {
+            points.remove(2 * k - 1);
+        }
+        return recent.max(Field.TIME_S) > before;
+    }
+
+    /** The loops' state for a JSON writer; null for a run without training loops, and before their first report. */
+    Map<String, Object> view(Row newest) {
+        LoopProgress now = recent.current();
+        if (now.lines().isEmpty()) {
+            return null;
+        }
+        Map<String, Object> view = new LinkedHashMap<>();
+        view.put("left", LiveRun.known(recent.secondsLeft()));
+        view.put("evaluated_loss", LiveRun.known(LoopProgress.evaluatedLoss(newest)));
+        view.put("findings", List.copyOf(now.findings().values()));
+        view.put("workers", now.lines().stream().map(line -> worker(now, line)).toList());
+        view.put("curves", Map.of("step", curve(0), "time_s", curve(1), "train_loss", curve(2)));
+        return view;
+    }
+
+    private List<Double> curve(int index) {
+        return points.stream().map(point -> LiveRun.known(point[index])).toList();
+    }
+
+    private static Map<String, Object> worker(LoopProgress all, LoopProgress.Line line) {
+        Map<String, Object> worker = new LinkedHashMap<>();
+        for (Field field : Field.values()) {
+            worker.put(field.key(), LiveRun.known(line.get(field)));
+        }
+        worker.put("slow", all.isSlow(line));
+        worker.put("slow_link", all.hasSlowLink(line));
+        return worker;
+    }
+}

@@ -1,0 +1,70 @@
+package laconic.research.bench;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.ToDoubleFunction;
+import java.util.stream.IntStream;
+import laconic.compress.coding.DecodeException;
+import laconic.research.bench.FragmentPasses.Pass;
+import laconic.research.bench.FragmentPasses.Settings;
+
+/** The benchmark {@code bench fragment}: nanoseconds for each entry in each pass of a fragment's way, beside a plain copy of the same memory. */
+public record FragmentBench(boolean json, PrintStream out) {
+
+    /** The vectors of such a model do not fit the processor's cache. */
+    public static final int DIMENSION = 100_000_000;
+
+    private static final long WARM_UP_NANOS = 10_000_000_000L;
+    private static final int ROUNDS = 9;
+
+    private static final String TABLE = "%-58s %10s %10s %10s%n";
+    private static final String JSON = "{\"pass\":\"%s\",\"automatic_ns\":%s,\"own_data_ns\":%s,\"fixed_ns\":%s}%n";
+
+    public void run(int dimension) throws IOException, InterruptedException, DecodeException {
+        if (!json) {
+            out.printf(TABLE, "nanoseconds an entry, with two workers", "automatic", "own data", "fixed");
+        }
+        double[][] times = new double[Settings.values().length][];
+        double[] script;
+        try (FragmentPasses passes = new FragmentPasses(dimension)) {
+            script = Children.numbersOfScript("fragment", passes.dimension, FragmentPasses.FRAGMENTS);
+            print("script: copies its model to the window", settings -> script[0]);
+            for (Settings settings : Settings.values()) {
+                times[settings.ordinal()] = medians(passes, settings);
+            }
+        }
+        for (Pass pass : List.of(Pass.values()).subList(0, Pass.COPY.ordinal())) {
+            print(pass.text, settings -> times[settings.ordinal()][pass.ordinal()]);
+        }
+        print("script: adds the window to its model", settings -> script[1]);
+        print("all passes of the first JVM", settings -> Arrays.stream(
+                        times[settings.ordinal()], 0, Pass.COPY.ordinal())
+                .sum());
+        print(Pass.COPY.text, settings -> times[settings.ordinal()][Pass.COPY.ordinal()]);
+    }
+
+    private static double[] medians(FragmentPasses passes, Settings settings) throws DecodeException {
+        passes.begin(settings);
+        for (long began = System.nanoTime(); System.nanoTime() - began < WARM_UP_NANOS; ) {
+            passes.round();
+        }
+        double[][] rounds = new double[ROUNDS][];
+        for (int k = 0; k < ROUNDS; k++) {
+            rounds[k] = passes.round();
+        }
+        return IntStream.range(0, Pass.values().length)
+                .mapToDouble(pass -> RoundsBench.median(
+                        Arrays.stream(rounds).mapToDouble(each -> each[pass]).toArray()))
+                .toArray();
+    }
+
+    private void print(String pass, ToDoubleFunction<Settings> nanos) {
+        List<String> cells = Arrays.stream(Settings.values())
+                .map(each -> String.format(Locale.ROOT, "%.2f", nanos.applyAsDouble(each)))
+                .toList();
+        out.printf(json ? JSON : TABLE, pass, cells.get(0), cells.get(1), cells.get(2));
+    }
+}

@@ -1,0 +1,92 @@
+package laconic.script.channel;
+
+import java.util.List;
+import java.util.Set;
+import laconic.script.message.ScriptExit;
+
+/** Records a script's errors across restarts, and decides whether to restart it. External signals count only after the run's end. */
+public final class ScriptErrors {
+
+    /** Linux's exit codes for SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV: crashes, as opposed to external signals. */
+    private static final Set<Integer> CRASHES = Set.of(132, 134, 135, 136, 139);
+
+    private int count;
+    private boolean hasExitedEarly;
+    private int firstCode;
+    /** The current process's error; null for none. */
+    private ProcessException last;
+
+    private String refusal;
+
+    private void add(ProcessException error) {
+        if (error.code() != 0) {
+            count++;
+            last = error;
+            noteCode(error.code());
+        }
+    }
+
+    public synchronized void onErrorReply(ProcessException error) {
+        add(error);
+        refusal = refusal == null && error.code() == ScriptExit.REFUSED ? error.getMessage() : refusal;
+    }
+
+    /** Records a failure before the first round as a refusal, since a restart would fail too. */
+    public synchronized void onStartFailure(ProcessException error) {
+        onErrorReply(new ProcessException(error.getMessage(), error.output(), ScriptExit.REFUSED));
+    }
+
+    /** Records that a process disconnected or timed out during the run. */
+    public synchronized void onProcessLost(ProcessSource source, String why) {
+        int code = source.exitCode();
+        if (code != 0 && (!source.wasKilled() || CRASHES.contains(code))) {
+            add(new ProcessException(why, source.output(), code));
+        }
+        hasExitedEarly |= code == 0 && source.canRestart() && !source.isAlive();
+    }
+
+    /** Whether a process exited with 0 during the run, as by {@code os._exit}. The script then counts as finished. */
+    public synchronized boolean hasExitedEarly() {
+        return hasExitedEarly;
+    }
+
+    /** Records how a process exited after it received the final model. */
+    public synchronized void onExit(ProcessSource source) {
+        String how = source.describeExit();
+        if (source.exitCode() != 0) {
+            List<String> output = source.output();
+            String error = output.isEmpty() ? how : how + ": " + output.get(output.size() - 1);
+            last = new ProcessException(error, output, source.exitCode());
+            noteCode(source.exitCode());
+        }
+    }
+
+    private void noteCode(int code) {
+        firstCode = firstCode == 0 ? code : firstCode;
+    }
+
+    /** Clears the current error, after a new process has completed a round. */
+    public synchronized void onRecovery() {
+        last = null;
+    }
+
+    public synchronized boolean isFailing() {
+        return last != null;
+    }
+
+    /** @throws ProcessException the last error, if the script was refused or has failed more than {@code restarts} times */
+    public synchronized void checkRestart(int restarts) {
+        if (last != null && (count > restarts || refusal != null)) {
+            throw last;
+        }
+    }
+
+    /** Why Laconic cannot train the script; null if it can. */
+    public synchronized String refusal() {
+        return refusal;
+    }
+
+    public synchronized ScriptExit toExit() {
+        return new ScriptExit(firstCode, last == null ? "" : last.getMessage());
+    }
+}

@@ -1,0 +1,125 @@
+package laconic.script.choice;
+
+import java.util.Comparator;
+import java.util.Locale;
+import java.util.stream.IntStream;
+import laconic.compress.BlockSigns;
+import laconic.compress.Compressor;
+import laconic.compress.Identity;
+
+/**
+ * The settings that a run chooses from its {@link RoundCosts}, so that an update reaches the other workers soonest.
+ *
+ * @param steps the fewest local steps in a round. A loop takes more while its answer is late
+ * @param fragments the rounds of a turn
+ * @param bits for each entry of a fragment; {@link #DENSE} for no compression
+ */
+public record AutomaticChoice(int steps, int fragments, int bits) {
+
+    public static final int DENSE = Float.SIZE;
+
+    /** More bits than signs gain little, so their exchange may take only this share of a round. */
+    static final double SHARE_WITH_MORE_BITS = 0.4;
+
+    /** A step spent waiting for the answer harms training this many times as much as a step spent waiting to be sent. */
+    private static final double DELAY_WEIGHT = 3;
+
+    /** The entries of each slice in the smallest messages, whose transfer time is negligible even on the slowest link. */
+    private static final int SMALLEST_ENTRIES = 1024;
+
+    /** A fragment takes memory. A round of several steps has more entries of a slice only if that divides the lateness by {@link #LARGE_GAIN}. */
+    private static final int LARGE_ENTRIES = 40_000_000;
+
+    private static final double LARGE_GAIN = 1.3;
+
+    /** The choice with the smallest messages, for slices of this length. */
+    static AutomaticChoice smallest(int steps, int sliceLength) {
+        return new AutomaticChoice(steps, (sliceLength - 1) / SMALLEST_ENTRIES + 1, 1);
+    }
+
+    /** The best choice with a {@link #load} of at most {@code loadMax}, for slices of this length. More bits never lengthen the turn. */
+    public static AutomaticChoice of(RoundCosts costs, int sliceLength, double loadMax) {
+        int most = smallest(1, sliceLength).fragments;
+        int fewest = (int) Math.min(most, Math.max(1, Math.ceil(BlockSigns.OVERHEAD / loadMax - 1e-9)));
+        AutomaticChoice signs = IntStream.iterate(fewest, count -> count <= most, count -> count + 1 + count / 32)
+                .mapToObj(fragments -> new AutomaticChoice(costs.fewestSteps(fragments), fragments, 1))
+                .min(Comparator.comparingDouble(each -> each.lateness(costs)
+                        * (each.steps > 1 && sliceLength / each.fragments > LARGE_ENTRIES ? LARGE_GAIN : 1)))
+                .orElseThrow();
+        return IntStream.of(DENSE, 4, 2)
+                .mapToObj(bits -> new AutomaticChoice(signs.steps, signs.fragments, bits))
+                .filter(each -> each.load() <= loadMax
+                        && costs.exchange(each.load()) <= SHARE_WITH_MORE_BITS * signs.steps * costs.step())
+                .findFirst()
+                .orElse(signs);
+    }
+
+    /** The bits of a round's message for each parameter of the model. */
+    public double load() {
+        return (bits == DENSE ? bits : bits * BlockSigns.OVERHEAD) / fragments;
+    }
+
+    /** The steps that an update waits, weighted by their harm. With few bits, part of an update waits for later turns. */
+    double lateness(RoundCosts costs) {
+        return costs.expectedSteps(steps, load()) / steps * lateness();
+    }
+
+    /** The same if no answer is late. */
+    double lateness() {
+        return steps * (fragments * (1 + 0.5 / (bits * bits)) + DELAY_WEIGHT);
+    }
+
+    /** The steps of a turn if no answer is late. */
+    double turn() {
+        return (double) steps * fragments;
+    }
+
+    Compressor compressor() {
+        return bits == DENSE ? new Identity() : new BlockSigns(bits);
+    }
+
+    /** Whether a part of low rank precedes the signs of an uplink, in a run with this {@link RoundSettings#uplinkRank}. */
+    boolean hasFactors(int rank) {
+        return rank > 0 && bits != DENSE;
+    }
+
+    /** The section {@code method} of an experiment with this compression. */
+    public String method(RoundRule rule) {
+        return method(rule, 0);
+    }
+
+    private String method(RoundRule rule, int rank) {
+        String compressor = bits == DENSE ? "{ type = identity }" : "{ type = block-signs, bits = " + bits + " }";
+        String up =
+                hasFactors(rank) ? "{ type = low-rank-signs, rank = " + rank + ", bits = " + bits + " }" : compressor;
+        return rule.method(up, compressor);
+    }
+
+    /** The keys of an experiment with these settings. */
+    public String keys(RoundRule rule) {
+        return keys(rule, 0);
+    }
+
+    public String keys(RoundRule rule, int rank) {
+        return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule, rank);
+    }
+
+    /** The settings in words, with the seconds of the slowest step and of an exchange. */
+    public String explained(RoundRule rule, int rank, boolean ownPace, double step, double exchange) {
+        return String.format(
+                Locale.ROOT,
+                "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",
+                this,
+                hasFactors(rank) ? "a low-rank part in each uplink and " : "",
+                rule.explained(ownPace),
+                step,
+                exchange);
+    }
+
+    @Override
+    public String toString() {
+        return (fragments == 1 ? "the whole model" : "1/" + fragments + " of the model") + " after every "
+                + (steps == 1 ? "step" : steps + " steps") + ", "
+                + (bits == DENSE ? "without compression" : bits == 1 ? "as signs" : "with " + bits + " bits an entry");
+    }
+}

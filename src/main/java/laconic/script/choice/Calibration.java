@@ -1,0 +1,133 @@
+package laconic.script.choice;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import laconic.node.MeasuredLinks;
+import laconic.node.RunEvent;
+import laconic.node.slice.SliceLayout;
+
+/** Finds and follows the automatic settings in the hub. It collects the workers' times, asks its {@link Chooser}, and decides from which round on. */
+public final class Calibration {
+
+    /**
+     * A worker's newest rounds.
+     *
+     * @param newestRound the last one whose settings its machine has fixed
+     * @param result of its last {@link Decision}. With that a new hub keeps the choice
+     */
+    public record Timings(
+            List<RoundSettings.Times> rounds, long newestRound, MeasuredLinks links, List<Measurement> result) {}
+
+    /**
+     * The settings from a round on.
+     *
+     * @param count of the decisions of the process {@code hub}
+     * @param result as {@link Chooser#result}
+     */
+    public record Decision(long hub, long count, long from, AutomaticChoice choice, List<Measurement> result) {}
+
+    /** The fewest rounds of a measurement, except of a run's first one. A worker that is so many rounds behind is not waited for. */
+    private static final int ROUNDS = 3;
+
+    /** New settings begin this many rounds after the newest round, so that all workers learn of them in time. */
+    private static final int NOTICE_ROUNDS = 2;
+
+    /** The time between two measurements once the run has chosen. */
+    private static final long WATCH_NANOS = 3_000_000_000L;
+
+    private final RoundRule rule;
+    private final int rank;
+    /** The bits of an uplink's factors for each entry. */
+    private final double factorBits;
+
+    private final SliceLayout slices;
+    private final int sliceLength;
+    private final Map<Integer, RecentTimes> recent = new TreeMap<>();
+    private Chooser chooser;
+    private Decision decision;
+    private ChosenRound chosenRound;
+    private long measuredFrom;
+    private long measuredNanos;
+
+    /** @param process a number that no other hub of this run has */
+    public Calibration(RoundRule rule, SliceLayout slices, int dimension, UplinkFactors factors, long process) {
+        rank = factors.rank();
+        factorBits = factors.assumedBitsPerEntry();
+        this.rule = rule;
+        this.slices = slices;
+        sliceLength = slices.widest(dimension);
+        decision = new Decision(process, 0, 0, AutomaticChoice.smallest(1, sliceLength), List.of());
+    }
+
+    /** Null while this hub does not know whether the run has chosen. */
+    public Decision decision() {
+        return decision.count == 0 ? null : decision;
+    }
+
+    private double bitsPerLoad() {
+        return sliceLength * (1 + factorBits + 1.0 / slices.parts());
+    }
+
+    /** The newest one, once. Null in gossip, and if all rounds since the last call were of a search or a meeting. */
+    public ChosenRound takeChosenRound() {
+        ChosenRound taken = chosenRound;
+        chosenRound = null;
+        return taken;
+    }
+
+    /** Returns a choice that the user has not been told; else null. */
+    public RunEvent onTimings(int worker, Timings told, boolean ownPace, long nanos) {
+        RecentTimes own = recent.computeIfAbsent(worker, absent -> new RecentTimes());
+        told.rounds.forEach(own::add);
+        if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
+            chooser = new Chooser(sliceLength, bitsPerLoad() / told.links.slowest(), told.links.roundTrip());
+        }
+        if (chooser.isOpening() && !told.result.isEmpty()) {
+            decide(told.newestRound + 1, chooser.resume(told.result));
+        } else if (decision.count == 0 && (told.rounds.get(0).round() == 0 || own.count() > 1)) {
+            decide(told.rounds.get(0).round() == 0 ? 0 : told.newestRound + NOTICE_ROUNDS, decision.choice);
+        } else if (own.count() == told.rounds.size() && measuredFrom > told.newestRound + NOTICE_ROUNDS + ROUNDS) {
+            decide(told.newestRound + 1, decision.choice); // The run has returned to a checkpoint.
+        }
+        long end = recent.values().stream()
+                .mapToLong(RecentTimes::end)
+                .filter(each -> each > own.end() - ROUNDS)
+                .min()
+                .orElseThrow();
+        // With long steps a search measures fewer rounds, and its trials begin in the next round.
+        boolean isHurried = chooser.isOpening() || chooser.hasLongSteps() && !chooser.hasChosen();
+        if (decision.count == 0
+                || end < measuredFrom + (isHurried ? 2 : ROUNDS)
+                || chooser.hasChosen() && nanos - measuredNanos < WATCH_NANOS) {
+            return null;
+        }
+        measuredNanos = nanos;
+        measure(end, told.newestRound, ownPace);
+        Measurement news = chooser.takeNews();
+        return news == null
+                ? null
+                : new RunEvent.Chosen(
+                        news.choice().explained(rule, rank, ownPace, news.step(), news.exchange()),
+                        news.choice().keys(rule, rank));
+    }
+
+    private void measure(long end, long newestRound, boolean ownPace) {
+        int onlyHost = rule instanceof ServerRule && slices.count() == slices.parts()
+                ? slices.hosts().get(0)
+                : -1;
+        Measurement measured = RecentTimes.combine(
+                decision.choice, recent, Math.max(measuredFrom, end - RecentTimes.ROUNDS), end, onlyHost, ownPace);
+        boolean isTypical = chooser.hasChosen() && !measured.meeting() && !Double.isNaN(measured.exchangeShare());
+        if (isTypical && rule instanceof ServerRule) {
+            chosenRound = new ChosenRound(measured, bitsPerLoad() * decision.choice.load(), onlyHost);
+        }
+        AutomaticChoice next = Double.isNaN(measured.exchange()) ? decision.choice : chooser.next(measured);
+        decide(next.equals(decision.choice) ? end : newestRound + (chooser.hasLongSteps() ? 1 : NOTICE_ROUNDS), next);
+    }
+
+    private void decide(long from, AutomaticChoice choice) {
+        decision = new Decision(decision.hub, decision.count + 1, from, choice, chooser.result());
+        measuredFrom = from;
+    }
+}

@@ -1,0 +1,40 @@
+package laconic.script.choice;
+
+import java.util.function.Supplier;
+import laconic.compress.Compressor;
+import laconic.node.MeasuredLinks;
+
+/**
+ * Gives each round of a run with automatic settings its steps, fragments and compressor. Each JVM has one for all its workers. Messages
+ * describe themselves, so JVMs need not change their settings in the same round.
+ */
+public interface RoundSettings {
+
+    /**
+     * The seconds of one worker's round.
+     *
+     * @param trained the time of all the round's steps
+     * @param pause the time for which the loop stopped to copy and merge
+     * @param exchange from the loop's report until the next model arrived
+     */
+    record Times(long round, int steps, double trained, double pause, double exchange) {}
+
+    int steps(long round);
+
+    int fragments(long round);
+
+    /** The turns in which the workers of this JVM send the model once. */
+    default int turns(long round) {
+        return 1;
+    }
+
+    Compressor compressor(long round);
+
+    /** The highest rank of the part that precedes an uplink's signs; 0 for no such part. */
+    default int uplinkRank() {
+        return 0;
+    }
+
+    /** Gives the links' rates, as measured when the machines joined. Call it before the first round. */
+    default void expectLinks(Supplier<MeasuredLinks> links) {}
+}

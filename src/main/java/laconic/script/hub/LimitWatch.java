@@ -1,0 +1,172 @@
+package laconic.script.hub;
+
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import laconic.node.Limit;
+import laconic.node.LoopProgress;
+import laconic.node.LoopProgress.Field;
+import laconic.node.MeasuredLinks;
+import laconic.node.Report;
+import laconic.node.RunEvent;
+import laconic.node.WorkerNames;
+import laconic.script.choice.ChosenRound;
+
+/**
+ * Announces a run's {@link Limit}, and again when that changes.
+ *
+ * <p>A round needs time for three things: for its bits at the rate that was measured at the start, for the round trip, and for the
+ * processors, which get the rest. The largest part is the limit. The messages' times in transit tell whether one link stands out.
+ */
+final class LimitWatch {
+
+    /** The most frequent verdict of so many counts. So a checkpoint or a close call changes nothing. */
+    private static final int VERDICTS = 12;
+
+    /** A verdict is announced when it has come so many times more often than the announced one. */
+    private static final int LEAD = 2;
+
+    /** If the links limit the run, one of them stands out when it is busy this many times as long as the others' median. */
+    private static final double BUSIER = 1.5;
+
+    private static final int NOBODY = -1;
+
+    private enum Cause {
+        STEPS(
+                "Only the script's steps limit this run, because the exchange keeps up with them: add machines, or take faster ones."),
+        PROCESSOR("The processor limits this run: leave more cores to Laconic, above all where the model is served, "
+                + "or let more machines serve it with --listen."),
+        FIRST_LINK("The first machine's link limits this run, unless it can carry far more than %2$s Mbit/s: "
+                + "open ports on more machines with --listen, or begin on a machine with a faster link."),
+        SLOW_LINK("The link to worker %1$s limits this run: give that machine a faster link, or leave it out."),
+        LINKS(
+                "The links between the machines limit this run, and no single one stands out: get faster links, or train fewer parameters."),
+        ROUND_TRIP(
+                "The round trip of %3$s ms limits this run: take machines that are nearer to each other, or larger batches.");
+
+        private final String words;
+
+        Cause(String words) {
+            this.words = words;
+        }
+    }
+
+    private record Verdict(Cause cause, int worker) {}
+
+    /** Machines may have equal names, but hardly equal rates too. */
+    private record Host(String name, double uplink) {}
+
+    private final Map<Integer, MeasuredLinks> links = new TreeMap<>();
+    private final Map<Integer, Host> hosts = new TreeMap<>();
+    private final Deque<Verdict> verdicts = new ArrayDeque<>();
+    private final Consumer<RunEvent> events;
+    private LoopProgress recent = LoopProgress.NONE;
+    private Verdict announced;
+
+    LimitWatch(Consumer<RunEvent> events) {
+        this.events = events;
+    }
+
+    /** @param name null for none */
+    void hear(int worker, WorkerNames.Name name, MeasuredLinks measured) {
+        links.put(worker, measured);
+        hosts.put(worker, new Host(name == null ? null : name.machine(), measured.uplink()));
+    }
+
+    void onLost(int worker) {
+        links.remove(worker);
+        hosts.remove(worker);
+    }
+
+    /** @param round null without news */
+    void onReport(LoopProgress progress, ChosenRound round) {
+        recent = recent.after(new Report.Script(0, 0, progress));
+        if (round == null || links.size() < 2) {
+            return;
+        }
+        LoopProgress workers = new LoopProgress(recent.merged().lines().stream()
+                .filter(line -> usesLink(hosts.get(line.worker()), round.onlyHost()))
+                .toList());
+        MeasuredLinks rates = links.values().iterator().next();
+        verdict(workers, round, rates).filter(this::takesLead).ifPresent(verdict -> {
+            announced = verdict;
+            double carried = carriedByFirst(rates);
+            String text = verdict.cause.words.formatted(
+                    verdict.worker, rounded(carried / 1e6), rounded(1e3 * rates.roundTrip()));
+            events.accept(new Limit(verdict.cause.name().toLowerCase(Locale.ROOT), text));
+        });
+    }
+
+    /** All links were measured at once, so the first machine's has carried their sum. Of the downlinks only the slowest is known. */
+    private double carriedByFirst(MeasuredLinks rates) {
+        double[] uplinks = hosts.values().stream()
+                .distinct()
+                .filter(host -> !host.equals(hosts.get(0)))
+                .mapToDouble(Host::uplink)
+                .filter(Double::isFinite)
+                .toArray();
+        return Math.max(Arrays.stream(uplinks).sum(), uplinks.length * rates.downlink());
+    }
+
+    private boolean takesLead(Verdict verdict) {
+        verdicts.add(verdict);
+        if (verdicts.size() > VERDICTS) {
+            verdicts.remove();
+        }
+        return Collections.frequency(verdicts, verdict) >= Collections.frequency(verdicts, announced) + LEAD;
+    }
+
+    /** Empty if it would need the links' rates, and nobody has measured them. */
+    private Optional<Verdict> verdict(LoopProgress workers, ChosenRound round, MeasuredLinks rates) {
+        if (round.keepsUp()) {
+            return Optional.of(new Verdict(Cause.STEPS, NOBODY));
+        }
+        double transfer = workersOnLink(round.onlyHost()) * round.bits() / rates.slowest();
+        double processors = round.seconds() - transfer - rates.roundTrip();
+        boolean isOfLinks = transfer >= Math.max(processors, rates.roundTrip());
+        // A slow uplink is always busy, but holds nobody up.
+        Optional<Verdict> ofOne = workers.lines().stream()
+                .filter(line -> !links.getOrDefault(line.worker(), MeasuredLinks.UNKNOWN)
+                        .hasSlowUplink())
+                .filter(line -> workers.hasSlowLink(line) || isOfLinks && standsOut(line, workers))
+                .max(Comparator.comparingDouble(line -> line.get(Field.LINK_BUSY_SHARE)))
+                .map(line -> new Verdict(Cause.SLOW_LINK, line.worker()));
+        if (ofOne.isPresent() || !Double.isFinite(processors)) {
+            return ofOne;
+        }
+        boolean isStar = round.onlyHost() == 0 && Set.copyOf(hosts.values()).size() > 2;
+        Cause ofLinks = isStar ? Cause.FIRST_LINK : Cause.LINKS;
+        Cause other = processors > rates.roundTrip() ? Cause.PROCESSOR : Cause.ROUND_TRIP;
+        return Optional.of(new Verdict(isOfLinks ? ofLinks : other, NOBODY));
+    }
+
+    /** The workers beside the only server use no link. */
+    private boolean usesLink(Host host, int onlyHost) {
+        return host != null && !host.equals(hosts.get(onlyHost));
+    }
+
+    /** The most workers of one machine. */
+    private int workersOnLink(int onlyHost) {
+        return hosts.values().stream()
+                .filter(host -> usesLink(host, onlyHost))
+                .mapToInt(host -> Collections.frequency(hosts.values(), host))
+                .max()
+                .orElse(0);
+    }
+
+    private static boolean standsOut(LoopProgress.Line line, LoopProgress workers) {
+        return line.get(Field.LINK_BUSY_SHARE) > BUSIER * workers.medianOfOthers(line, Field.LINK_BUSY_SHARE);
+    }
+
+    private static String rounded(double value) {
+        return String.format(Locale.ROOT, value < 10 ? "%.2g" : "%.0f", value);
+    }
+}

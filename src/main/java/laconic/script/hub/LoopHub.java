@@ -1,0 +1,513 @@
+package laconic.script.hub;
+
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import laconic.compress.coding.Chunks;
+import laconic.node.Fault;
+import laconic.node.Message;
+import laconic.node.Node;
+import laconic.node.NodeWrapper;
+import laconic.node.Outbox;
+import laconic.node.Plan;
+import laconic.node.Report;
+import laconic.node.Row;
+import laconic.node.RunEvent;
+import laconic.node.StoredText;
+import laconic.node.Timer;
+import laconic.node.gossip.Coordinator;
+import laconic.node.gossip.LoopCoordinatorNode;
+import laconic.node.gossip.Spread;
+import laconic.node.slice.SlicedHubNode;
+import laconic.script.choice.Calibration;
+import laconic.script.message.Board;
+import laconic.script.message.LoopRequest;
+import laconic.script.message.Note;
+import laconic.script.message.RemoteCalls;
+import laconic.script.message.RemotePeers;
+import laconic.script.message.ScriptExit;
+
+/**
+ * Wraps the server or coordinator of a run with training loops, to relay the workers' {@link RemoteCalls} and end their scripts. The run
+ * finishes when every script has received the final model and has exited.
+ */
+public final class LoopHub extends NodeWrapper {
+
+    private static final Timer REPORT = new Timer(Timer.Cause.CALL, 2);
+    private static final long REPORT_NANOS = 5_000_000_000L;
+    private static final long REPORT_NANOS_MAX = 60_000_000_000L;
+
+    /** The time between two reports of progress is the run's age divided by this. They get rarer, because the server stores them. */
+    private static final int REPORTS = 200;
+
+    private final Plan plan;
+    private final int workersMin;
+    private final RemoteCalls calls;
+    private final Supplier<Chunks.Spool> spools;
+    private final Map<Integer, Long> kept = new HashMap<>();
+    private final TimeMeter meter;
+    private final Noticeboard board;
+    private final SiteWatch sites;
+    private final MixingWatch mixing;
+    private final SilenceWatch silence;
+    private final EarlierModel earlier;
+    private final boolean everyModel;
+    private long rounds;
+    private long modelRound;
+    private long lowTurnoutRounds;
+    private Report.RoundClosed firstLowTurnout;
+    private volatile boolean hasStarted;
+    private volatile Report.Finished end;
+
+    /** The refusal that has ended the run; null for none. */
+    private ScriptFailure refusal;
+
+    /** The model of a failed run without steps. It waits for the exit codes, because a refusal must write no model. */
+    private Report.ModelFile unchanged;
+
+    /** Whether the run's model file is that of the pinned checkpoint; null without a pin. */
+    private volatile CompletableFuture<Boolean> pinnedFile;
+
+    private CompletableFuture<Boolean> pinnedMean = CompletableFuture.completedFuture(null);
+
+    /** Whether the newest evaluation was of a worker's replica. */
+    private boolean evaluatedReplica;
+
+    /**
+     * @param workersMin the workers that suffice to train
+     * @param process a number that no other hub of this run has
+     * @param everyModel whether each evaluation produces a model file
+     * @param calibration null unless the run chooses its settings
+     */
+    public LoopHub(
+            Node hub,
+            Plan plan,
+            int workersMin,
+            long process,
+            boolean everyModel,
+            Calibration calibration,
+            Supplier<Chunks.Spool> spools) {
+        super(hub);
+        this.workersMin = workersMin;
+        this.everyModel = everyModel;
+        this.plan = plan;
+        this.spools = spools;
+        calls = new RemoteCalls(
+                plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
+        silence = new SilenceWatch(plan.n());
+        meter = new TimeMeter(plan.n());
+        sites = new SiteWatch(hub instanceof SlicedHubNode || hub instanceof LoopCoordinatorNode, this::tell);
+        mixing = new MixingWatch(hub instanceof Coordinator peers ? peers::spread : () -> Spread.NONE, this::tell);
+        board = new Noticeboard(plan.n(), meter, calibration, sites, mixing, this::tell);
+        earlier = new EarlierModel(
+                board.losses(),
+                worker -> fetchFile(worker, new LoopRequest.SoundModel()),
+                file -> host().report(file),
+                this::tell);
+        if (hub instanceof LoopCoordinatorNode coordinator) {
+            coordinator.connect(new RemotePeers(calls, spools), process);
+        }
+    }
+
+    private Object answer(int worker, LoopRequest<?> request) {
+        if (request instanceof Note note) {
+            if (!silence.reachable().get(worker)) {
+                // The cluster has removed this worker, but its link is back. No step of it would reach the model.
+                return null;
+            }
+            Long round = note.status().kept();
+            if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
+                node.onCheckpoint(round, this);
+            }
+            Board answer = board.answer(worker, note, nanos());
+            if (end == null) {
+                followPin();
+            }
+            return answer;
+        }
+        if (request instanceof LoopRequest.WantMean it && node instanceof LoopCoordinatorNode peers) {
+            peers.wantMean(it.round());
+            return true;
+        }
+        if (request instanceof LoopRequest.Refuse it && end == null) {
+            refusal = new ScriptFailure(worker, it.reason());
+            finish(new Report.Finished(Report.Outcome.FAILED, it.reason(), new double[0]));
+        }
+        boolean hasModel = end != null && end.ranges().length() > 0;
+        return request instanceof LoopRequest.FinalModel it && hasModel
+                ? RemoteCalls.model(0, end.ranges(), it.isFloat64())
+                : null;
+    }
+
+    /** A run fails before its last evaluation if it can, because the continued run may end in an earlier round. */
+    private void followPin() {
+        if (!sites.pins()) {
+            pinnedFile = null;
+        } else if (pinnedFile == null) {
+            pinnedFile = sites.isPinInherited()
+                    ? CompletableFuture.completedFuture(true)
+                    : exportPinned().thenApply(this::reportPinned);
+        } else if (sites.hasFailed()) {
+            finish(withoutSite());
+        }
+    }
+
+    /**
+     * Gossiping peers first take their mean, unless the run ends before that. They hold the mean until its file is here, because the next
+     * tick brings all steps that the scripts have taken without the site.
+     */
+    private CompletableFuture<Report.ModelFile> exportPinned() {
+        if (!(node instanceof LoopCoordinatorNode peers)) {
+            return export(workers(), new LoopRequest.Export(0, 0));
+        }
+        pinnedMean = RemotePeers.future(peers.wantMean(0));
+        CompletableFuture<Report.ModelFile> file =
+                pinnedMean.thenCompose(taken -> export(liveFirst(peers.live()), new LoopRequest.Export(0, rounds)));
+        peers.holdMeanUntil(RemotePeers.reply(file));
+        return file;
+    }
+
+    /** A peer that is about to return would answer with its own earlier model. */
+    private List<Integer> liveFirst(BitSet live) {
+        return workers().stream()
+                .sorted(Comparator.comparing(worker -> !live.get(worker)))
+                .toList();
+    }
+
+    private List<Integer> workers() {
+        return IntStream.range(0, plan.n()).boxed().toList();
+    }
+
+    private boolean reportPinned(Report.ModelFile file) {
+        if (file != null && pinnedFile != null) {
+            host().report(file);
+        }
+        return file != null;
+    }
+
+    private Report.Finished withoutSite() {
+        String reason = sites.lack() + ", so the run keeps the last model in which all sites took part"
+                + " (continue it with all sites, or with --continue, fewer --members and all_sites=False in the script)";
+        return new Report.Finished(Report.Outcome.FAILED, reason, new double[0]);
+    }
+
+    @Override
+    public void onStart(Outbox out) {
+        calls.onStart(out);
+        hasStarted = true;
+        out.alarm(REPORT).run();
+        super.onStart(out);
+    }
+
+    @Override
+    public void onMessage(int from, Message message, Outbox out) {
+        on(out, () -> {
+            if (silence.onMessage(from, out.nanos()) || message instanceof Message.Call && givesUpSilent()) {
+                followReachable();
+            }
+            if (!calls.onMessage(from, message, out) && end == null) {
+                meter.link().note(from, message, false, out.nanos());
+                node.onMessage(from, message, this);
+            }
+        });
+    }
+
+    @Override
+    public void onTimer(Timer timer, Outbox out) {
+        on(out, () -> {
+            if (timer.equals(REPORT) && end == null) {
+                board.report(nanos());
+                earlier.onReport();
+                wakeAfter(Math.max(REPORT_NANOS, Math.min(REPORT_NANOS_MAX, nanos() / REPORTS)), REPORT);
+            } else if (!calls.onTimer(timer, out) && end == null) {
+                node.onTimer(timer, this);
+            }
+        });
+    }
+
+    @Override
+    public void onPeers(BitSet reachable, Outbox out) {
+        on(out, () -> {
+            silence.onPeers(reachable);
+            followReachable();
+        });
+    }
+
+    /** Only a worker whose batches the others can take, and that serves no slice. */
+    private boolean givesUpSilent() {
+        return end == null
+                && board.deals()
+                && !sites.exist()
+                && node instanceof SlicedHubNode slices
+                && silence.givesUp(meter.turnSeconds(), worker -> !slices.isServer(worker));
+    }
+
+    private void followReachable() {
+        BitSet reachable = silence.reachable();
+        calls.onPeers(reachable);
+        board.onPeers(reachable);
+        if (end == null) {
+            node.onPeers(reachable, this);
+        }
+    }
+
+    @Override
+    protected void on(Outbox out, Runnable event) {
+        super.on(out, event);
+        calls.flush(out);
+    }
+
+    @Override
+    public void report(Report report) {
+        boolean isPinned = sites.pins() && sites.lack() != null;
+        if (report instanceof Report.Finished finished) {
+            finish(finished.outcome() == Report.Outcome.STOPPED && isPinned ? withoutSite() : finished);
+            return;
+        }
+        if (report instanceof Report.ModelFile && isPinned) {
+            return;
+        }
+        if (report instanceof Report.ModelFile file) {
+            modelRound = file.round();
+        } else if (report instanceof Report.Evaluated evaluated) {
+            meter.fill(evaluated.row());
+        } else if (report instanceof Report.RoundClosed closed) {
+            rounds = closed.round() + 1;
+            if (closed.missed()
+                    && 2 * Arrays.stream(closed.responders()).distinct().count()
+                            <= Math.min(workersMin, closed.participants())) {
+                lowTurnoutRounds++;
+                firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
+            }
+        }
+        host().report(report);
+    }
+
+    private void finish(Report.Finished finished) {
+        if (end != null) {
+            return;
+        }
+        boolean areAllRetired =
+                finished.isDeserted() && board.tally() != null && board.tally().isRetired();
+        end = areAllRetired
+                ? finished.with(
+                        Report.Outcome.DIVERGED,
+                        "the weights of every worker were not finite, or far too large, three times or more")
+                : finished;
+        if (lowTurnoutRounds > 0 && !board.deals()) {
+            warn(
+                    "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
+                            + " rounds, first in round "
+                            + firstLowTurnout.round() + " (only "
+                            + Fault.names(Arrays.stream(firstLowTurnout.responders())
+                                    .distinct()
+                                    .boxed()
+                                    .toList())
+                            + "), so the model follows their data."
+                            + " The others were lost or late, or had ended: by break, or because only they call run.average().");
+        }
+        if (end.outcome() == Report.Outcome.STOPPED) {
+            pinnedFile = null;
+            mixing.warnIfApart();
+            if (sites.lack() != null) {
+                warn(sites.lack() + ". The model may have forgotten these rows.");
+            }
+            boolean isKept = hasFinalModel() && node.keepModel(modelRound, this);
+            endScripts(new LoopRequest.End(modelRound, evaluatedReplica, isKept));
+        } else if (pinnedFile != null) {
+            pinnedMean.complete(null);
+            pinnedFile.thenAccept(isWritten -> {
+                if (!isWritten) {
+                    warn("Only the checkpoint has the model that the run keeps: no worker could write its file.");
+                }
+                endScripts(new LoopRequest.Abort());
+            });
+        } else if (end.outcome() == Report.Outcome.FAILED || !everyModel) {
+            saveNewestModel();
+        } else {
+            endScripts(new LoopRequest.Abort());
+        }
+    }
+
+    private boolean hasFinalModel() {
+        return end.cause() == Report.Finished.Cause.TRAINED && modelRound > 0;
+    }
+
+    /** A worker may have a round that this hub does not know, as with slices. */
+    private void saveNewestModel() {
+        export(workers(), new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
+            if (newest != null && meter.hasSteps()) {
+                host().report(newest);
+            } else {
+                unchanged = newest;
+            }
+            endScripts(new LoopRequest.Abort());
+        });
+    }
+
+    /** The run is about to stop. Any thread may call this. */
+    public void expectStop() {
+        sites.expectStop();
+        board.expectStop();
+    }
+
+    /** Before a stop: the first worker's result of {@link LoopRequest.CheckpointAll}; null for none. Any thread may call this. */
+    public CompletableFuture<String> checkpointAll() {
+        return checkpointAll(0);
+    }
+
+    private CompletableFuture<String> checkpointAll(int worker) {
+        return worker == plan.n() || !isRunning()
+                ? CompletableFuture.completedFuture(null)
+                : calls.call(worker, new LoopRequest.CheckpointAll())
+                        .thenCompose(said ->
+                                said == null ? checkpointAll(worker + 1) : CompletableFuture.completedFuture(said));
+    }
+
+    /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
+    public CompletableFuture<Report.ModelFile> newestModel() {
+        return isRunning() && pinnedFile == null
+                ? export(workers(), new LoopRequest.Export(0, 0))
+                : CompletableFuture.completedFuture(null);
+    }
+
+    private boolean isRunning() {
+        return hasStarted && end == null;
+    }
+
+    /** Requests a model file from these workers in turn. The result is null if none has one. */
+    private CompletableFuture<Report.ModelFile> export(List<Integer> workers, LoopRequest.Export request) {
+        if (workers.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Integer> others = workers.subList(1, workers.size());
+        return fetchFile(workers.get(0), request)
+                .thenCompose(file -> file == null ? export(others, request) : CompletableFuture.completedFuture(file));
+    }
+
+    private CompletableFuture<Report.ModelFile> fetchFile(int worker, LoopRequest<LoopRequest.Bulk> request) {
+        Chunks.Spool file = spools.get();
+        return calls.call(worker, request, file::append)
+                .thenApply(model -> model == null ? null : new Report.ModelFile(model.round(), file.chunks()));
+    }
+
+    private void endScripts(LoopRequest<LoopRequest.Ended> how) {
+        earlier.beforeEnd().thenRun(() -> endScriptsNow(how));
+    }
+
+    private void endScriptsNow(LoopRequest<LoopRequest.Ended> how) {
+        long ended = nanos();
+        silence.forgiveAll(); // The rounds could not wait for a silent worker, but the end can.
+        followReachable();
+        List<CompletableFuture<LoopRequest.Ended>> exits =
+                workers().stream().map(worker -> calls.call(worker, how)).toList();
+        CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
+            SortedMap<Integer, String> errors = new TreeMap<>();
+            for (int worker = 0; worker < plan.n(); worker++) {
+                conclude(worker, exits.get(worker).getNow(null), errors);
+            }
+            errors.keySet().stream()
+                    .filter(worker -> exits.get(worker).join().exit().code() == ScriptExit.REFUSED)
+                    .filter(worker -> end.hasFailed() && !meter.hasSteps())
+                    .findFirst()
+                    .map(worker -> new ScriptFailure(worker, errors.get(worker)).cause(errors))
+                    .ifPresentOrElse(
+                            it -> tell(new RunEvent.Refused(it.sentence(board.names()))),
+                            () -> Optional.ofNullable(unchanged).ifPresent(host()::report));
+            if (end.isDeserted()) {
+                board.onEnd();
+            }
+            board.report(ended);
+            earlier.onEnd(end.outcome() == Report.Outcome.DIVERGED);
+            Optional.ofNullable(board.tally()).ifPresent(this::tell);
+            boolean failed = end.outcome() == Report.Outcome.STOPPED && !errors.isEmpty();
+            long present =
+                    exits.stream().filter(exit -> exit.getNow(null) != null).count();
+            failure(errors).ifPresent(it -> end = end.failed(it.cause(errors).sentence(board.names())));
+            host().report(failed ? withError(errors) : withEarlyEnds(present));
+        });
+    }
+
+    /** Empty unless a script has made the run fail. */
+    private Optional<ScriptFailure> failure(Map<Integer, String> errors) {
+        return Optional.ofNullable(refusal).or(() -> errors.keySet().stream()
+                .filter(worker -> end.hasFailed() && end.reason().contains(errors.get(worker)))
+                .findFirst()
+                .map(worker -> new ScriptFailure(worker, end.reason())));
+    }
+
+    private Report.Finished withError(SortedMap<Integer, String> errors) {
+        String saved = hasFinalModel() ? StoredText.TRAINING_OVER + ", but a script failed on " : "";
+        return end.failed(saved + "worker " + errors.firstKey() + ": " + errors.get(errors.firstKey()));
+    }
+
+    /** The run has ended early if all its scripts have. If only some have, the others have trained to the end, unless slices end with the first. */
+    private Report.Finished withEarlyEnds(long scripts) {
+        SortedMap<Integer, String> early = board.early();
+        if (early.isEmpty() || !end.isDeserted()) {
+            return end;
+        }
+        if (early.size() >= scripts || node instanceof SlicedHubNode && !board.deals()) {
+            return end.endedEarly(early.get(early.firstKey()));
+        }
+        early.forEach((worker, why) -> warn("Worker " + worker + " has ended before the others: " + why + "."));
+        return end;
+    }
+
+    private void conclude(int worker, LoopRequest.Ended answer, Map<Integer, String> errors) {
+        if (answer == null) {
+            if (end.outcome() == Report.Outcome.STOPPED
+                    && end.absent().stream().noneMatch(each -> each.node() == worker)) {
+                warn("Worker " + worker + " was missing at the end, and its script did not get the final model.");
+            }
+            return;
+        }
+        board.answer(worker, answer.last(), nanos());
+        ScriptExit exit = answer.exit();
+        if (exit.code() != 0) {
+            host().report(new Report.Script(worker, rounds, new RunEvent.Exit(exit.code(), exit.error())));
+        }
+        if (!exit.error().isEmpty()) {
+            errors.put(worker, exit.error());
+        }
+    }
+
+    private void warn(String text) {
+        tell(new RunEvent.Warning(text));
+    }
+
+    private void tell(RunEvent event) {
+        host().report(new Report.Script(plan.hub(), rounds, event));
+    }
+
+    @Override
+    public void recall(List<Row> rows) {
+        rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        modelRound = everyModel ? rounds : 0;
+        node.recall(rows);
+    }
+
+    @Override
+    public boolean lacksNodes() {
+        return end == null && node.lacksNodes();
+    }
+
+    /** Records the time of each message. */
+    @Override
+    public void send(int to, Message message) {
+        if (message instanceof Message.EvaluationRequest request) {
+            evaluatedReplica = !request.hasModel();
+        }
+        meter.link().note(to, message, true, nanos());
+        host().send(to, message);
+    }
+}

@@ -1,0 +1,222 @@
+package laconic.script.hub;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import laconic.node.Logged;
+import laconic.node.LoopProgress;
+import laconic.node.RunEvent;
+import laconic.node.Tally;
+import laconic.node.WorkerNames;
+import laconic.script.choice.Calibration;
+import laconic.script.deal.Dealer;
+import laconic.script.deal.Hand;
+import laconic.script.deal.Numbers;
+import laconic.script.message.Board;
+import laconic.script.message.Note;
+
+/** The hub's end of the workers' {@link Note}s. */
+final class Noticeboard {
+
+    private final int workers;
+    private final WaitWatch waits;
+    private final LossWatch losses;
+    private final LimitWatch limit;
+    private final TimeMeter meter;
+    private final Calibration calibration;
+    private final Consumer<RunEvent> events;
+    private final SortedMap<Integer, Dealer> dealers = new TreeMap<>();
+    private final SortedMap<Integer, String> early = new TreeMap<>();
+    private final Map<Integer, Tally> tallies = new TreeMap<>();
+    private final Map<Integer, WorkerNames.Name> names = new TreeMap<>();
+    private final SortedMap<Integer, Logged> logged = new TreeMap<>();
+    private final SiteWatch sites;
+    private final MixingWatch mixing;
+    private volatile boolean isStopping;
+    private boolean areAllReachable = true;
+    private List<String> toldAwaited = List.of();
+    private long toldRepeated;
+    private long toldMissed;
+
+    /** @param calibration null unless the run chooses its settings */
+    Noticeboard(
+            int workers,
+            TimeMeter meter,
+            Calibration calibration,
+            SiteWatch sites,
+            MixingWatch mixing,
+            Consumer<RunEvent> events) {
+        this.mixing = mixing;
+        this.sites = sites;
+        this.workers = workers;
+        this.meter = meter;
+        this.calibration = calibration;
+        this.events = events;
+        waits = new WaitWatch(events);
+        limit = new LimitWatch(events);
+        losses = new LossWatch(events);
+    }
+
+    Board answer(int worker, Note note, long nanos) {
+        hear(worker, note.status().name());
+        early.compute(worker, (same, before) -> note.status().early());
+        tallies.compute(worker, (same, before) -> note.status().tally());
+        Map<Integer, Hand.Board> hands = new TreeMap<>();
+        note.hands().forEach((lane, hand) -> {
+            Dealer dealer = dealers.computeIfAbsent(lane, absent -> new Dealer(Numbers.Lane.of(lane)));
+            dealer.onReachable(areAllReachable);
+            hands.compute(lane, (same, none) -> dealer.answer(worker, hand, nanos));
+            if (dealer.awaited() == worker) {
+                waits.onAwaited(worker, hand.stride().host(), nanos);
+            }
+        });
+        sites.hear(worker, note);
+        dealers.values().stream()
+                .map(Dealer::turnout)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .ifPresent(sites::follow);
+        if (note.meter() != null) {
+            meter.add(worker, note.meter());
+            waits.add(worker, note.meter().spent());
+        }
+        if (note.logged() != null) {
+            logged.merge(worker, note.logged(), Logged::plus);
+        }
+        if (isStopping) {
+            reportLogged(nanos);
+        }
+        if (note.timings() != null && calibration != null) {
+            limit.hear(worker, note.status().name(), note.timings().links());
+            Optional.ofNullable(calibration.onTimings(worker, note.timings(), deals(), nanos))
+                    .ifPresent(events);
+        }
+        return new Board(
+                hands,
+                activeDealer().map(Dealer::effectiveWorkers).orElse(0.0),
+                calibration == null ? null : calibration.decision(),
+                meter.arrivedRound(),
+                sites.pin(worker),
+                losses.hear(worker, note.status().jump()));
+    }
+
+    LossWatch losses() {
+        return losses;
+    }
+
+    /** A machine that has restarted knows its site only when its script has connected. */
+    private void hear(int worker, WorkerNames.Name name) {
+        WorkerNames.Name before = names.get(worker);
+        boolean isKnown = name == null
+                || before != null && name.site() == null && Objects.equals(name.machine(), before.machine());
+        if (!isKnown && !name.equals(names.put(worker, name))) {
+            events.accept(names());
+        }
+    }
+
+    WorkerNames names() {
+        return new WorkerNames(new TreeMap<>(names));
+    }
+
+    /** A script may have left a lane long ago. */
+    private Optional<Dealer> activeDealer() {
+        return dealers.values().stream().max(Comparator.comparingLong(Dealer::steppedNanos));
+    }
+
+    void onPeers(BitSet reachable) {
+        areAllReachable = reachable.nextClearBit(0) >= workers;
+        for (int worker = reachable.nextClearBit(0); worker < workers; worker = reachable.nextClearBit(worker + 1)) {
+            int lost = worker;
+            dealers.values().forEach(dealer -> dealer.onLost(lost));
+            meter.onLost(lost);
+            limit.onLost(lost);
+            sites.onLost(lost);
+        }
+    }
+
+    void onEnd() {
+        dealers.values().forEach(Dealer::onEnd);
+        if (deals()) {
+            events.accept(new RunEvent.Untrained(
+                    dealers.values().stream().mapToLong(Dealer::lost).sum(),
+                    dealers.values().stream().mapToLong(Dealer::leftOut).max().orElse(0)));
+        }
+    }
+
+    /** Whether the workers train at their own pace. */
+    boolean deals() {
+        return dealers.keySet().stream().anyMatch(lane -> lane != Numbers.EQUAL_LANE);
+    }
+
+    /** By worker, where and why its script has ended before its last step. */
+    SortedMap<Integer, String> early() {
+        return early;
+    }
+
+    /** Of the scripts that have ended; null for none. */
+    Tally tally() {
+        return Tally.of(tallies.values());
+    }
+
+    /** Reports the progress, and the batches that failures have repeated or lost since the last call. */
+    void report(long nanos) {
+        LoopProgress progress = meter.take(nanos, deals());
+        if (calibration != null && calibration.decision() != null) {
+            int bits = calibration.decision().choice().bits();
+            progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
+            limit.onReport(progress, calibration.takeChosenRound());
+        }
+        mixing.onReport(progress, meter.turns());
+        losses.onReport(progress);
+        reportAwaited(progress, nanos);
+        if (!progress.lines().isEmpty()) {
+            events.accept(progress);
+        }
+        reportLogged(nanos);
+        sites.report(tally() == null ? 1 : tally().numbersInStep());
+        long repeated = dealers.values().stream().mapToLong(Dealer::repeated).sum();
+        long missed = dealers.values().stream().mapToLong(Dealer::missed).sum();
+        if (repeated > toldRepeated) {
+            events.accept(new RunEvent.Batches(false, repeated - toldRepeated, repeated));
+        }
+        if (missed > toldMissed) {
+            events.accept(new RunEvent.Batches(true, missed - toldMissed, missed));
+        }
+        toldRepeated = repeated;
+        toldMissed = Math.max(toldMissed, missed);
+    }
+
+    /** No further report may come, so logged numbers no longer wait for one. Any thread may call this. */
+    void expectStop() {
+        isStopping = true;
+    }
+
+    private void reportLogged(long nanos) {
+        List<Logged.Line> lines = new ArrayList<>();
+        logged.forEach((worker, numbers) -> lines.addAll(numbers.lines(nanos / 1e9, worker)));
+        logged.clear();
+        if (!lines.isEmpty()) {
+            events.accept(new Logged.Lines(lines));
+        }
+    }
+
+    private void reportAwaited(LoopProgress progress, long nanos) {
+        List<String> awaited = new ArrayList<>();
+        if (deals() && progress.lines().stream().allMatch(line -> line.steps() == 0)) {
+            Dealer dealer = activeDealer().orElseThrow();
+            dealer.laggards(nanos).forEach(worker -> awaited.add("worker " + worker));
+            awaited.addAll(sites.names(dealer.expectedSites()));
+        }
+        if (!awaited.equals(toldAwaited)) {
+            toldAwaited = List.copyOf(awaited);
+            events.accept(new RunEvent.Awaited(toldAwaited));
+        }
+    }
+}

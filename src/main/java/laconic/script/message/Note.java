@@ -1,0 +1,44 @@
+package laconic.script.message;
+
+import java.util.Map;
+import laconic.node.Logged;
+import laconic.node.Tally;
+import laconic.node.WorkerNames;
+import laconic.script.choice.Calibration;
+import laconic.script.deal.Hand;
+
+/**
+ * What a worker tells the hub beside the rounds. {@code timings}, {@code meter} and {@code logged} are null without news.
+ *
+ * @param hands by lane
+ * @param site null for common data, and in most notes
+ */
+public record Note(
+        Status status,
+        Map<Integer, Hand.Note> hands,
+        Calibration.Timings timings,
+        Meter meter,
+        SiteNote site,
+        Logged logged)
+        implements LoopRequest.ToHub<Board> {
+
+    /** A note without logged numbers. */
+    public Note(Status status, Map<Integer, Hand.Note> hands, Calibration.Timings timings, Meter meter, SiteNote site) {
+        this(status, hands, timings, meter, site, null);
+    }
+
+    /**
+     * @param kept the round of the worker's newest checkpoint; 0 for none
+     * @param jump the round of the worker's newest update that was far beyond its recent ones, and has gone out because other workers had
+     *     such updates too; 0 for none, or if it has done no harm
+     * @param early where and why the script has ended before its last step; else null
+     * @param tally null until the script has ended
+     * @param name null if neither the machine nor the site has one
+     */
+    public record Status(long kept, long jump, String early, Tally tally, WorkerNames.Name name) {
+        public static final Status NONE = new Status(0, 0, null, null, null);
+    }
+
+    /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */
+    public record Meter(TimeSpent spent, LinkClock.Reading link, double roundTrip) {}
+}

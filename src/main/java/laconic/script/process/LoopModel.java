@@ -1,0 +1,182 @@
+package laconic.script.process;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import laconic.compress.Payload;
+import laconic.compress.coding.DecodeException;
+import laconic.compress.coding.StateReader;
+import laconic.compress.coding.StateWriter;
+import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.math.StateVector;
+import laconic.method.Oracle;
+import laconic.node.FetchProgress;
+import laconic.node.Message;
+import laconic.script.choice.LocalStepPlan;
+import laconic.script.choice.RoundSettings;
+
+/** A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. */
+final class LoopModel extends WorkerModel<LoopModel.Result> {
+
+    private static final float[] NONE = {};
+
+    /** The location of a displacement. It stays in the vector, and is copied here before another request of the same step. */
+    static final class Result {
+        private Oracle.Gradient copy;
+    }
+
+    private final LocalStepPlan plan;
+    private final LoopVector vector;
+    private boolean checkpointed;
+    /** The result of {@link TrainingLoop#prepareReturn}; null unless the worker is returning in the background. */
+    private CompletableFuture<Void> prepared;
+
+    LoopModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan plan) {
+        super(processes, evaluator, worker);
+        this.plan = plan;
+        vector = processes.vector(worker, plan);
+        vector.invalidate();
+    }
+
+    @Override
+    Answer<Result> ask(long round, RequestParameters x, Ranges z, Result spare, List<Answer<Result>> earlier) {
+        for (Answer<Result> each : earlier) {
+            if (each.result().copy == null) {
+                double[] displacement = new double[model.dimension()];
+                read(each, 0, displacement);
+                each.result().copy = Oracle.Gradient.of(displacement);
+            }
+        }
+        prepared = null;
+        Path folder = processes.loop(worker).folder();
+        if (folder != null) {
+            processes.storeStart(folder);
+        }
+        Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
+        processes.loop(worker).turnRounds = (int) fields.get("fragments");
+        fields.put("delay", plan.delay());
+        processes.loop(worker).gossips = plan.gossips();
+        fields.put("gossip", plan.gossips());
+        fields.put("screen", plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0);
+        if (checkpointed) {
+            checkpointed = false;
+            fields.put("keep", true);
+        }
+        RoundSettings automatic = processes.automatic();
+        ScriptRequest request = new ScriptRequest.Steps(
+                worker, round, automatic == null ? plan.steps() : automatic.steps(round), fields);
+        CompletableFuture<Map<String, Double>> future = processes.ask(worker, request, x, NONE, NONE);
+        vector.onRequestSent(future);
+        return new Answer<>(request, x, new Result(), future);
+    }
+
+    @Override
+    Oracle.Gradient accept(Answer<Result> answer, boolean whole) {
+        evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
+        if (answer.result().copy != null) {
+            return answer.result().copy;
+        }
+        return Oracle.Gradient.of(
+                (first, into) -> read(answer, first, into),
+                (first, count, into, at) -> check(answer, vector.displacement(answer.x(), first, count, into, at)));
+    }
+
+    private void read(Answer<Result> answer, int first, double[] into) {
+        check(answer, vector.displacement(answer.x(), first, into));
+    }
+
+    private void check(Answer<Result> answer, int coordinate) {
+        if (coordinate >= 0) {
+            throw notFinite(answer, coordinate);
+        }
+    }
+
+    /** A request with a merge is not cancelled, because the next merge builds on it. */
+    @Override
+    void drop(Answer<Result> answer) {
+        if (!plan.merges()) {
+            super.drop(answer);
+        }
+    }
+
+    @Override
+    CompletableFuture<?> obstacle() {
+        if (prepared != null && !prepared.isDone()) {
+            return prepared;
+        }
+        return vector.pendingRequest().isDone() ? null : vector.pendingRequest();
+    }
+
+    @Override
+    public boolean prepareReturn(long round) {
+        if (prepared == null) {
+            prepared = processes.loop(worker).prepareReturn(Math.max(0, round));
+        }
+        return prepared.isDone() && processes.loop(worker).refusalOfReturn() == null;
+    }
+
+    @Override
+    public void onFetch(FetchProgress progress) {
+        processes.loop(worker).onFetch(progress);
+    }
+
+    @Override
+    boolean asksAtReplica() {
+        return plan.residualInModel();
+    }
+
+    @Override
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+        vector.beforeChange(offset, x, span, counted);
+    }
+
+    @Override
+    public void beforeAdding(int offset, StateVector x, Payload increment, double rate) {
+        vector.beforeAdding(offset, x, increment, rate);
+    }
+
+    @Override
+    public boolean wantsCheckpoint(long round) {
+        return processes.loop(worker).script.published.checkpoints.isWanted(round);
+    }
+
+    @Override
+    public double effectiveWorkers() {
+        return processes.loop(worker).effectiveWorkers;
+    }
+
+    @Override
+    public boolean isCheckpointPinned() {
+        return processes.loop(worker).script.published.checkpoints.isPinned();
+    }
+
+    @Override
+    public void checkpointed() {
+        checkpointed = true;
+    }
+
+    @Override
+    public void save(StateWriter out) {
+        if (isLevel()) {
+            processes.saveState(worker);
+        }
+        if (plan.merges()) {
+            vector.save(out);
+        }
+    }
+
+    @Override
+    public void load(StateReader in) throws DecodeException {
+        if (plan.merges()) {
+            vector.load(in);
+        }
+    }
+
+    @Override
+    public Pending at(Message.EvaluationRequest request, Ranges held) {
+        return evaluator.at(worker, request, held, NONE);
+    }
+}

@@ -1,0 +1,126 @@
+package laconic.script.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayList;
+import java.util.List;
+import laconic.node.Devices.Device;
+import laconic.objective.Layer;
+import laconic.script.vector.Precision;
+import laconic.script.vector.StoredVector;
+
+/**
+ * The layers, data sizes and initial parameters of a script's model, as its process reports them at the start.
+ *
+ * @param layers the parts of x in their order, without gaps
+ * @param unstacked the same parts, where a stack of matrices has the rows of these matrices, as a layer of experts needs it
+ * @param rows each worker's number of training rows, in worker order
+ * @param test rows of the test set; 0 if there is none
+ * @param state how many numbers besides x a worker carries from one step to the next
+ * @param digest a hash of the layers, the shares and a few rows of data, by which members compare their models
+ * @param software the framework and its version
+ * @param start x⁰; null except for the first process of a JVM
+ * @param loop whether the script has its own training loop. Its replies then depend on its state, and it evaluates the model itself
+ * @param ends whether that loop ends by itself, as after some epochs
+ * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
+ * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
+ * @param ownData whether that loop has {@code data="own"}
+ * @param memory the process's memory use in bytes; 0 if not reported
+ * @param leastMemory the bytes that a training loop certainly needs for itself when it trains; 0 if not reported
+ * @param hasFloat64 whether a training loop has a float64 parameter
+ * @param precision in which the process exchanges its parameters
+ * @param device where the process computes
+ */
+public record ModelDescription(
+        List<Layer> layers,
+        List<Layer> unstacked,
+        List<Integer> rows,
+        int test,
+        int state,
+        String digest,
+        String software,
+        StoredVector start,
+        boolean loop,
+        boolean ends,
+        boolean countsBatches,
+        boolean ownPace,
+        boolean ownData,
+        long memory,
+        long leastMemory,
+        boolean hasFloat64,
+        Precision precision,
+        Device device) {
+
+    /** Limited by the length of a Java array. */
+    static final int DIMENSION_MAX = Integer.MAX_VALUE - VectorTransfer.BLOCK * 2;
+
+    /** A tensor of three dimensions is taken for a convolution if its last one is no longer than this. */
+    private static final int KERNEL_MAX = 31;
+
+    /** Whether a process with the other model may replace this one's process. */
+    boolean isCompatibleWith(ModelDescription other) {
+        return layers.equals(other.layers)
+                && digest.equals(other.digest)
+                && state == other.state
+                && precision == other.precision;
+    }
+
+    /** The number of coordinates d of x. */
+    public int dimension() {
+        Layer last = layers.get(layers.size() - 1);
+        return last.offset() + last.size();
+    }
+
+    /** Describes the first layer in which the other model differs; null if all are equal. */
+    String difference(ModelDescription other) {
+        for (int k = 0; k < Math.max(layers.size(), other.layers.size()); k++) {
+            if (!layer(k).equals(other.layer(k))) {
+                return "it trains " + other.layer(k) + " where the first process trains " + layer(k);
+            }
+        }
+        return precision == other.precision ? null : "only one of it and the first process has float64 parameters";
+    }
+
+    private String layer(int k) {
+        return k < layers.size()
+                ? layers.get(k).name() + " (" + layers.get(k).rows() + "x"
+                        + layers.get(k).cols() + ")"
+                : "nothing more";
+    }
+
+    /** Parses the reply to {@code begin}. */
+    static ModelDescription of(JsonNode begun, Precision precision, StoredVector start) {
+        List<Layer> layers = new ArrayList<>();
+        List<Layer> unstacked = new ArrayList<>();
+        int offset = 0;
+        for (JsonNode layer : begun.get("layers")) {
+            JsonNode shape = layer.get("shape");
+            int size = shape.valueStream().mapToInt(JsonNode::intValue).reduce(1, (a, b) -> a * b);
+            int rows = shape.size() > 1 ? shape.get(0).intValue() : 1;
+            layers.add(new Layer(layer.get("name").textValue(), offset, rows, size / rows));
+            boolean isStack = shape.size() == 3 && shape.get(2).intValue() > KERNEL_MAX;
+            int allRows = isStack ? rows * shape.get(1).intValue() : rows;
+            unstacked.add(new Layer(layer.get("name").textValue(), offset, allRows, size / allRows));
+            offset += size;
+        }
+        return new ModelDescription(
+                List.copyOf(layers),
+                List.copyOf(unstacked),
+                begun.get("rows").valueStream().map(JsonNode::intValue).toList(),
+                begun.get("test").intValue(),
+                begun.get("state").intValue(),
+                begun.get("digest").textValue(),
+                begun.get("software").textValue(),
+                start,
+                begun.path("loop").asBoolean(),
+                begun.path("ends").asBoolean(),
+                begun.path("batches").asBoolean(),
+                begun.path("deals").asBoolean(),
+                begun.path("own_data").asBoolean(),
+                begun.path("memory").asLong(),
+                begun.path("least_memory").asLong(),
+                begun.path("float64").asBoolean(),
+                precision,
+                new Device(
+                        begun.path("device").asText(""), begun.path("device_id").asText("")));
+    }
+}

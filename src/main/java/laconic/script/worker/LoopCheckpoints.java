@@ -1,0 +1,100 @@
+package laconic.script.worker;
+
+import java.util.concurrent.CompletableFuture;
+import laconic.script.message.Board;
+import laconic.script.message.Board.Pin;
+
+/** Tracks a training loop's checkpoints, and the request for a last one before a stop. Thread-safe. */
+public final class LoopCheckpoints {
+
+    /** The model of a round and the loop's state at a step are on this machine's disk. */
+    public record Kept(long round, long step) {}
+
+    private CompletableFuture<Kept> last = new CompletableFuture<>();
+
+    private long wantedFrom = Long.MAX_VALUE;
+    private boolean isBegun;
+    private long begunRound;
+
+    private Kept newest = new Kept(0, 0);
+
+    /** Null until the hub has told it. A process that begins during a pin has no model of the time before. */
+    private Pin pin;
+
+    /** As {@link laconic.script.message.Note.Status#jump}. */
+    private long jump;
+
+    /** Returns whether the model was free of doubt until now. */
+    public synchronized boolean onJump(long round) {
+        boolean wasSound = jump == 0;
+        jump = round;
+        return wasSound;
+    }
+
+    public synchronized long jump() {
+        return jump;
+    }
+
+    public synchronized void follow(Board.Jumps ofHub) {
+        jump = !ofHub.areInDoubt() && ofHub.heard() == jump ? 0 : jump;
+    }
+
+    /** @param ofHub null changes nothing */
+    public synchronized void pin(Pin ofHub) {
+        // The checkpoint of a stop stays the last one. The user has read its step, and a site that leaves has it, too.
+        boolean isOfStop = isBegun && newest.round <= begunRound;
+        if (ofHub == Pin.NEXT && (pin == null || isOfStop)) {
+            pin = Pin.LAST;
+        } else if (ofHub != null && (ofHub != Pin.NEXT || pin == Pin.NONE)) {
+            pin = ofHub;
+        }
+    }
+
+    /** Whether the checkpoint on the disk must stay even at a stop, because the model may lack a site. */
+    public synchronized boolean isPinned() {
+        return pin == Pin.LAST;
+    }
+
+    /** Asks for a checkpoint in the first round from this one on. */
+    public synchronized CompletableFuture<Kept> request(long round) {
+        if (last.isDone()) { // The first machine was killed during an earlier stop, and the run has gone on.
+            last = new CompletableFuture<>();
+        }
+        wantedFrom = round;
+        isBegun = false;
+        return last.copy();
+    }
+
+    /** True once for each request: the node then writes the checkpoint. */
+    public synchronized boolean isWanted(long round) {
+        boolean wanted = !isBegun && round >= wantedFrom;
+        isBegun |= wanted;
+        begunRound = wanted ? round : begunRound;
+        if (pin == Pin.NEXT) {
+            pin = Pin.LAST;
+            return true;
+        }
+        return wanted;
+    }
+
+    /** The requested checkpoint, once the node has begun to write it; else null. */
+    public synchronized CompletableFuture<Kept> begun() {
+        return isBegun ? last.copy() : null;
+    }
+
+    public void onKept(Kept kept) {
+        CompletableFuture<Kept> requested;
+        synchronized (this) {
+            newest = kept;
+            requested = kept.round >= wantedFrom ? last : null;
+        }
+        if (requested != null) {
+            requested.complete(kept);
+        }
+    }
+
+    /** Of round 0 before the first checkpoint of this JVM. */
+    public synchronized Kept newest() {
+        return newest;
+    }
+}

@@ -1,0 +1,56 @@
+package laconic.script.worker;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import laconic.script.message.LoopRequest.CommonMoments;
+
+/**
+ * Keeps each site's newest second moments of Adam, and gives their weighted mean. So no site waits for another one.
+ *
+ * <p>A byte b stands for 2^(b / 2) times a constant, and 0 for zero. {@code common_moments.py} writes and reads the bytes.
+ */
+final class MomentPool {
+
+    private static final double[] VALUES = IntStream.range(0, 256)
+            .mapToDouble(code -> code == 0 ? 0 : StrictMath.pow(2, code / 2.0))
+            .toArray();
+
+    /** By site and round. */
+    private final Map<Integer, TreeMap<Long, byte[]>> posts = new HashMap<>();
+
+    /** Other sites' posts of the same round do not count yet, so that the order of arrival does not matter. */
+    synchronized byte[] exchange(CommonMoments request, byte[] codes) {
+        TreeMap<Long, byte[]> own = posts.computeIfAbsent(request.site(), site -> new TreeMap<>());
+        own.tailMap(request.round()).clear(); // The run has returned to a checkpoint.
+        own.put(request.round(), codes);
+        if (own.size() > 2) {
+            own.pollFirstEntry();
+        }
+        double[] sum = new double[codes.length];
+        double total = 0;
+        for (int site = 0; site < request.weights().size(); site++) {
+            Map.Entry<Long, byte[]> post = site == request.site()
+                    ? own.lastEntry()
+                    : posts.getOrDefault(site, new TreeMap<>()).lowerEntry(request.round());
+            if (post != null && post.getValue().length == sum.length) {
+                long weight = request.weights().get(site);
+                total += weight;
+                for (int i = 0; i < sum.length; i++) {
+                    sum[i] += weight * VALUES[post.getValue()[i] & 0xff];
+                }
+            }
+        }
+        byte[] mean = new byte[sum.length];
+        for (int i = 0; i < sum.length; i++) {
+            mean[i] = code(sum[i] / total);
+        }
+        return mean;
+    }
+
+    /** The nearest integer to 2 log₂(value). */
+    private static byte code(double value) {
+        return (byte) Math.max(0, Math.getExponent(value * value * VALUES[1]));
+    }
+}

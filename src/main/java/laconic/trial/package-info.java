@@ -1,2 +1,0 @@
-/** Assembles a checked experiment into data, a method and nodes. Begin with {@link laconic.trial.Trial}. */
-package laconic.trial;

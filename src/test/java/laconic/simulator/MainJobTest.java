@@ -1,0 +1,114 @@
+package laconic.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import laconic.Seeds;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Searches the simulated main job for violations. {@code -Dseeds=2000} searches longer. */
+class MainJobTest {
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRunEndsWithOneModelAndEveryStepIsTrainedOrReported(boolean hasOwnData) {
+        for (int seed = 1; seed <= Seeds.of(hasOwnData ? 20 : 40); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thatHoldsIfTheFirstMachineTrainsNothing(boolean hasOwnData) {
+        boolean hasFetchedModel = false;
+        for (int seed = 1; seed <= Integer.getInteger("seeds", 10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData, false);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+            hasFetchedModel |= job.hasModelOfStop();
+        }
+        assertThat(hasFetchedModel).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thatHoldsIfHalfOfTheWorkersSend(boolean hasOwnData) {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData).withParticipation(0.5);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void gossipKeepsTheMeanAndEndsWithOneModel(boolean hasOwnData) {
+        for (int seed = 1; seed <= Seeds.of(hasOwnData ? 10 : 20); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData, seed % 4 > 0).withGossip();
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theRareNotesOfASlowLinkLoseNoStep(boolean hasOwnData) {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
+            MainJob job = new MainJob(seed, hasOwnData).withMeasuredRate(30_000);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aWorkerThatWasRemovedDuringAnOutageIsDealtNoSteps(boolean hasOwnData, boolean gossips) {
+        double[] outageSeconds = {1.5, 3.5, 20};
+        for (int seed = 1; seed <= Seeds.of(6); seed++) {
+            MainJob job = MainJob.withRemoval(seed, hasOwnData, outageSeconds[seed % outageSeconds.length]);
+            assertThat((gossips ? job.withGossip() : job).violation())
+                    .as("seed %d: %s", seed, job)
+                    .isNull();
+        }
+    }
+
+    @Test
+    void aWorkerThatIsSilentAtTheVeryEndGetsTheFinalModel() {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
+            MainJob job = MainJob.withSilenceAtEnd(seed, 13);
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @Test
+    void withEqualStepsTheRunEndsWithOneModelAndNoWorkerGetsFarAhead() {
+        for (int seed = 1; seed <= Seeds.of(10); seed++) {
+            MainJob job = new MainJob(seed).withEqualSteps();
+            assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();
+        }
+    }
+
+    @Test
+    void aSlowLinkCarriesFewerNotes() {
+        MainJob slow = new MainJob(5).withMeasuredRate(30_000);
+        MainJob fast = new MainJob(5).withMeasuredRate(1e6);
+
+        assertThat(slow.violation()).isNull();
+        assertThat(fast.violation()).isNull();
+        assertThat(slow.boards).isLessThan(fast.boards / 2);
+    }
+
+    @Test
+    void aPeerThatReturnsAtTheVeryEndDoesNotReplaceTheOthersModels() {
+        assertThat(new MainJob(601).withGossip().violation()).isNull();
+    }
+
+    @Test
+    void theKeptModelHasNoStepsFromAfterASiteHasLeft() {
+        assertThat(new MainJob(266, true).withGossip().violation()).isNull();
+    }
+
+    @Test
+    void aPeerThatHasMissedTheFinalMeanFetchesItFromAnother() {
+        assertThat(new MainJob(634).withGossip().violation()).isNull();
+    }
+}

@@ -1,0 +1,483 @@
+package laconic.simulator;
+
+import static java.util.concurrent.CompletableFuture.completedFuture;
+
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.compress.Payload;
+import laconic.compress.coding.Chunks;
+import laconic.math.Ranges;
+import laconic.math.Span;
+import laconic.math.StateVector;
+import laconic.method.Oracle;
+import laconic.node.DeclinedException;
+import laconic.node.Gradients;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import laconic.node.Tally;
+import laconic.script.choice.Calibration;
+import laconic.script.choice.RoundSettings;
+import laconic.script.choice.SettingsSchedule;
+import laconic.script.choice.UplinkFactors;
+import laconic.script.deal.Hand;
+import laconic.script.deal.Ledger;
+import laconic.script.deal.Numbers;
+import laconic.script.message.Board;
+import laconic.script.message.LoopRequest;
+import laconic.script.message.Note;
+import laconic.script.message.ScriptExit;
+import laconic.script.message.SiteNote;
+import laconic.script.message.TimeSpent;
+import laconic.script.worker.Loop;
+import laconic.script.worker.LoopCheckpoints;
+import laconic.script.worker.Peers;
+
+/**
+ * Stands in for a script with {@code pace="own"}: two loops over {@code run.steps}, with a meeting after each. Step k adds 1 to a coordinate
+ * of its own, so the model counts how often each step has reached it. Unlike a real script, the stand-in knows exactly which steps are unsent.
+ *
+ * <p>With equal steps every worker takes every step, and a new process begins at the step that the run has reached.
+ */
+final class StandInLoop implements Loop, Loop.Hands, Gradients {
+
+    static final int DIMENSION = 3001;
+    private static final int MEETINGS = 2;
+
+    /** The script's state beside the model's checkpoint. */
+    record Saved(long round, Ledger ledger) {}
+
+    final SettingsSchedule settings;
+    final LoopCheckpoints checkpoints = new LoopCheckpoints();
+    final int worker;
+    long now;
+    long busyUntil;
+
+    /** With equal steps, the next one. */
+    long position;
+
+    long round = -1;
+    boolean isDeparting;
+    boolean isGone;
+    boolean hasExited;
+    boolean owesLastState;
+    long metInRound = -1;
+    double[] atMeeting;
+    double[] finalModel;
+    long lastState = -1;
+
+    private final MainJob job;
+    private final long process;
+    private final Peers peers;
+    private final double[] unsent = new double[DIMENSION];
+    private final Deque<Long> travelling = new ArrayDeque<>();
+    private CompletableFuture<double[]> report;
+    private CompletableFuture<byte[]> gathered;
+    private CompletableFuture<Void> reported = completedFuture(null);
+    private CompletableFuture<Boolean> meanRequest = completedFuture(null);
+    private Hand hand;
+    private Ranges model;
+    private long asked;
+    private long merged;
+    private Ledger ledgerAtMerge = Ledger.EMPTY;
+    private long reportedAt;
+    private int taken;
+    private int reportedSteps;
+    private int met;
+    private boolean isAtMeeting;
+    private boolean saves;
+    private boolean hasStride;
+
+    /** Ten times the next round, plus the meetings at which the script has arrived with all its steps sent. */
+    private long published;
+
+    private long publishedBefore;
+
+    StandInLoop(MainJob job, int worker, long process) {
+        this.job = job;
+        this.worker = worker;
+        this.process = process;
+        settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE, true);
+        settings.expectLinks(() -> job.links);
+        peers = new Peers(job.n, this, other -> other == worker ? this : null);
+    }
+
+    static int coordinate(long step) {
+        return (int) (step * 997 % DIMENSION);
+    }
+
+    /** Does what the script does at this time. */
+    void proceed() {
+        if (hand == null || hasExited || now < busyUntil || gathered != null && !gathered.isDone()) {
+            return;
+        }
+        if (gathered != null) {
+            meet(gathered.join());
+        }
+        if (!meanRequest.isDone()) {
+            return;
+        }
+        boolean isIdle = isAtMeeting || isDeparting || met == MEETINGS || !step();
+        tellSite();
+        if (isDeparting || isAtMeeting && met == MEETINGS - 1) {
+            hand.leave();
+        }
+        if (report != null && !report.isDone() && (isIdle || taken >= settings.steps(round))) {
+            publishedBefore = published;
+            published = 10 * (round + 1)
+                    + (!travelling.isEmpty() ? met : isDeparting ? MEETINGS : met + (isAtMeeting ? 1 : 0));
+            reportedAt = now;
+            reportedSteps = taken;
+            taken = 0;
+            report.complete(unsent.clone());
+        }
+    }
+
+    private void tellSite() {
+        if (job.sites != null) {
+            boolean hasFinished = met + (isAtMeeting ? 1 : 0) == MEETINGS;
+            hand.onSite(new Hand.Site(job.sites.shares(worker), isAtMeeting, hasFinished ? job.steps : -1));
+        }
+    }
+
+    private boolean step() {
+        long limit = (met + 1L) * job.steps / MEETINGS;
+        long number = job.hasEqualSteps ? drawEqual(limit) : hand.draw(0, limit);
+        isAtMeeting = number == Hand.OVER;
+        if (isAtMeeting) {
+            hand.onEnded(limit, limit);
+        } else if (number != Hand.WAIT) {
+            hand.receive(number, now);
+            position++;
+            travelling.add(number);
+            if (job.sites != null) {
+                job.sites.onStep(worker, number);
+            }
+            unsent[coordinate(number)]--;
+            taken++;
+            busyUntil = now + job.stepNanos[worker];
+        }
+        return number >= 0;
+    }
+
+    private long drawEqual(long limit) {
+        long steps = Math.max(settings.steps(round), reportedSteps);
+        Hand.Stride stride = new Hand.Stride("", round, steps, settings.fragments(round), true);
+        hasStride |= position < limit;
+        return position >= limit ? Hand.OVER : hand.draw(position, stride);
+    }
+
+    private void meet(byte[] list) {
+        gathered = null;
+        if (Stream.of(new String(list, StandardCharsets.UTF_8).split("\\D+"))
+                .skip(1)
+                .mapToLong(Long::parseLong)
+                .allMatch(each -> each / 10 < round || each % 10 > met)) {
+            isAtMeeting = false;
+            if (++met == 1) {
+                metInRound = round;
+                atMeeting = model.whole().clone();
+                if (job.graph != null) {
+                    meanRequest = peers.node().orElseThrow().call(job.n, new LoopRequest.WantMean(round + 1));
+                }
+            }
+        }
+    }
+
+    void saveState(long of) {
+        job.saved.put(worker, new Saved(of, SiteChecks.saved(ledgerAtMerge)));
+    }
+
+    /** A round begins. */
+    private void open(Ranges x) {
+        if (hand == null) {
+            Saved saved = job.saved.get(worker);
+            hand = new Hand(
+                    process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
+            position = asked == 0 ? 0 : job.reachedStep();
+            tellSite();
+        } else {
+            double trained = reportedSteps * job.stepNanos[worker] / 1e9;
+            settings.onRound(
+                    worker, new RoundSettings.Times(round, reportedSteps, trained, 0, (now - reportedAt) / 1e9));
+        }
+        round = asked;
+        model = x;
+        if (job.graph != null && met == 1 && round == metInRound + 1) {
+            atMeeting = x.whole().clone();
+        }
+        report = new CompletableFuture<>();
+        job.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
+        while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
+            travelling.remove();
+            hand.onMerged(++merged);
+        }
+        ledgerAtMerge = hand.board().ledger();
+        if (saves) {
+            saves = false;
+            job.onCheckpoint(round, x);
+            saveState(round);
+            checkpoints.onKept(new LoopCheckpoints.Kept(round, ledgerAtMerge.settled()));
+        }
+        boolean hasArrived = isAtMeeting && !isDeparting && published % 10 > met;
+        gathered =
+                hasArrived ? peers.first(new LoopRequest.Gather(new LoopRequest.Value("waiting", round), true)) : null;
+    }
+
+    @Override
+    public void begin(long next) {
+        CompletableFuture<double[]> dropped = report;
+        asked = next;
+        report = null;
+        if (dropped != null) {
+            dropped.complete(null);
+        }
+    }
+
+    @Override
+    public Oracle.Gradient gradient(Ranges x) {
+        if (met == MEETINGS && !isDeparting) {
+            throw new DeclinedException(Report.Outcome.STOPPED, StoredText.LOOP_OVER);
+        }
+        if (report == null) {
+            open(x);
+        }
+        return report.isDone() ? Oracle.Gradient.of(report.join()) : null;
+    }
+
+    @Override
+    public boolean gradient(double[] x, double[] into) {
+        Oracle.Gradient gradient = gradient(Ranges.of(x));
+        if (gradient != null) {
+            gradient.read(0, into);
+        }
+        return gradient != null;
+    }
+
+    @Override
+    public void whenDone(Runnable callback) {
+        report.thenRun(callback);
+    }
+
+    @Override
+    public void beforeChange(int offset, StateVector x, Span span, Payload counted) {
+        if (counted != null) {
+            double[] sent = new double[x.length()];
+            counted.addTo(sent, 1);
+            for (int j = 0; j < sent.length; j++) {
+                unsent[offset + j] = Math.min(0, unsent[offset + j] - sent[j]);
+            }
+        }
+    }
+
+    /** A peer takes the whole fragment into its own model. */
+    @Override
+    public void settle(boolean counted) {
+        if (job.graph != null && counted) {
+            Span sent = job.gossipFragments(settings).spans(round).get(0);
+            for (int j = sent.from(); j < sent.to(); j++) {
+                unsent[j] -= report.join()[j];
+            }
+        }
+    }
+
+    @Override
+    public boolean wantsCheckpoint(long next) {
+        return checkpoints.isWanted(next);
+    }
+
+    @Override
+    public boolean isCheckpointPinned() {
+        return checkpoints.isPinned();
+    }
+
+    @Override
+    public void checkpointed() {
+        saves = true;
+    }
+
+    @Override
+    public Peers peers() {
+        return peers;
+    }
+
+    @Override
+    public CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
+        boolean isAhead = request instanceof LoopRequest.Value value && published / 10 > value.round();
+        return request instanceof LoopRequest.Checkpoint it
+                ? checkpoints.request(it.round()).thenApply(LoopCheckpoints.Kept::round)
+                : completedFuture(
+                        Long.toString(isAhead ? publishedBefore : published).getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public Hands hands() {
+        return hand == null || hasExited ? null : this;
+    }
+
+    @Override
+    public Map<Integer, Hand.Note> takeNotes() {
+        if (job.hasEqualSteps && !hasStride) {
+            return Map.of();
+        }
+        return hand.isDue(now) ? Map.of(job.hasEqualSteps ? Numbers.EQUAL_LANE : 0, hand.note(now)) : Map.of();
+    }
+
+    @Override
+    public boolean isUrgent() {
+        return hand.isUrgent();
+    }
+
+    @Override
+    public void onBoards(Map<Integer, Hand.Board> boards) {
+        job.boards++;
+        boards.values().forEach(hand::onBoard);
+        if (hand.isReported()) {
+            reported.complete(null);
+        }
+    }
+
+    @Override
+    public boolean isReported() {
+        return hand.isReported();
+    }
+
+    @Override
+    public Note.Status status() {
+        Tally tally = finalModel != null ? new Tally(job.steps, job.steps, 0, 1, false) : null;
+        return new Note.Status(checkpoints.newest().round(), 0, null, tally, null);
+    }
+
+    @Override
+    public SiteNote site() {
+        return job.sites == null || hand == null ? null : job.sites.note(worker);
+    }
+
+    @Override
+    public String refusal() {
+        return null;
+    }
+
+    @Override
+    public Report.Script takeReport() {
+        return null;
+    }
+
+    @Override
+    public Calibration.Timings takeTimings() {
+        return settings.take(worker);
+    }
+
+    @Override
+    public TimeSpent takeTimeSpent() {
+        // The hub gives up a silent worker only if it knows the turn.
+        return job.hasSilence() ? new TimeSpent(1, 0.5, 0, 0, Map.of(TimeSpent.Figure.TURNS, 1.0)) : TimeSpent.NONE;
+    }
+
+    @Override
+    public void onBoard(Board board) {
+        checkpoints.pin(board.pin());
+        settings.follow(board.decision());
+    }
+
+    @Override
+    public void onReachable(int workers) {
+        // Only scale_lr needs that.
+    }
+
+    @Override
+    public boolean hasTrained() {
+        return hand != null;
+    }
+
+    @Override
+    public boolean isLeaving() {
+        return isDeparting && !isGone && (hand == null || published % 10 == MEETINGS);
+    }
+
+    @Override
+    public void onLeft() {
+        isGone = true;
+    }
+
+    @Override
+    public CompletableFuture<String> checkpointAll() {
+        if (!hasTrained()) {
+            return completedFuture(null);
+        }
+        job.wantedCheckpoint = round + 2;
+        return peers.all(new LoopRequest.Checkpoint(job.wantedCheckpoint)).thenApply(Object::toString);
+    }
+
+    @Override
+    public void saveLastState(long rounds) {
+        lastState = rounds;
+        job.saved.put(
+                worker,
+                new Saved(
+                        rounds,
+                        new Ledger(
+                                job.steps,
+                                job.steps,
+                                0,
+                                SiteChecks.saved(hand.board().ledger()).sites())));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
+        owesLastState = hasTrained();
+        finalModel = replica == null ? null : replica.whole().clone();
+        return replica != null || job.graph == null
+                ? completedFuture(replica != null)
+                : peers.first(0, this::fetchFinalModel).thenApply(Objects::nonNull);
+    }
+
+    /** Null if that peer has none. */
+    private CompletableFuture<double[]> fetchFinalModel(int peer) {
+        ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * DIMENSION).order(ByteOrder.LITTLE_ENDIAN);
+        return peers.node()
+                .orElseThrow()
+                .call(peer, new LoopRequest.FinalModel(false), bytes::put)
+                .thenApply(whole -> {
+                    finalModel = whole == null
+                            ? null
+                            : IntStream.range(0, DIMENSION)
+                                    .mapToDouble(j -> bytes.getFloat(Float.BYTES * j))
+                                    .toArray();
+                    return finalModel;
+                });
+    }
+
+    /** As a real script, it exits when the dealer has counted its last steps. */
+    @Override
+    public CompletableFuture<ScriptExit> end(long rounds) {
+        reported = hand == null || hand.isReported() ? completedFuture(null) : new CompletableFuture<>();
+        return reported.thenCompose(done -> abort(""));
+    }
+
+    @Override
+    public CompletableFuture<ScriptExit> abort(String error) {
+        hasExited = true;
+        return completedFuture(new ScriptExit(0, error));
+    }
+
+    @Override
+    public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
+        return completedFuture(
+                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(MainJob.file(model.whole())))) : null);
+    }
+
+    @Override
+    public CompletableFuture<Report.ModelFile> soundModel() {
+        return completedFuture(null);
+    }
+}
