@@ -115,7 +115,7 @@ class ArchitectureTest {
         layeredArchitecture()
                 .consideringOnlyDependenciesInLayers()
                 .layer("seam")
-                .definedBy("laconic.node")
+                .definedBy("laconic.node", "laconic.node.event", "laconic.node.evaluation")
                 .layer("server")
                 .definedBy("laconic.node.server..")
                 .layer("gossip")

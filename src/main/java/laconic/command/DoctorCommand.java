@@ -12,9 +12,9 @@ import laconic.job.training.ExitCodes;
 import laconic.job.training.ExperimentOptions;
 import laconic.process.Scripts;
 import laconic.report.JsonLine;
-import laconic.script.process.Check;
-import laconic.script.process.MachineChecks;
-import laconic.script.process.PythonChecks;
+import laconic.script.process.doctor.Check;
+import laconic.script.process.doctor.MachineChecks;
+import laconic.script.process.doctor.PythonChecks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

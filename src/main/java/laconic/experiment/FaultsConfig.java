@@ -8,8 +8,8 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import laconic.node.Fault;
 import laconic.node.Odds;
+import laconic.node.event.Fault;
 
 /**
  * The experiment's section {@code faults}: the message faults, crashes, partitions, pauses and spoiled updates to inject, in the simulator or on actors.

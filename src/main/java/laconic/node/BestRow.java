@@ -8,14 +8,14 @@ package laconic.node;
  * @param rowsSinceBest the number of rows after the best one
  * @param lastRound the round of the newest row
  */
-record BestRow(Measure measure, Row row, long rowsSinceBest, long lastRound) {
+public record BestRow(Measure measure, Row row, long rowsSinceBest, long lastRound) {
 
-    static BestRow by(Measure measure) {
+    public static BestRow by(Measure measure) {
         return new BestRow(measure, null, 0, -1);
     }
 
     /** Returns the state after one more row. A repeated row changes nothing. */
-    BestRow after(Row next) {
+    public BestRow after(Row next) {
         if (measure == null || next.round() <= lastRound) {
             return this;
         }
@@ -24,12 +24,12 @@ record BestRow(Measure measure, Row row, long rowsSinceBest, long lastRound) {
                 : new BestRow(measure, row, row == null ? 0 : rowsSinceBest + 1, next.round());
     }
 
-    boolean isNewest() {
+    public boolean isNewest() {
         return row != null && row.round() == lastRound;
     }
 
     /** Whether no row has had the metric although training has begun. Then no later row will have it. */
-    boolean isMetricMissing() {
+    public boolean isMetricMissing() {
         return measure != null && row == null && lastRound > 0;
     }
 }

@@ -11,11 +11,11 @@ public final class Checkpointer {
     private long stateBytes;
     private long logBytes;
 
-    Checkpointer(Durable.Policy policy) {
+    public Checkpointer(Durable.Policy policy) {
         this.policy = policy;
     }
 
-    void onRestored(long rounds) {
+    public void onRestored(long rounds) {
         checkpointRound = rounds;
     }
 

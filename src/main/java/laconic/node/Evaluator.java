@@ -33,11 +33,11 @@ public interface Evaluator {
         }
 
         /** Whether the loss is NaN or beyond float32. Workers whose values overflow float32 may decline long before it is infinite. */
-        boolean hasDiverged() {
+        public boolean hasDiverged() {
             return !Float.isFinite((float) loss) && !further.containsKey(NO_LOSS);
         }
 
-        void writeTo(Row row) {
+        public void writeTo(Row row) {
             row.set(Column.LOSS, loss).set(Column.GRAD_NORM_SQ, gradNormSq).set(Column.ACCURACY, accuracy);
             further.forEach((name, value) -> {
                 if (!name.equals(NO_LOSS)) {

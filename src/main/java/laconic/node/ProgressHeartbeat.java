@@ -4,7 +4,7 @@ package laconic.node;
  * Times the heartbeats of a long gradient or evaluation, so that waiting nodes do not mistake the delay for a lost message. The first is
  * due after half the shortest retry interval. The interval then doubles each time.
  */
-final class ProgressHeartbeat {
+public final class ProgressHeartbeat {
 
     private static final long NONE = Long.MIN_VALUE;
 
@@ -13,13 +13,13 @@ final class ProgressHeartbeat {
     private long round = NONE;
     private long nanos;
 
-    ProgressHeartbeat(Timer.Cause cause, Plan plan) {
+    public ProgressHeartbeat(Timer.Cause cause, Plan plan) {
         this.cause = cause;
         firstNanos = plan.retryNanos() / 2;
     }
 
     /** Starts the heartbeats for a round, unless they are already running. */
-    void start(long round, Outbox out) {
+    public void start(long round, Outbox out) {
         if (this.round != round) {
             this.round = round;
             nanos = firstNanos;
@@ -27,12 +27,12 @@ final class ProgressHeartbeat {
         }
     }
 
-    void stop() {
+    public void stop() {
         round = NONE;
     }
 
     /** The heartbeat to send for this timer; null if the timer is stale or has another cause. Schedules the next one. */
-    Message.Heartbeat onTimer(Timer timer, Outbox out) {
+    public Message.Heartbeat onTimer(Timer timer, Outbox out) {
         if (timer.cause() != cause || timer.number() != round) {
             return null;
         }

@@ -7,6 +7,9 @@ import java.util.List;
 import java.util.OptionalLong;
 import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 
 /** An event that a node reports to its host: a closed round, an evaluation, a model file, an incident, or the run's end. */
 public sealed interface Report {
@@ -67,7 +70,7 @@ public sealed interface Report {
             return round == EARLIER;
         }
 
-        static ModelFile of(long round, double[] model) {
+        public static ModelFile of(long round, double[] model) {
             byte[] bytes = new byte[Math.multiplyExact(Double.BYTES, model.length)];
             ByteBuffer.wrap(bytes).asDoubleBuffer().put(model);
             return new ModelFile(round, bytes);
@@ -158,7 +161,13 @@ public sealed interface Report {
     }
 
     /** An event of a worker's script, or a warning of any node. {@code round} is the number of finished rounds. */
-    record Script(int worker, long round, RunEvent event) implements Report {}
+    record Script(int worker, long round, RunEvent event) implements Report {
+
+        /** The training loops' progress in a report; null for any other report. */
+        public static LoopProgress progressIn(Report report) {
+            return report instanceof Script script && script.event() instanceof LoopProgress it ? it : null;
+        }
+    }
 
     /**
      * The run ended.

@@ -6,7 +6,7 @@ import java.util.TreeMap;
 
 /**
  * The metrics of one evaluated round, a line of {@code rounds.csv}: a value for each {@link Column} and each custom column of the problem.
- * The server or coordinator fills in the counters, and {@link Hub} adds the evaluation. A reported row is not modified.
+ * The server or coordinator fills in the counters, and {@link laconic.node.evaluation.Hub} adds the evaluation. A reported row is not modified.
  */
 public final class Row {
 
@@ -73,6 +73,11 @@ public final class Row {
 
     public double loss() {
         return get(Column.LOSS);
+    }
+
+    /** The loss from a training loop's {@code evaluate}; NaN without a row, and if the row holds only the training loss. */
+    public static double evaluatedLoss(Row row) {
+        return row == null || row.loss() == row.get("batch_loss") ? Double.NaN : row.loss();
     }
 
     public double gap() {

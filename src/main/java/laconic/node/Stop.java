@@ -37,7 +37,7 @@ public record Stop(
     }
 
     /** The name of the criterion that is met; null if none is. Pass NaN as the gap of a round that was not evaluated. */
-    String metCriterion(long round, double gap, long up, long down, long gossip, long nanos) {
+    public String metCriterion(long round, double gap, long up, long down, long gossip, long nanos) {
         if (gap <= this.gap) {
             return "gap";
         }
@@ -57,7 +57,7 @@ public record Stop(
     }
 
     /** The reason for early stopping; null if it is not due. */
-    String metCriterion(BestRow best) {
+    public String metCriterion(BestRow best) {
         return best.rowsSinceBest() < patience
                 ? null
                 : "patience (" + measure.column() + " was best after round "

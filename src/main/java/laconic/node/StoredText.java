@@ -1,13 +1,18 @@
 package laconic.node;
 
-import java.util.List;
 import java.util.function.IntUnaryOperator;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import laconic.node.Report.Finished.Cause;
-import laconic.node.RunEvent.WentBack;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
+import laconic.node.event.RunEvent.Batches;
+import laconic.node.event.RunEvent.Chosen;
+import laconic.node.event.RunEvent.SliceLost;
+import laconic.node.event.RunEvent.WentBack;
+import laconic.node.event.Validation;
 
 /**
  * The only reader of Laconic's own sentences. Released formats have them in place of records: a run directory, a server's log, and the frames
@@ -24,28 +29,14 @@ public final class StoredText {
     public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
 
     static final String EARLY = "ended early";
-    static final String CHOSEN = "Laconic has chosen ";
-    public static final String ANEW = " The server's residual, momentum and memories begin anew there.";
-    static final String SLICE_LOST =
-            "Slice %s of the server was lost with worker %s. Worker %s continues it in round %s, from its model of round %s."
-                    + ANEW;
-    static final String REPEATED =
-            "Batches of a lost or silent worker were trained again, because the model may lack them: ";
-    static final String MISSED = "The model may lack batches of a lost worker, whose epoch the others had left: ";
-
-    /** In the order of {@link WentBack.After}. */
-    static final List<String> RETURNS = List.of(
-            " lost. The run returns to ",
-            " stopped. The run returns to ",
-            " stopped. The run continues from ",
-            " ended by the last failure. The run returns to ");
 
     private static final String NUMBER = "(\\d{1,9})";
-    private static final Pattern OF_SLICE = Pattern.compile(SLICE_LOST.replace("%s", NUMBER));
-    private static final Pattern OF_BATCHES = Pattern.compile("(" + REPEATED.replace(" or silent", "(?: or silent)?")
-            + "|" + MISSED + ")" + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
+    private static final Pattern OF_SLICE = Pattern.compile(SliceLost.SENTENCE.replace("%s", NUMBER));
+    private static final Pattern OF_BATCHES =
+            Pattern.compile("(" + Batches.REPEATED.replace(" or silent", "(?: or silent)?") + "|" + Batches.MISSED + ")"
+                    + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
     private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
-            + String.join("|", RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
+            + String.join("|", WentBack.RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
 
     private static final Pattern OF_QUESTION = Pattern.compile(
             "(?ms)\\? training\n(.*)|(?:for worker (\\d{1,7})\n)?(.*?)(?:^" + ScriptQuestion.SERVED + "(.*))?\\z");
@@ -63,7 +54,7 @@ public final class StoredText {
                         : new RunEvent.Understood(text);
             case 2 -> warning(text);
             case 3 -> new RunEvent.Exit(code, text);
-            case 4 -> new RunEvent.Chosen(choiceIn(text).replace(CHOSEN, ""), text.substring(text.indexOf('\n') + 1));
+            case 4 -> new Chosen(choiceIn(text).replace(Chosen.OPENING, ""), text.substring(text.indexOf('\n') + 1));
             default ->
                 text.matches("validation \\d{1,18}( (NaN|-?Infinity|-?\\d+\\.\\d+(E-?\\d+)?))+")
                         ? new Validation(
@@ -79,17 +70,18 @@ public final class StoredText {
         IntUnaryOperator number = group -> it.group(group) == null ? -1 : Integer.parseInt(it.group(group));
         if (it.matches()) {
             int[] all = IntStream.rangeClosed(1, it.groupCount()).map(number).toArray();
-            return new RunEvent.SliceLost(all[0], all[1], all[2], all[3], all[4]);
+            return new SliceLost(all[0], all[1], all[2], all[3], all[4]);
         }
         if (it.usePattern(OF_BATCHES).matches()) {
             int more = number.applyAsInt(2);
-            return new RunEvent.Batches(it.group(1).equals(MISSED), more, Math.max(more, number.applyAsInt(3)));
+            return new Batches(it.group(1).equals(Batches.MISSED), more, Math.max(more, number.applyAsInt(3)));
         }
-        if (it.usePattern(OF_RETURN).matches() && RETURNS.contains(it.group(3))) {
+        if (it.usePattern(OF_RETURN).matches() && WentBack.RETURNS.contains(it.group(3))) {
             int who = it.group(2) == null
                     ? number.applyAsInt(1)
                     : text.startsWith("All peers") ? WentBack.PEERS : WentBack.WORKERS;
-            return new WentBack(who, number.applyAsInt(4), WentBack.After.values()[RETURNS.indexOf(it.group(3))]);
+            return new WentBack(
+                    who, number.applyAsInt(4), WentBack.After.values()[WentBack.RETURNS.indexOf(it.group(3))]);
         }
         return new RunEvent.Warning(text);
     }
@@ -155,7 +147,7 @@ public final class StoredText {
     /** The sentence of the choice in an experiment file; empty if there is none. */
     public static String choiceIn(String text) {
         return text.lines()
-                .filter(line -> line.startsWith("# " + CHOSEN))
+                .filter(line -> line.startsWith("# " + Chosen.OPENING))
                 .findFirst()
                 .orElse("# ")
                 .substring(2);
@@ -163,6 +155,6 @@ public final class StoredText {
 
     /** An experiment file without the choice at its end. */
     public static String withoutChoice(String text) {
-        return text.replaceFirst("(?ms)^# " + CHOSEN + ".*", "");
+        return text.replaceFirst("(?ms)^# " + Chosen.OPENING + ".*", "");
     }
 }

@@ -57,7 +57,7 @@ public record Script(
     }
 
     /** A copy with further environment variables. */
-    Script with(Map<String, String> further) {
+    public Script with(Map<String, String> further) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(further);
         return new Script(python, file, arguments, directory, all, output);
@@ -102,12 +102,12 @@ public record Script(
     }
 
     /** A copy that prints to another file; null for a temporary file. */
-    Script printingTo(Path other) {
+    public Script printingTo(Path other) {
         return new Script(python, file, arguments, directory, environment, other);
     }
 
     /** Guesses from the source whether the script serves a model. Otherwise it has a training loop, perhaps in an imported file. */
-    boolean seemsToServe() {
+    public boolean seemsToServe() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
             return SERVES.matcher(text).find() && !LOOPS.matcher(text).find();

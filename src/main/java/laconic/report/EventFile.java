@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.zip.CRC32C;
 import laconic.node.Column;
-import laconic.node.Logged;
 import laconic.node.Row;
+import laconic.node.event.Logged;
 import laconic.report.directory.RoundsCsv;
 
 /**

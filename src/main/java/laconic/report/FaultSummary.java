@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 import laconic.experiment.FaultsConfig;
-import laconic.node.Fault;
-import laconic.node.LoopProgress;
 import laconic.node.Row;
+import laconic.node.event.Fault;
+import laconic.node.event.LoopProgress;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.NumberText;
 

@@ -2,8 +2,8 @@ package laconic.report;
 
 import java.util.EnumMap;
 import java.util.TreeSet;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
 
 /**
  * Keeps the times of {@code progress.csv} ascending. A hub that returns to a checkpoint also returns to that checkpoint's time. And a server

@@ -3,9 +3,9 @@ package laconic.report;
 import java.util.Map;
 import java.util.OptionalDouble;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Row;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
 
 /** How far a run has got. Training loops have few rows, so a run that ends early is far beyond its last row. */
 record Reach(long round, double seconds) {

@@ -23,14 +23,13 @@ import laconic.experiment.data.SplitFile;
 import laconic.experiment.trial.Trial;
 import laconic.math.Vectors;
 import laconic.node.Column;
-import laconic.node.Limit;
-import laconic.node.Logged;
-import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
-import laconic.node.Validation;
-import laconic.node.WorkerNames;
+import laconic.node.event.Limit;
+import laconic.node.event.Logged;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.InvalidRunException;
 import laconic.report.directory.LoggedCsv;
@@ -546,7 +545,7 @@ public final class Recorder implements Consumer<Report> {
         }
         List<Warning> named = script.warnings();
         warnings.addAll(named);
-        if (last != null && modelRound() > last.round() && !Double.isNaN(LoopProgress.evaluatedLoss(last))) {
+        if (last != null && modelRound() > last.round() && !Double.isNaN(Row.evaluatedLoss(last))) {
             warnings.add(new Warning("model.safetensors has the model after round " + modelRound()
                     + ". The last evaluation is of round " + last.round() + "."));
         }

@@ -8,7 +8,7 @@ import laconic.experiment.trial.Trial;
 import laconic.node.ModelRetention;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import laconic.report.directory.AtomicFile;
 import laconic.report.directory.ModelFiles;
 

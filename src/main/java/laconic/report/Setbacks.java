@@ -9,10 +9,10 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
-import laconic.node.RunEvent;
 import laconic.node.StoredText;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
 
 /**
  * The work that failures have cost a run, and the share of its rows that it has trained.

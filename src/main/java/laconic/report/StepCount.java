@@ -4,8 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import laconic.node.RunEvent;
-import laconic.node.Tally;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Tally;
 import laconic.report.directory.SiteSummary;
 
 /**

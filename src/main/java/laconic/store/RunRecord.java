@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import laconic.node.RunEvent.WentBack;
 import laconic.node.StoredText;
+import laconic.node.event.RunEvent.WentBack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,5 +1,8 @@
 package laconic.node;
 
+import laconic.node.evaluation.RemoteEvaluation;
+import laconic.node.evaluation.Schedule;
+
 /** Schedules that save only the final model, and in which the hub sends the model with each evaluation request. */
 public final class Schedules {
 

@@ -5,7 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
-import laconic.node.RunEvent.WentBack;
+import laconic.node.event.RunEvent;
+import laconic.node.event.RunEvent.WentBack;
 import org.junit.jupiter.api.Test;
 
 /** The sentences are those of release f44fc60b. */

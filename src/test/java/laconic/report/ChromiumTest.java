@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
+import laconic.node.event.LoopProgress;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.Run;
 import laconic.report.directory.SampleRuns;

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
-import laconic.node.LoopProgress;
 import laconic.node.Row;
+import laconic.node.event.LoopProgress;
 import laconic.report.directory.IncidentMark;
 import org.junit.jupiter.api.Test;
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
 import laconic.report.directory.IncidentMark;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Map;
-import laconic.node.SiteTable;
+import laconic.node.event.SiteTable;
 import laconic.report.directory.SiteSummary;
 import org.junit.jupiter.api.Test;
 

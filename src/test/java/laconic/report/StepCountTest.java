@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalDouble;
-import laconic.node.RunEvent;
-import laconic.node.Tally;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Tally;
 import org.junit.jupiter.api.Test;
 
 class StepCountTest {

@@ -23,10 +23,10 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.RoundGradients;
 import laconic.node.Row;
-import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.Timer;
+import laconic.node.evaluation.Schedule;
 import laconic.node.gossip.CoordinatorNode;
 import laconic.node.gossip.PeerNode;
 

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import laconic.compress.coding.Chunks;
-import laconic.node.AsyncEvaluator;
 import laconic.node.Evaluator;
 import laconic.node.Message;
+import laconic.node.evaluation.AsyncEvaluator;
 
 /** Creates evaluators for tests that compute a given loss function and answer late. */
 final class LateEvaluators {

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
-import laconic.node.SiteTable;
+import laconic.node.event.SiteTable;
 import laconic.script.deal.Ledger;
 import laconic.script.deal.Shares;
 import laconic.script.message.SiteNote;

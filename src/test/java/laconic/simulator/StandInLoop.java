@@ -24,7 +24,7 @@ import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
 import laconic.node.StoredText;
-import laconic.node.Tally;
+import laconic.node.event.Tally;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.RoundSettings;
 import laconic.script.choice.SettingsSchedule;

@@ -10,8 +10,8 @@ import laconic.experiment.FaultsConfig;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.network.link.ServerEndpoint;
-import laconic.node.Fault;
 import laconic.node.Odds;
+import laconic.node.event.Fault;
 
 /**
  * Injects network faults for one node's process: it decides whether each sent message is lost, corrupted, duplicated or delayed. The random

@@ -21,7 +21,6 @@ import laconic.compress.coding.SavedState;
 import laconic.network.frame.FrameCodec;
 import laconic.network.tls.RateLimiter;
 import laconic.node.Durable;
-import laconic.node.Fault;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;
@@ -29,6 +28,7 @@ import laconic.node.Odds;
 import laconic.node.Outbox;
 import laconic.node.Report;
 import laconic.node.Timer;
+import laconic.node.event.Fault;
 import laconic.report.metrics.Traffic;
 
 /**

@@ -4,8 +4,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import laconic.node.Report;
-import laconic.node.RunEvent;
-import laconic.node.RunEvent.WentBack;
+import laconic.node.event.RunEvent;
+import laconic.node.event.RunEvent.WentBack;
 
 /** Corrects a continued run's warning of lost nodes. The nodes themselves cannot tell a stop or an end from a power cut. */
 public final class PlannedReturn implements UnaryOperator<Report> {

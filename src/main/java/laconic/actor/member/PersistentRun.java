@@ -18,11 +18,11 @@ import laconic.network.frame.CompositeBuffer;
 import laconic.network.frame.FrameCodec;
 import laconic.network.frame.NodeKeys;
 import laconic.node.Durable;
-import laconic.node.LoopProgress;
 import laconic.node.Node;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
 import laconic.store.CheckpointException;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
@@ -158,7 +158,7 @@ final class PersistentRun implements NodeActor.StateStore {
     }
 
     private void noteTime(Report report) {
-        LoopProgress progress = LoopProgress.in(report);
+        LoopProgress progress = Report.Script.progressIn(report);
         if (progress != null) {
             progressNanos = Math.max(progressNanos, (long) (1e9 * progress.max(LoopProgress.Field.TIME_S)));
         }

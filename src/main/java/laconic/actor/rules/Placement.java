@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
-import laconic.node.Fault;
+import laconic.node.event.Fault;
 
 /**
  * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the

@@ -37,9 +37,9 @@ import laconic.node.slice.SliceSetup;
 import laconic.node.slice.Slices;
 import laconic.objective.Problem;
 import laconic.process.Scripts;
-import laconic.script.process.MachineResources;
 import laconic.script.process.ModelProcesses;
 import laconic.script.process.ScriptModel;
+import laconic.script.process.child.MachineResources;
 
 /**
  * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of

@@ -4,7 +4,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import laconic.job.training.ExitCodes;
 import laconic.network.link.Threads;
-import laconic.script.process.MemoryKills;
+import laconic.script.process.child.MemoryKills;
 
 /** Ends the command of a machine whose script lacks memory. The machine leaves as at a signal, so a leader hands over first. */
 final class MemoryExit {

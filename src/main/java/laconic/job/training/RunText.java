@@ -13,12 +13,12 @@ import laconic.experiment.Experiment;
 import laconic.experiment.MethodKeys;
 import laconic.experiment.trial.Trial;
 import laconic.node.Column;
-import laconic.node.Limit;
-import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
-import laconic.node.WorkerNames;
+import laconic.node.event.Limit;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 import laconic.report.FaultSummary;
 import laconic.report.JsonLine;
 import laconic.report.Recorder;
@@ -157,7 +157,13 @@ final class RunText {
                     + (virtual ? Units.seconds(row.get(Column.TIME_S)) + " of virtual time, computed in " : "")
                     + computed
                     + (diverged ? stepHint(row) : missed(finished, row)));
-            LoopProgress loops = all.current().without(finished == null ? List.of() : finished.absent());
+            LoopProgress loops = all.current()
+                    .without(
+                            finished == null
+                                    ? List.of()
+                                    : finished.absent().stream()
+                                            .map(Report.Absent::node)
+                                            .toList());
             if (!loops.lines().isEmpty()) {
                 List<String> parts = LoopText.position(loops, all.atEnd(), recorder.validationLoss());
                 // The shares are by number, and the machines may have had other numbers before the run was continued.
@@ -203,8 +209,7 @@ final class RunText {
     private List<String> result(Recorder recorder, boolean diverged, boolean hasProgress) {
         Row row = recorder.last();
         List<String> parts = new ArrayList<>();
-        if (diverged && !experiment.hasLoop()
-                || !Double.isNaN(hasProgress ? LoopProgress.evaluatedLoss(row) : row.loss())) {
+        if (diverged && !experiment.hasLoop() || !Double.isNaN(hasProgress ? Row.evaluatedLoss(row) : row.loss())) {
             parts.add(String.format(Locale.ROOT, "loss %.10g", row.loss())
                     + (diverged || row.round() < recorder.modelRound() ? " at the last evaluation" : ""));
         }

@@ -26,7 +26,7 @@ import laconic.network.ClusterException;
 import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.Notice;
 import laconic.process.Scripts;

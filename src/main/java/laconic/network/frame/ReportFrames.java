@@ -14,8 +14,8 @@ import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
 import laconic.node.StoredText;
+import laconic.node.event.RunEvent;
 
 /** Encodes and decodes the reports of a run, so that they can be sent to another process. */
 final class ReportFrames {

@@ -18,7 +18,7 @@ import laconic.network.ClusterException;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.link.Connection.Hello;
 import laconic.network.link.Connection.Welcome;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.MeasuredLinks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

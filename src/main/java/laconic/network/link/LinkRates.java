@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.MeasuredLinks;
 
 /** The server endpoint's table of the rates that the endpoints have measured with {@link Filler}, in bits a second. */
 final class LinkRates {

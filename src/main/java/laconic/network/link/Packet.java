@@ -28,7 +28,7 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         FILLER,
         /** To the server endpoint: a report of {@link Filler}. From the server endpoint: what {@link LinkRates} knows. */
         RATE,
-        /** From the server endpoint: a {@link laconic.node.Fault} that hits the receiver now. */
+        /** From the server endpoint: a {@link laconic.node.event.Fault} that hits the receiver now. */
         FAULT,
         /** From a new leader's server endpoint: the machines that its directory lacks are lost. */
         TAKEOVER,

@@ -21,8 +21,8 @@ import laconic.compress.coding.Records;
 import laconic.network.ClusterException;
 import laconic.network.link.Connection.Hello;
 import laconic.network.link.Connection.Welcome;
-import laconic.node.Fault;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.Fault;
+import laconic.node.event.MeasuredLinks;
 
 /** The endpoint of {@code laconic join --invite}, or of an elected leader. It has the server, admits the other endpoints, and relays between them. */
 public final class ServerEndpoint extends Endpoint {

@@ -19,8 +19,8 @@ import laconic.compress.coding.Records;
 import laconic.network.ClusterException;
 import laconic.network.link.Connection.Hello;
 import laconic.network.link.Connection.Welcome;
-import laconic.node.Fault;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.Fault;
+import laconic.node.event.MeasuredLinks;
 
 /** The endpoint of {@code laconic join --token}. It dials the server endpoint and the endpoints that listen, again whenever a link breaks. */
 public final class WorkerEndpoint extends Endpoint {

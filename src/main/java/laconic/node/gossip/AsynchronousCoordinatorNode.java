@@ -12,14 +12,14 @@ import laconic.method.topology.MixingMatrix;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Column;
 import laconic.node.Epoch;
-import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.Schedule;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.Schedule;
 
 /**
  * Starts, evaluates and stops an asynchronous gossip run, in which each peer steps at its own pace. A round is n steps, by any peers.

@@ -14,8 +14,6 @@ import laconic.method.topology.Mixing;
 import laconic.method.topology.MixingMatrix;
 import laconic.node.Column;
 import laconic.node.Epoch;
-import laconic.node.Hub;
-import laconic.node.HubModel;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
@@ -23,9 +21,11 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
-import laconic.node.Schedule;
 import laconic.node.StoredText;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.HubModel;
+import laconic.node.evaluation.Schedule;
 
 /**
  * Base class of the nodes that start, evaluate and stop a gossip run. A coordinator does not train. It tracks each peer's current process

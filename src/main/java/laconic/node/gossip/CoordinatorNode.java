@@ -13,13 +13,13 @@ import laconic.method.GossipMethod;
 import laconic.method.topology.Mixing;
 import laconic.node.AdaptiveTimeout;
 import laconic.node.Epoch;
-import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
-import laconic.node.Schedule;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.Schedule;
 
 /**
  * Starts, evaluates and stops a synchronous gossip run: grants the peers some ticks, waits for all their reports, and grants the next

@@ -3,7 +3,7 @@ package laconic.node.gossip;
 import java.util.BitSet;
 import java.util.SortedMap;
 import laconic.math.Ranges;
-import laconic.node.HubModel;
+import laconic.node.evaluation.HubModel;
 import laconic.node.gossip.PeerCalls.Averaged;
 
 /**

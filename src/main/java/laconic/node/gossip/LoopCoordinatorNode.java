@@ -18,17 +18,17 @@ import laconic.method.GossipMethod;
 import laconic.method.topology.Mixing;
 import laconic.node.Column;
 import laconic.node.Epoch;
-import laconic.node.Fault;
-import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
-import laconic.node.RunEvent;
-import laconic.node.Schedule;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.Schedule;
+import laconic.node.event.Fault;
+import laconic.node.event.RunEvent;
 import laconic.node.gossip.PeerCalls.Averaged;
 
 /**

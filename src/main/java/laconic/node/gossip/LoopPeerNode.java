@@ -12,8 +12,8 @@ import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
-import laconic.node.RunEvent.WentBack;
 import laconic.node.Timer;
+import laconic.node.event.RunEvent.WentBack;
 import laconic.replica.Replica;
 
 /**

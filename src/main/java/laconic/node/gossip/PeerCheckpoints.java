@@ -9,8 +9,8 @@ import laconic.node.CheckpointSchedule;
 import laconic.node.Gradients;
 import laconic.node.Outbox;
 import laconic.node.Report;
-import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
+import laconic.node.event.RunEvent;
 
 /** Stores a peer's model on its machine. A new process needs that checkpoint only if no neighbour has a copy, as after a power cut. */
 final class PeerCheckpoints {

@@ -14,7 +14,6 @@ import laconic.math.StateVector;
 import laconic.method.RangedMethod;
 import laconic.method.Responders;
 import laconic.method.ServerMethod;
-import laconic.node.Hub;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
@@ -22,10 +21,11 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
-import laconic.node.Schedule;
 import laconic.node.SliceMessage;
 import laconic.node.StoredText;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.Schedule;
 import laconic.replica.Replica;
 
 /**

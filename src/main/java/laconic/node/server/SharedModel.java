@@ -5,8 +5,8 @@ import java.util.BitSet;
 import laconic.compress.NonFiniteException;
 import laconic.math.Ranges;
 import laconic.method.ServerMethod;
-import laconic.node.HubModel;
 import laconic.node.Outbox;
+import laconic.node.evaluation.HubModel;
 
 /**
  * Brings the workers' replicas up to the server's model before an evaluation, so that a worker can evaluate it without extra traffic. The

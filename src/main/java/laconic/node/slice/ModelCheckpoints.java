@@ -11,8 +11,8 @@ import laconic.compress.coding.StateWriter;
 import laconic.node.CheckpointSchedule;
 import laconic.node.Outbox;
 import laconic.node.Report;
-import laconic.node.RunEvent;
 import laconic.node.WorkerDisk;
+import laconic.node.event.RunEvent;
 import laconic.replica.Replica;
 
 /** Stores a worker's model checkpoints, from which a run with a sharded server recovers after losing all workers. */

@@ -16,10 +16,9 @@ import laconic.compress.coding.StateWriter;
 import laconic.node.Message;
 import laconic.node.Outbox;
 import laconic.node.Report;
-import laconic.node.RunEvent;
-import laconic.node.RunEvent.WentBack;
 import laconic.node.SliceMessage;
-import laconic.node.StoredText;
+import laconic.node.event.RunEvent;
+import laconic.node.event.RunEvent.WentBack;
 
 /**
  * Decides for the hub which worker serves which slice of the model. When workers join or are lost, it sends all a new
@@ -451,7 +450,7 @@ final class SliceAssigner {
                 String moves = next == setup.slices().host(s) ? "returns" : "moves";
                 if (!followsPrevious(s, hosts)) {
                     String text = "Slice " + shareOf(s) + " of the server " + moves + " to worker " + next
-                            + " in round " + known + "." + StoredText.ANEW;
+                            + " in round " + known + "." + RunEvent.SliceLost.ANEW;
                     out.report(new Report.Script(n, known, new RunEvent.Warning(text)));
                 }
             }

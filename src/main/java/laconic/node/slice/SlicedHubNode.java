@@ -14,8 +14,6 @@ import laconic.math.Ranges;
 import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Evaluator;
-import laconic.node.Hub;
-import laconic.node.HubModel;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
@@ -23,10 +21,12 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
-import laconic.node.Schedule;
 import laconic.node.SliceMessage;
 import laconic.node.StoredText;
 import laconic.node.Timer;
+import laconic.node.evaluation.Hub;
+import laconic.node.evaluation.HubModel;
+import laconic.node.evaluation.Schedule;
 
 /**
  * The central node of a run whose server is sharded into {@link Slices}: collects and evaluates the model, then lets the slices continue.

@@ -12,9 +12,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import laconic.experiment.FaultsConfig;
-import laconic.node.Fault;
 import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.node.event.Fault;
+import laconic.node.event.RunEvent;
 
 /**
  * One line of {@code incidents.csv}: an event such as a crash or lost peer, which is marked on the run's plots.

@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.experiment.Decimal;
-import laconic.node.Logged;
+import laconic.node.event.Logged;
 
 /** Keeps {@code logged.csv}: the numbers that the scripts log, with a column for each name. A new name rewrites the file. */
 public final class LoggedCsv {

@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import laconic.node.Logged;
+import laconic.node.event.Logged;
 
 /**
  * The logged numbers of a run, for its summary and its report.

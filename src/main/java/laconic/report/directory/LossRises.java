@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Map;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 
 /** The sentences on a training loss that has risen. They are written at once, so that a continued run still has them. */
 public final class LossRises {

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import laconic.node.LoopProgress;
 import laconic.node.Row;
+import laconic.node.event.LoopProgress;
 
 /** Reads a run's output directory into a {@link Run}, and names its files. */
 public final class RunDirectory {

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import laconic.node.SiteTable;
+import laconic.node.event.SiteTable;
 
 /** The field {@code sites} of {@code summary.json}, and its table for the terminal and the report. */
 public record SiteSummary(List<Entry> entries) {

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
-import laconic.node.Validation;
+import laconic.node.event.Validation;
 
 /** Keeps {@code validation.csv}: the loss and accuracy of each evaluation by a script's trainer. Of each step it has the first worker's. */
 public final class ValidationCsv {

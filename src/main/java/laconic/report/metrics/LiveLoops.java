@@ -4,10 +4,10 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
 
 /** Collects the progress and the loss curve of a run's training loops for the live web page. */
 final class LiveLoops {
@@ -21,7 +21,7 @@ final class LiveLoops {
     /** Returns whether the loops have finished a round since the last report. */
     boolean accept(Report report) {
         double before = recent.max(Field.TIME_S);
-        recent = recent.after(report);
+        recent = recent.after(Report.Script.progressIn(report));
         LoopProgress now = recent.current();
         if (Double.isFinite(now.trainLoss())) {
             points.add(new double[] {now.position(Field.STEP), now.max(Field.TIME_S), now.trainLoss()});
@@ -40,7 +40,7 @@ final class LiveLoops {
         }
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("left", LiveRun.known(recent.secondsLeft()));
-        view.put("evaluated_loss", LiveRun.known(LoopProgress.evaluatedLoss(newest)));
+        view.put("evaluated_loss", LiveRun.known(Row.evaluatedLoss(newest)));
         view.put("findings", List.copyOf(now.findings().values()));
         view.put("workers", now.lines().stream().map(line -> worker(now, line)).toList());
         view.put("curves", Map.of("step", curve(0), "time_s", curve(1), "train_loss", curve(2)));

@@ -15,12 +15,11 @@ import java.util.function.LongSupplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.IntStream;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
-import laconic.node.Validation;
-import laconic.node.WorkerNames;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 
 /**
  * Collects the newest run's state for the live web page: downsampled curves, latest values, participants and recent events. Its size is
@@ -159,7 +158,7 @@ public final class LiveRun implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.in(report) != null) {
+        } else if (Report.Script.progressIn(report) != null) {
             wanted = loops.accept(report) ? null : wanted; // Slices report few of their rounds.
         } else if (report instanceof Report.Script script && script.event() instanceof RunEvent.Chosen chosen) {
             choice = chosen.text();

@@ -17,12 +17,12 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
-import laconic.node.WorkerNames;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 
 /** Updates Prometheus meters from the reports of runs. Thread-safe. */
 public final class RunMetrics implements Consumer<Report> {
@@ -265,7 +265,7 @@ public final class RunMetrics implements Consumer<Report> {
             evaluated(evaluated.row());
         } else if (report instanceof Report.Incident incident) {
             incident(incident);
-        } else if (LoopProgress.in(report) != null) {
+        } else if (Report.Script.progressIn(report) != null) {
             progress(report);
         } else if (report instanceof Report.Finished finished) {
             finished(finished);
@@ -290,7 +290,7 @@ public final class RunMetrics implements Consumer<Report> {
 
     private void progress(Report report) {
         active();
-        recent = recent.after(report);
+        recent = recent.after(Report.Script.progressIn(report));
         loops = recent.current();
         for (int node : loops.byWorker().keySet()) {
             if (node < nodes.size()) {
@@ -308,7 +308,7 @@ public final class RunMetrics implements Consumer<Report> {
                 Metric.NODE_MEMORY.gauge(registry, ofLoop(node, Field.MEMORY_BYTES), number);
             }
         }
-        LoopProgress news = LoopProgress.in(report);
+        LoopProgress news = Report.Script.progressIn(report);
         news.lines().stream().filter(line -> line.worker() < nodesMax).forEach(this::countWork);
         // The hub of slices reports rounds only at an evaluation.
         if (news.max(Field.ROUND) > rounds.ofRun && !outline.gossip()) {

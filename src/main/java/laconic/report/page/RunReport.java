@@ -12,9 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
+import laconic.node.Row;
 import laconic.node.StoredText;
-import laconic.node.Validation;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.Validation;
 import laconic.report.directory.LoggedCurves;
 import laconic.report.directory.LossRises;
 import laconic.report.directory.MeanModel;
@@ -225,7 +226,7 @@ public final class RunReport {
     }
 
     private static boolean isEvaluated(Run run) {
-        return !Double.isNaN(LoopProgress.evaluatedLoss(run.rounds().get(run.rows() - 1)));
+        return !Double.isNaN(Row.evaluatedLoss(run.rounds().get(run.rows() - 1)));
     }
 
     /** The topology's section; the page's script draws the graph. */

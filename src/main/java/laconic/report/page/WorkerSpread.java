@@ -4,9 +4,9 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
-import laconic.node.LoopProgress.Line;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.LoopProgress.Line;
 
 /** Three curves for a figure of many workers: the median, the lowest and the highest. */
 final class WorkerSpread {

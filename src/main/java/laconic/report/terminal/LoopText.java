@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
-import laconic.node.WorkerNames;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.WorkerNames;
 import laconic.report.Units;
 
 /** Formats the progress of training loops (step, epoch, throughput) for the terminal. */

@@ -15,14 +15,14 @@ import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.DoubleStream;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
 import laconic.node.Stop;
-import laconic.node.Validation;
-import laconic.node.WorkerNames;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 import laconic.report.Units;
 import laconic.report.metrics.StopProgress;
 
@@ -148,12 +148,12 @@ public final class ProgressLine implements Consumer<Report> {
                 failed.add(script.worker());
             }
         }
-        if (finished || report instanceof Report.Script && LoopProgress.in(report) == null) {
+        if (finished || report instanceof Report.Script && Report.Script.progressIn(report) == null) {
             return;
         }
-        loops = loops.after(report);
+        loops = loops.after(Report.Script.progressIn(report));
         if (report instanceof Report.Script) {
-            reported = LoopProgress.in(report);
+            reported = Report.Script.progressIn(report);
             reported.lines().stream()
                     .filter(each -> each.steps() > 0 && !failed.contains(each.worker()))
                     .forEach(each -> setAside.remove(each.worker()));
@@ -267,7 +267,7 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     private double evaluatedLoss() {
-        double ofRow = row == null || row.round() == 0 ? Double.NaN : LoopProgress.evaluatedLoss(row);
+        double ofRow = row == null || row.round() == 0 ? Double.NaN : Row.evaluatedLoss(row);
         return Double.isNaN(ofRow) ? validationLoss : ofRow;
     }
 

@@ -3,8 +3,8 @@ package laconic.script.choice;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import laconic.node.MeasuredLinks;
-import laconic.node.RunEvent;
+import laconic.node.event.MeasuredLinks;
+import laconic.node.event.RunEvent;
 import laconic.node.slice.SliceLayout;
 
 /** Finds and follows the automatic settings in the hub. It collects the workers' times, asks its {@link Chooser}, and decides from which round on. */

@@ -2,7 +2,7 @@ package laconic.script.choice;
 
 import java.util.function.Supplier;
 import laconic.compress.Compressor;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.MeasuredLinks;
 
 /**
  * Gives each round of a run with automatic settings its steps, fragments and compressor. Each JVM has one for all its workers. Messages

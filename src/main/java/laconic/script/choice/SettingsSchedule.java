@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import laconic.compress.Compressor;
-import laconic.node.MeasuredLinks;
-import laconic.node.RunEvent;
+import laconic.node.event.MeasuredLinks;
+import laconic.node.event.RunEvent;
 import laconic.node.slice.SliceLayout;
 
 /** The automatic settings on one machine, as the hub's {@link Calibration} decides them. A round's settings stay once somebody has asked for them. */

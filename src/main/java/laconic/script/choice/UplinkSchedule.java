@@ -1,8 +1,8 @@
 package laconic.script.choice;
 
 import java.util.TreeMap;
-import laconic.node.MeasuredLinks;
-import laconic.node.RunEvent;
+import laconic.node.event.MeasuredLinks;
+import laconic.node.event.RunEvent;
 
 /**
  * Decides over how many turns a machine spreads its uplinks, so that a slow uplink does not set everybody's turn. Each machine decides for

@@ -4,7 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.IntFunction;
 import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 
 /** Fetches the model from before a jump when {@link LossWatch} finds a rise, and reports it beside the newest model. */
 final class EarlierModel {

@@ -11,13 +11,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import laconic.node.Limit;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
-import laconic.node.MeasuredLinks;
-import laconic.node.Report;
-import laconic.node.RunEvent;
-import laconic.node.WorkerNames;
+import laconic.node.event.Limit;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.MeasuredLinks;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 import laconic.script.choice.ChosenRound;
 
 /**
@@ -88,7 +87,7 @@ final class LimitWatch {
 
     /** @param round null without news */
     void onReport(LoopProgress progress, ChosenRound round) {
-        recent = recent.after(new Report.Script(0, 0, progress));
+        recent = recent.after(progress);
         if (round == null || links.size() < 2) {
             return;
         }

@@ -5,9 +5,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
 import laconic.script.message.Board;
 
 /**

@@ -2,8 +2,8 @@ package laconic.script.hub;
 
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import laconic.node.LoopProgress;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
 import laconic.node.gossip.Spread;
 
 /** Shows how far gossiping peers are apart, and warns once if they do not mix. */

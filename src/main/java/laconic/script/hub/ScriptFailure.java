@@ -2,7 +2,7 @@ package laconic.script.hub;
 
 import java.util.List;
 import java.util.Map;
-import laconic.node.WorkerNames;
+import laconic.node.event.WorkerNames;
 
 /** A script's refusal or error that ends the run. Every machine's terminal shows the sentence, so it must say whose script that is. */
 record ScriptFailure(int worker, String reason) {

@@ -4,7 +4,7 @@ import java.util.BitSet;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import laconic.script.message.TimeSpent;
 import laconic.script.message.TimeSpent.Figure;
 

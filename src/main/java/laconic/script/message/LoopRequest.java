@@ -1,7 +1,7 @@
 package laconic.script.message;
 
 import java.util.List;
-import laconic.node.Devices;
+import laconic.node.event.Devices;
 import laconic.node.gossip.MeanTree;
 import laconic.node.gossip.PeerCalls;
 

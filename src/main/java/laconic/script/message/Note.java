@@ -1,9 +1,9 @@
 package laconic.script.message;
 
 import java.util.Map;
-import laconic.node.Logged;
-import laconic.node.Tally;
-import laconic.node.WorkerNames;
+import laconic.node.event.Logged;
+import laconic.node.event.Tally;
+import laconic.node.event.WorkerNames;
 import laconic.script.choice.Calibration;
 import laconic.script.deal.Hand;
 

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import laconic.script.channel.DealChannel;
 import laconic.script.channel.JsonChannel;
 import laconic.script.channel.ProcessException;

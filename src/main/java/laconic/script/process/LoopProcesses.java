@@ -9,6 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import laconic.script.process.child.ProcessRank;
 import laconic.script.vector.Parameters;
 
 /** Runs one training-loop process for each worker of this JVM. Workers cannot share one: it holds optimizer state and a data position. */

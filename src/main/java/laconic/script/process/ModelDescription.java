@@ -3,7 +3,7 @@ package laconic.script.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
-import laconic.node.Devices.Device;
+import laconic.node.event.Devices.Device;
 import laconic.objective.Layer;
 import laconic.script.vector.Precision;
 import laconic.script.vector.StoredVector;

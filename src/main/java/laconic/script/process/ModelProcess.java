@@ -22,6 +22,7 @@ import laconic.script.channel.ProcessSource;
 import laconic.script.channel.ScriptErrors;
 import laconic.script.channel.Watchdog;
 import laconic.script.message.ScriptExit;
+import laconic.script.process.child.ChildProcesses;
 import laconic.script.vector.Parameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -17,6 +17,7 @@ import laconic.process.Script;
 import laconic.script.channel.ProcessException;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.RoundSettings;
+import laconic.script.process.child.ProcessRank;
 import laconic.script.vector.Parameters;
 import laconic.script.vector.StoredVector;
 import laconic.store.TemporaryFolder;

@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import laconic.process.Script;
+import laconic.script.process.child.ChildProcesses;
+import laconic.script.process.child.MachineResources;
+import laconic.script.process.child.ProcessRank;
 
 /**
  * Starts the processes of one script, each with its own environment variables, output file and share of CPUs and GPUs.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

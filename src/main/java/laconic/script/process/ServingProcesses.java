@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
+import laconic.script.process.child.ProcessRank;
 import laconic.script.vector.Parameters;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

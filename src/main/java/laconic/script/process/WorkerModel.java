@@ -9,11 +9,11 @@ import java.util.function.Supplier;
 import laconic.compress.NonFiniteException;
 import laconic.math.Ranges;
 import laconic.method.Oracle;
-import laconic.node.AsyncEvaluator;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
 import laconic.node.StoredText;
+import laconic.node.evaluation.AsyncEvaluator;
 import laconic.objective.Layer;
 import laconic.script.vector.Parameters;
 

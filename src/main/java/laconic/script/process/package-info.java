@@ -17,7 +17,7 @@
  * </pre>
  *
  * The field {@code do} names the request. {@code alpha} is sent only for {@code split = dirichlet}. {@code memory} is in bytes, and
- * optional, as are the fields of a {@link laconic.node.Devices.Device}.
+ * optional, as are the fields of a {@link laconic.node.event.Devices.Device}.
  * {@code loss} is absent if no row of the batch has a target that counts. Lines {@code {progress: true}} may precede a reply. The
  * reply may be {@code {error: a sentence}}, after which the process exits. It also exits when the channel closes.
  *
@@ -44,7 +44,7 @@
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, early: a clause}; where and why the script ends before its last step
- * {progress, tally: a {@link laconic.node.Tally}}; the script has ended
+ * {progress, tally: a {@link laconic.node.event.Tally}}; the script has ended
  * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
  * {progress, understood: a sentence}, {progress, remark: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, brief, bytes}, {progress, publish: "buffers", round, bytes}

@@ -1,6 +1,6 @@
 package laconic.script.worker;
 
-import laconic.node.Logged;
+import laconic.node.event.Logged;
 
 /** Holds a script's logged numbers until a note takes them to the hub. They go seldom, because their names may be many and long. */
 final class LoggedOutbox {

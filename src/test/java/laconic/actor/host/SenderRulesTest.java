@@ -12,8 +12,8 @@ import laconic.network.frame.FrameCodec;
 import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Report;
-import laconic.node.RunEvent;
 import laconic.node.SliceMessage;
+import laconic.node.event.RunEvent;
 import org.junit.jupiter.api.Test;
 
 /** Tests that worker 1, with well-sealed frames, takes neither the hub's part nor another worker's. */

@@ -14,7 +14,7 @@ import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.Outbox;
 import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.node.event.RunEvent;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 

@@ -28,7 +28,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import laconic.network.ClusterException;
 import laconic.network.frame.CompositeBuffer;
-import laconic.node.Fault;
+import laconic.node.event.Fault;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -3,7 +3,7 @@ package laconic.network.link;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Set;
-import laconic.node.MeasuredLinks;
+import laconic.node.event.MeasuredLinks;
 import org.junit.jupiter.api.Test;
 
 /** Tests which link sets the turn, and which uplink counts as slow. */

@@ -16,10 +16,10 @@ import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.Report;
-import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
 import laconic.node.StoredText;
+import laconic.node.evaluation.Schedule;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a restarted gossip coordinator grants the peers again the ticks that its predecessor granted. */

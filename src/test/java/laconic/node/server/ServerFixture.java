@@ -17,9 +17,9 @@ import laconic.node.Message;
 import laconic.node.Plan;
 import laconic.node.Recorder;
 import laconic.node.RoundGradients;
-import laconic.node.Schedule;
 import laconic.node.Schedules;
 import laconic.node.Stop;
+import laconic.node.evaluation.Schedule;
 
 /** A test fixture of one server and its workers, whose messages the test delivers by hand. Worker i's gradient is x − (i + 1). */
 final class ServerFixture {

@@ -9,10 +9,10 @@ import java.util.Map;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
 import laconic.node.Stop;
 import laconic.node.StoredText;
-import laconic.node.WorkerNames;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests the summary of a running run that the live page shows. */

@@ -13,12 +13,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
 import laconic.node.Stop;
-import laconic.node.WorkerNames;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
+import laconic.node.event.WorkerNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a run's reports update the Prometheus meters. */

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
 
 class LoopReportTest {

@@ -16,7 +16,7 @@ import java.util.Random;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
+import laconic.node.event.LoopProgress;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 import laconic.report.directory.SampleRuns;

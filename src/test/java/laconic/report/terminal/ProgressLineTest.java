@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import laconic.node.Column;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.RunEvent;
 import laconic.node.Stop;
-import laconic.node.Validation;
-import laconic.node.WorkerNames;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
+import laconic.node.event.Validation;
+import laconic.node.event.WorkerNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests the progress line of training loops. */

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
 import laconic.node.Stop;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
 
 /** Tests which progress lines of training loops go to a file. */

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import laconic.node.LoopProgress;
-import laconic.node.LoopProgress.Field;
 import laconic.node.Report;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.RunEvent;
 import org.junit.jupiter.api.Test;
 
 /** Tests what a run says and keeps when its training loss rises. */

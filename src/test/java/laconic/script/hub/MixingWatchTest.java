@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import laconic.node.LoopProgress;
-import laconic.node.RunEvent;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.RunEvent;
 import laconic.node.gossip.Spread;
 import org.junit.jupiter.api.Test;
 

@@ -3,8 +3,8 @@ package laconic.script.hub;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
-import laconic.node.WorkerNames;
-import laconic.node.WorkerNames.Name;
+import laconic.node.event.WorkerNames;
+import laconic.node.event.WorkerNames.Name;
 import org.junit.jupiter.api.Test;
 
 class ScriptFailureTest {

@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionException;
 import laconic.objective.Layer;
 import laconic.process.Script;
 import laconic.script.channel.ProcessException;
+import laconic.script.process.child.ChildProcesses;
+import laconic.script.process.child.PythonPackage;
 import laconic.script.vector.Parameters;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;

@@ -1,0 +1,45 @@
+package laconic.node.evaluation;
+
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import laconic.compress.coding.Chunks;
+
+/**
+ * Settings for evaluating a script's model on a worker or peer: whether the model is sent, and which model files come back.
+ *
+ * @param sendsModel whether the hub sends the model even to a node that holds it
+ * @param reportsModel whether {@link laconic.node.Report.Finished} carries the model's values over the network
+ * @param spools collect the chunks of a model file
+ * @param cancelled whether the run is to end after the current round, with a last model file
+ * @param float64 whether the model is sent as float64, and not as float32
+ */
+public record RemoteEvaluation(
+        boolean sendsModel,
+        Files files,
+        boolean reportsModel,
+        Supplier<Chunks.Spool> spools,
+        BooleanSupplier cancelled,
+        boolean float64) {
+
+    /** Which evaluations bring a model file to the hub. */
+    public enum Files {
+        /** Only those whose {@link laconic.node.Message.EvaluationResult} carries the file. The hub fetches no file. */
+        ATTACHED,
+        /** The last one, and those that {@link laconic.node.ModelRetention} names. */
+        KEPT,
+        /** Every evaluation, because no network is between the hub and the node. */
+        ALL
+    }
+
+    /** The model goes to a node, and its file comes back. */
+    public static final RemoteEvaluation SENDING = withoutFetching(true);
+
+    public static RemoteEvaluation withoutFetching(boolean sendsModel) {
+        return new RemoteEvaluation(sendsModel, Files.ATTACHED, true, null, () -> false, false);
+    }
+
+    /** A copy that sends the model as float64. */
+    public RemoteEvaluation inFloat64() {
+        return new RemoteEvaluation(sendsModel, files, reportsModel, spools, cancelled, true);
+    }
+}

@@ -1,0 +1,268 @@
+package laconic.script.process.child;
+
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.net.StandardProtocolFamily;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import laconic.process.Script;
+import laconic.process.Timeouts;
+import laconic.script.channel.ProcessGoneException;
+import laconic.script.channel.ProcessSource;
+import laconic.script.channel.SocketPath;
+import laconic.script.channel.Watchdog;
+import laconic.store.TemporaryFolder;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs a user's script as a child process, one at a time, and monitors its activity, output and exit. */
+public final class ChildProcesses implements ProcessSource {
+
+    private static final int LINES = 10;
+    private static final int LINES_BYTES = 1 << 13;
+    private static final long EXIT_GRACE_SECONDS =
+            Timeouts.current().scriptExit().toSeconds();
+    /** Limits in polls of {@link #EXIT_GRACE_SECONDS} each: by default an hour in all, and two minutes without activity. */
+    private static final int EXIT_POLLS_MAX = 360;
+
+    private static final int IDLE_POLLS_MAX = 12;
+    private static final int SIGNALS = 128;
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.notice");
+    private static final String PYTHON_HINT = "LACONIC_PYTHON can name another Python";
+
+    private final Script script;
+    private final Path output;
+    private final MemoryKills memory = new MemoryKills(MachineResources::memoryKills, MachineResources.MEMORY);
+    private long printedBefore;
+    private boolean killed;
+    private Process process;
+    private volatile boolean hasOwnData;
+    private boolean hasConnected;
+
+    public ChildProcesses(Script script) throws IOException {
+        this.script = script;
+        hasOwnData = script.seemsToHaveOwnData();
+        output = script.output() == null
+                ? Files.createTempFile(TemporaryFolder.onDisk(), "output-", ".txt")
+                : script.output();
+    }
+
+    @Override
+    public Path folder() throws IOException {
+        return TemporaryFolder.inMemory();
+    }
+
+    @Override
+    public SocketChannel connect(Path privateFolder, Watchdog timeout) throws IOException, ProcessGoneException {
+        Path socket = privateFolder.resolve("socket");
+        try (SocketPath socketPath = SocketPath.of(socket);
+                ServerSocketChannel address = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
+            address.bind(socketPath.address());
+            address.configureBlocking(false);
+            printedBefore = Files.exists(output) ? Files.size(output) : 0;
+            killed = false;
+            memory.onStart();
+            process = startScript(socketPath.path());
+            process.onExit().thenRun(timeout::wakeUp);
+            awaitConnection(address, timeout);
+            return address.accept();
+        } finally {
+            Files.deleteIfExists(socket);
+            Files.deleteIfExists(privateFolder.resolve(Script.LAUNCHER));
+        }
+    }
+
+    private Process startScript(Path socket) throws ProcessGoneException {
+        try {
+            return ScriptStart.start(script, socket, output);
+        } catch (IOException e) {
+            throw new ProcessGoneException(this + " cannot be started: " + e.getMessage() + "; " + PYTHON_HINT);
+        }
+    }
+
+    private void awaitConnection(ServerSocketChannel address, Watchdog timeout)
+            throws IOException, ProcessGoneException {
+        try {
+            timeout.await(address, SelectionKey.OP_ACCEPT, this);
+        } catch (ProcessGoneException e) {
+            if (killed) {
+                throw new ProcessGoneException(
+                        e.getMessage() + " before it called laconic.sync, laconic.steps or laconic.serve");
+            }
+            List<String> output = lastLines();
+            if (process.isAlive() || process.exitValue() == 0 || output.isEmpty()) {
+                throw new ProcessGoneException(
+                        e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve:"
+                                + " put its training loop into a block of laconic.sync(model, optimizer)");
+            }
+            String why = shareable(output.get(output.size() - 1));
+            throw new ProcessGoneException(e.getMessage() + ": " + why
+                    + (why.startsWith("ModuleNotFoundError")
+                            ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
+                            : why.contains("MASTER_ADDR")
+                                    ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
+                                    : ""));
+        }
+    }
+
+    @Override
+    public boolean isAlive() {
+        return process.isAlive();
+    }
+
+    @Override
+    public long activityCounter() {
+        long processor = processTree()
+                .flatMap(each -> each.info().totalCpuDuration().stream())
+                .mapToLong(Duration::toMillis)
+                .sum();
+        return processor + output.toFile().length();
+    }
+
+    @Override
+    public boolean wasKilled() {
+        return killed;
+    }
+
+    @Override
+    public int exitCode() {
+        return process == null || process.isAlive() ? 0 : process.exitValue();
+    }
+
+    @Override
+    public Path outputFile() {
+        return output;
+    }
+
+    @Override
+    public boolean storesOutput() {
+        return script.output() != null;
+    }
+
+    private Stream<ProcessHandle> processTree() {
+        return Stream.concat(Stream.of(process.toHandle()), process.descendants());
+    }
+
+    @Override
+    public String describeExit() {
+        end(false);
+        int code = process.exitValue();
+        killed = code > SIGNALS;
+        String how = !killed ? " ended with exit code " + code : " was killed by signal " + (code - SIGNALS);
+        // The launcher of a group ends with an exit code when one of its processes is killed.
+        boolean mayBeMemory = code - SIGNALS == 9 || code != 0 && script.groupSize() > 1;
+        Optional<String> shortage = mayBeMemory ? memory.onFailure(toString(), System.nanoTime()) : Optional.empty();
+        killed |= shortage.isPresent();
+        return shortage.orElse(this + how);
+    }
+
+    @Override
+    public boolean endsMachine() {
+        return memory.endsMachine();
+    }
+
+    @Override
+    public void onOwnData(boolean said) {
+        hasOwnData = said;
+        hasConnected = true;
+    }
+
+    /** A run that stores the output has all its workers on this machine. */
+    @Override
+    public boolean isPrivate() {
+        return hasOwnData && !storesOutput();
+    }
+
+    @Override
+    public String shareable(String error) {
+        if (!isPrivate()) {
+            return error;
+        }
+        if (!hasConnected) { // Later, ScriptOutput shows these lines.
+            lastLines().forEach(LOG::info);
+        }
+        LOG.info("{} has failed: {}", this, error);
+        return "an error whose text stays at its site";
+    }
+
+    @Override
+    public List<String> output() {
+        return isPrivate() ? List.of() : lastLines();
+    }
+
+    private List<String> lastLines() {
+        try (RandomAccessFile file = new RandomAccessFile(output.toFile(), "r")) {
+            file.seek(Math.max(printedBefore, file.length() - LINES_BYTES));
+            byte[] last = new byte[(int) (file.length() - file.getFilePointer())];
+            file.readFully(last);
+            List<String> lines = new String(last, StandardCharsets.UTF_8)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            return lines.subList(Math.max(0, lines.size() - LINES), lines.size());
+        } catch (IOException e) {
+            return List.of("(" + output + " cannot be read: " + e.getMessage() + ")");
+        }
+    }
+
+    @Override
+    public boolean end(boolean atOnce) {
+        if (process == null || !atOnce && endsWithin(EXIT_GRACE_SECONDS)) {
+            return true;
+        }
+        processTree().toList().forEach(ProcessHandle::destroyForcibly);
+        return endsWithin(EXIT_GRACE_SECONDS);
+    }
+
+    @Override
+    public void awaitEnd() {
+        long signs = -1;
+        int idlePolls = 0;
+        for (int polls = 0;
+                polls < EXIT_POLLS_MAX && idlePolls < IDLE_POLLS_MAX && !endsWithin(EXIT_GRACE_SECONDS);
+                polls++) {
+            if (polls == 0) {
+                LOG.info("waiting for {} to exit", this);
+            }
+            long now = activityCounter();
+            idlePolls = now == signs ? idlePolls + 1 : 0;
+            signs = now;
+        }
+    }
+
+    private boolean endsWithin(long seconds) {
+        return process.onExit()
+                .thenApply(ended -> true)
+                .completeOnTimeout(false, seconds, TimeUnit.SECONDS)
+                .join();
+    }
+
+    @Override
+    public void discard() {
+        if (script.output() == null) {
+            output.toFile().delete();
+        }
+    }
+
+    @Override
+    public String toString() {
+        return nameOf(script.file(), Path.of(""));
+    }
+
+    /** A script's path as the user types it in a folder; only its name if the script is elsewhere. */
+    public static String nameOf(Path file, Path folder) {
+        Path here = folder.toAbsolutePath().normalize();
+        Path whole = here.resolve(file).normalize();
+        boolean isBelow = whole.startsWith(here) && here.getParent() != null;
+        return (isBelow ? here.relativize(whole) : whole.getFileName()).toString();
+    }
+}

@@ -1,0 +1,58 @@
+package laconic.node.event;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Map;
+import laconic.compress.coding.Records;
+import laconic.node.Report;
+import laconic.node.StoredText;
+import laconic.node.event.WorkerNames.Name;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class WorkerNamesTest {
+
+    private static final WorkerNames NAMES =
+            new WorkerNames(Map.of(0, new Name("gpu-a", null), 1, new Name("gpu-b", "Lima $1")));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            Worker 1 continues, as worker 0 does. | Lima $1 continues, as worker 0 (gpu-a) does.
+            Peer 0 cannot write a checkpoint.     | Peer 0 (gpu-a) cannot write a checkpoint.
+            It was lost with worker 1.            | It was lost with Lima $1.
+            worker 10 and worker-1.state          | worker 10 and worker-1.state
+            workers 0, 1                          | workers 0, 1
+            the machine at b runs worker 1 again  | the machine at b runs worker 1 again
+            """)
+    void aSingleWorkerGetsItsNameOnce(String plain, String named) {
+        assertThat(NAMES.in(plain)).isEqualTo(named);
+        assertThat(NAMES.in(named)).isEqualTo(named);
+    }
+
+    @Test
+    void theNameOfAMachineThatHasAllWorkersSaysNothing() {
+        WorkerNames names = new WorkerNames(Map.of(0, new Name("a", null), 1, new Name("a", null)));
+        assertThat(names.in("Worker 1 is slow.")).isEqualTo("Worker 1 is slow.");
+    }
+
+    @Test
+    void aWarningGetsTheNameAndAScriptsOutputDoesNot() {
+        assertThat(NAMES.in(new RunEvent.Warning("Worker 1 is set aside."))).isEqualTo("Lima $1 is set aside.");
+        assertThat(NAMES.in(new RunEvent.Output("worker 1 is done"))).isEqualTo("worker 1 is done");
+    }
+
+    @Test
+    void theReasonOfAFinishedRunStaysReadable() {
+        Report.Finished end = new Report.Finished(
+                Report.Outcome.STOPPED, "worker 1 has left: " + StoredText.LOOP_OVER, new double[0]);
+        assertThat(StoredText.cause(end.named(NAMES).reason())).isEqualTo(Report.Finished.Cause.TRAINED);
+        assertThat(end.failed("worker 1: no batch").named(NAMES).reason()).isEqualTo("Lima $1: no batch");
+    }
+
+    @Test
+    void theNamesTravelAsARecord() throws Exception {
+        assertThat(Records.decode(RunEvent.class, Records.encode(RunEvent.class, NAMES)))
+                .isEqualTo(NAMES);
+    }
+}
