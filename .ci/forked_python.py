@@ -10,7 +10,7 @@ plain Python.
 The first script starts the server, which ends after ten idle minutes. Libraries read some variables when they are
 imported. So each set of libraries and of those variables has a server of its own.
 
-The Python package's tests fork their scripts with the same functions, in src/main/python/tests/forks.py.
+The Python package's tests fork their scripts with the same functions, in src/test/python/forks.py.
 """
 
 from __future__ import annotations

@@ -5,8 +5,7 @@
 /\bmvn |target\/\S+\.jar/d            # "mvn verify" tests the program, and builds the projects of docs/examples.
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
-/\/(race|letters|worth|flower|gossip|pretrained)\.sh /d # They take from ten minutes to hours.
-/\/(busy|lossy|pauses|speeds)\.py/d   # They take minutes, and a machine to themselves.
+/\.ci\/bench /d                       # They take from minutes to hours, and a machine to themselves.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 /^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
 /^(kubectl|helm|docker|pip wheel) /d  # They need a cluster or a registry. test_kubernetes.py runs them, with buildah for docker.

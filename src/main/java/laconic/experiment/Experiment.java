@@ -426,7 +426,7 @@ public final class Experiment {
         if (!faults().limits().isEmpty()) {
             throw settings.place(ExperimentKeys.FAULTS)
                     .refuse("bandwidth is for laconic simulate; on a cluster limit the link itself"
-                            + " (cluster-config/lab)");
+                            + " (src/test/system/rig)");
         }
     }
 

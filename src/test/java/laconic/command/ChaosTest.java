@@ -28,7 +28,7 @@ class ChaosTest {
     void aClusterUnderFaultsEndsAtThePlainMethodsModel(@TempDir Path directory) throws Exception {
         Path verdict = directory.resolve("verdict");
         ProcessBuilder program = new ProcessBuilder(
-                        "cluster-config/lab/chaos.py",
+                        "src/test/system/faults/chaos.py",
                         "--seconds",
                         System.getProperty("laconic.chaos", "600"),
                         "--seed",
@@ -38,6 +38,7 @@ class ChaosTest {
                 .redirectErrorStream(true)
                 .redirectOutput(verdict.toFile());
         program.environment().remove(Timeouts.VARIABLE); // The deadlines hold for the users' time-outs.
+        program.environment().put("PYTHONPATH", "src/test/system");
         Process script = program.start();
         try {
             int code = script.waitFor();

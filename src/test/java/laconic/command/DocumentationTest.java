@@ -109,7 +109,7 @@ class DocumentationTest {
 
     private List<List<String>> commands(Page page) throws IOException, InterruptedException {
         StringBuilder script = new StringBuilder(RECORDER);
-        List<String> programs = new ArrayList<>(List.of("laconic", "./laconic", "../../../laconic"));
+        List<String> programs = new ArrayList<>(List.of("laconic", "./laconic", "../../../laconic", ".ci/bench"));
         try (Stream<Path> all = Files.walk(Path.of("cluster-config"))) {
             all.map(Path::toString).filter(each -> each.matches(".*\\.(sh|py)")).forEach(programs::add);
         }

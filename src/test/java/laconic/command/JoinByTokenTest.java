@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class JoinByTokenTest {
 
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
-    private static final String NETWORK = "cluster-config/lab/network.sh";
+    private static final String NETWORK = "src/test/system/rig/network.sh";
 
     /** Its messages are large enough for the bulk connections. */
     private static final String EXPERIMENT = """

@@ -14,7 +14,7 @@ import laconic.store.WorkerFolders;
 import org.slf4j.LoggerFactory;
 
 /**
- * Serves {@link RecordedMachine}s to the search in {@code cluster-config/lab/histories}. A request is a line with a verb, a machine's folder
+ * Serves {@link RecordedMachine}s to the search in {@code src/test/system/histories}. A request is a line with a verb, a machine's folder
  * and arguments, between tabs. The reply is a line that begins with "done" or "refused".
  */
 final class RecordServer {

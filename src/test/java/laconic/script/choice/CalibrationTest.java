@@ -502,7 +502,7 @@ class CalibrationTest {
         assertThat(AutomaticChoice.of(longSteps, 480_000_000, 32).fragments()).isEqualTo(1);
     }
 
-    /** The first row is from busy.py. Workers that align their steps, or a much faster worker, do not delay the slowest one. */
+    /** The first row is from the benchmark busy. Workers that align their steps, or a much faster worker, do not delay the slowest one. */
     @ParameterizedTest
     @CsvSource({"true, 0.25, 2.45", "false, 0.25, 2", "true, 0.025, 2"})
     void stepsThatDoNotEndTogetherLengthenARound(boolean ownPace, double otherStep, double expected) {

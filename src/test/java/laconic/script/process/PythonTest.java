@@ -21,7 +21,7 @@ class PythonTest {
     void theTestsOfThePackagePass() throws IOException, InterruptedException {
         PythonScripts.assumePython("numpy", "pytest");
         List<String> command = new ArrayList<>(PythonScripts.PYTHON);
-        command.addAll(List.of("-m", "pytest", "-q", "src/main/python/tests"));
+        command.addAll(List.of("-m", "pytest", "-q", "src/test/python"));
         ProcessBuilder pytest = new ProcessBuilder(command);
         pytest.environment().put("PYTHONDONTWRITEBYTECODE", "1");
         Process process = pytest.redirectErrorStream(true).start();

@@ -1,0 +1,224 @@
+"""Tests that a run with an invitation outlives its leader, and that nobody has to type anything."""
+
+import json
+import shutil
+import signal
+import time
+
+import pytest
+from rig.elected import ElectedJob, deafen, freeze, hand_over, lose, lose_leader, successor, term_of
+from rig.job import Job, again, cut, heal, kill, steps
+from rig.paths import LACONIC, SCRIPTS
+from rig.scripts import task
+
+OWN_LOOP = [SCRIPTS / "own_loop.py", SCRIPTS / "task.py"]
+KILLED = -signal.SIGKILL
+
+
+@pytest.fixture(autouse=True)
+def usual_network(timeouts, slow_links, monkeypatch):
+    timeouts("heartbeat = 10s, leader = 6s, handshake = 15s")
+    monkeypatch.setattr(Job, "bits_a_second", 2_000_000)
+
+
+def loop(folder, machines=3, **named):
+    return ElectedJob(folder, machines, OWN_LOOP, ["4", "own"], padding=0.25, patience=120, **named)
+
+
+def summary(machine):
+    (file,) = machine.folder.glob("runs/*/summary.json")
+    return json.loads(file.read_text())
+
+
+def scripts(machine):
+    return len({step.process for step in machine.steps()})
+
+
+def assert_one_good_model(result, exit_codes):
+    print(result)
+    assert result.exit_codes == exit_codes
+    assert set(result.models) == {result.model_file}
+    assert result.loss < task.GOOD_LOSS
+
+
+def test_a_standby_takes_over_from_a_leader_without_power(tmp_path):
+    with loop(tmp_path, leaders=2) as job:
+        job.inject([again(2, 1, 0), steps(25)])
+        before = job.metrics(0)
+        job.inject([lose_leader, steps(25)])
+        standby, worker = job.metrics(1), job.metrics(2)
+        result = job.finish()
+
+    assert_one_good_model(result, [KILLED, 0, 0])
+    assert [scripts(each) for each in job.machines] == [1, 1, 1]
+    assert len(result.rows) == 4 * task.ROWS
+    assert (before["laconic_leader"], before["laconic_standbys"]) == (1, 1)
+    assert (standby["laconic_leader"], worker["laconic_leader"]) == (1, 0)
+    assert standby["laconic_leader_term"] == worker["laconic_leader_term"] > before["laconic_leader_term"]
+    assert "the lead moved" in str(summary(job.machines[1])["warnings"])
+    assert "lacks rows" not in str(summary(job.machines[1])["warnings"])
+    assert f"its result is in {job.machines[1].folder}" in job.machines[2].printed()
+    assert [(each.folder / "saved.pt").exists() for each in job.machines] == [False, True, False]
+    secrets = job.token, job.invitation.read_text().split()[-1]
+    assert not any(secret in log.read_text() for log in tmp_path.rglob("*.log") for secret in secrets)
+
+
+@pytest.mark.slow
+def test_five_machines_lose_two_leaders_and_the_first_returns_as_a_worker(tmp_path):
+    with loop(tmp_path, 5) as job:
+        result = job.run([steps(25), lose_leader, steps(25), lose_leader, steps(25), heal(0), again(0), steps(15)])
+
+    assert_one_good_model(result, [0, KILLED, 0, 0, 0] if job.first.number == 2 else [0, 0, KILLED, 0, 0])
+    assert [scripts(each) for each in job.machines] == [2, 1, 1, 1, 1]
+    assert "this machine leads" not in job.machines[0].printed()
+
+
+@pytest.mark.slow
+def test_a_ring_outlives_its_coordinator(tmp_path):
+    with loop(tmp_path, 4, options=["--gossip", "ring"]) as job:
+        result = job.run([steps(25), lose_leader, steps(25)])
+
+    assert_one_good_model(result, [KILLED, 0, 0, 0])
+    assert [scripts(each) for each in job.machines] == [1, 1, 1, 1]
+
+
+@pytest.mark.slow
+def test_a_trainers_files_move_with_the_lead(tmp_path):
+    with ElectedJob(tmp_path, 3, [SCRIPTS / "saving_trainer.py", SCRIPTS / "task.py"], ["4"]) as job:
+        result = job.run([steps(120), lose_leader, steps(40)])
+
+    assert_one_good_model(result, [KILLED, 0, 0])
+    assert [scripts(each) for each in job.machines] == [1, 1, 1]
+    for file in "final/model.safetensors", "out/checkpoint-2400/trainer_state.json":
+        assert [each for each in job.machines if (each.folder / file).exists()] == [job.first]
+
+
+@pytest.mark.slow
+def test_sites_outlive_a_leader_that_trains_nothing(tmp_path):
+    with ElectedJob(tmp_path, 4, [SCRIPTS / "site_loop.py", SCRIPTS / "task.py"], ["4"], leaders=2, idle=[0, 1]) as job:
+        result = job.run([steps(60), lose_leader, steps(60)])
+
+    assert_one_good_model(result, [KILLED, 0, 0, 0])
+    assert [scripts(each) for each in job.machines] == [0, 0, 1, 1]
+    assert len(result.rows) == 4 * task.ROWS
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize(("fault", "seconds"), [(freeze, 60), (deafen, 0)])
+def test_a_leader_that_comes_back_finishes_nothing(tmp_path, fault, seconds):
+    with loop(tmp_path) as job:
+        job.inject([again(0, 1, 2), steps(25), fault(0)])
+        until = time.monotonic() + seconds
+        job.inject([successor, steps(25)])
+        job.wait("the end of the fault", lambda: time.monotonic() > until)
+        job.inject([fault(0, False), steps(25)])
+        result = job.finish()
+
+    assert_one_good_model(result, [0, 0, 0])
+    assert len(result.models) == 3
+    assert [scripts(each) for each in job.machines[1:]] == [1, 1]
+    assert "lost the lead" in summary(job.machines[0])["stop_reason"]
+
+
+@pytest.mark.slow
+@pytest.mark.parametrize("options", [[], ["--gossip", "ring"]], ids=["server", "gossip"])
+def test_the_leader_is_lost_after_the_last_step(tmp_path, options):
+    script = tmp_path / "lingering.py"
+    script.write_text(OWN_LOOP[0].read_text() + 'if "machine-0" in __file__:\n    __import__("signal").pause()\n')
+    with ElectedJob(tmp_path, 3, [script, OWN_LOOP[1]], ["4", "own"], padding=0, patience=90, options=options) as job:
+        job.inject([again(0, 1, 2)])
+        job.wait("the final models", lambda: all((each.folder / "final.json").exists() for each in job.machines))
+        job.inject([lose_leader])
+        result = job.finish()
+
+    assert_one_good_model(result, [KILLED, 0, 0])
+
+
+@pytest.mark.slow
+def test_sigterm_hands_over_and_a_stopped_run_continues(tmp_path):
+    with loop(tmp_path) as job:
+        job.inject([again(0, 1, 2), steps(25), hand_over, steps(15), again(0), steps(15)])
+        assert [scripts(each) for each in job.machines] == [2, 1, 1]
+
+        said = job.on(2, LACONIC, "stop", "--invitation", str(job.invitation))
+        job.await_end(job.machines)
+        assert "is written" in said
+        assert [each.commands[-1].returncode for each in job.machines] == [3, 3, 3]
+
+        job.inject([again(0, 1, 2), steps(15)])
+        for each in job.machines:  # as a scheduler does
+            each.commands[-1].terminate()
+        job.await_end(job.machines)
+        job.inject([again(0, 1, 2), steps(15)])
+        job.first = max(job.machines, key=term_of)
+        result = job.finish()
+
+        job.inject([again(2)])
+        job.await_end(job.machines)
+
+    assert_one_good_model(result, [0, 0, 0])
+    assert len(result.rows) == 4 * task.ROWS
+    assert "nothing is trained" in job.machines[2].printed()
+
+
+@pytest.mark.slow
+def test_a_majority_goes_on_after_a_power_cut_of_all(tmp_path, timeouts):
+    timeouts("survivors = 5s")
+    with loop(tmp_path) as job:
+        result = job.run([steps(60), kill(0, 1, 2), again(1, 2), successor, steps(15)])
+
+    assert_one_good_model(result, [KILLED, 0, 0])
+    assert "returns to their checkpoint" in job.first.printed()
+
+
+@pytest.mark.slow
+def test_the_first_of_two_machines_learns_the_run_from_the_other(tmp_path):
+    with loop(tmp_path, 2, leaders=1, members="1..2") as job:
+        result = job.run([steps(25), lose(0), heal(0), again(0), steps(25)])
+
+    assert_one_good_model(result, [0, 0])
+    assert scripts(job.machines[1]) == 1
+    assert "no standby is there" in job.first.printed()
+    assert "lacks rows" in str(summary(job.first)["warnings"])
+
+
+@pytest.mark.slow
+def test_an_injected_crash_hits_the_leader(tmp_path):
+    faults = tmp_path / "faults.conf"
+    faults.write_text("faults { crash = [{ node = worker-0, at = 8s, back = 25s }] }")
+    with loop(tmp_path, options=["--faults", str(faults)]) as job:
+        job.inject([again(0, 1, 2), steps(5), successor, steps(25)])
+        result = job.finish()
+
+    assert_one_good_model(result, [0, 0, 0])
+    assert [scripts(each) for each in job.machines] == [2, 1, 1]
+    assert "crash of worker 0" in str(summary(job.first)["faults"])
+
+
+@pytest.mark.slow
+def test_a_copy_of_a_machine_is_refused_and_a_restart_is_admitted(tmp_path):
+    with loop(tmp_path, 4, leaders=2, members="3..4") as job:
+        job.inject([again(0, 1, 2), steps(10)])
+        shutil.copytree(job.machines[2].folder / "state/machines", job.machines[3].folder / "state/machines")
+        job.inject([again(3)])
+        job.await_end(job.machines[3:])
+        job.inject([steps(10), cut(2), kill(2), again(3), steps(10)])
+        result = job.finish()
+
+    assert_one_good_model(result, [0, 0, KILLED, 0])
+    assert job.machines[3].commands[0].returncode == 2
+    assert "is in the run already, at 10.99.0.12" in job.machines[3].printed(by_all_commands=True)
+
+
+@pytest.mark.slow
+def test_a_restarted_first_machine_waits_for_a_live_worker_with_a_newer_model(tmp_path):
+    with Job(tmp_path, 2, OWN_LOOP, ["4", "own"], members="1..2", padding=0.25) as job:
+        job.inject([again(0, 1), steps(25), kill(0), cut(1), again(0)])
+        until = time.monotonic() + 30  # as long as a name server may give the old address
+        job.wait("the end of the fault", lambda: time.monotonic() > until)
+        job.inject([heal(1), steps(25)])
+        result = job.finish()
+
+    assert_one_good_model(result, [0, 0])
+    assert scripts(job.machines[1]) == 1
+    assert "All workers were lost" not in job.first.printed()

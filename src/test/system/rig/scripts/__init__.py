@@ -1,0 +1,1 @@
+"""Training scripts. A job copies them to its machines, so they import task.py and witness.py by plain names."""
