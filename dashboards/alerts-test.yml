@@ -370,7 +370,7 @@ tests:
           - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", name: Pune, outcome: repaired }
             exp_annotations:
               summary: A worker has had an accident.
-              description: An update of Pune in the run at s:9551 was not finite or far too large. The model is sound.
+              description: An update of Pune in the run at s:9551 was not finite or far too large. The model is healthy.
       - { eval_time: 3m, alertname: LaconicWorkerSetAside }
       - eval_time: 20m
         alertname: LaconicWorkerSetAside

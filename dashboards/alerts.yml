@@ -61,7 +61,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: A worker has had an accident.
-          description: An update of {{ $labels.name }} in the run at {{ $labels.instance }} was not finite or far too large. The model is sound.
+          description: An update of {{ $labels.name }} in the run at {{ $labels.instance }} was not finite or far too large. The model is healthy.
       - alert: LaconicWorkerSetAside
         expr: increase(laconic_node_accidents_total{outcome="set_aside"}[1h]) * ignoring (outcome, name) group_left (name) laconic_node_info > 0
         labels: { severity: critical }

@@ -91,7 +91,7 @@ public final class CheckedFile {
     }
 
     /** For a file without which the run can go on. Empty if the file is missing, or damaged: it is then named. */
-    public static Optional<String> textIfSound(Path file) throws IOException {
+    public static Optional<String> textIfIntact(Path file) throws IOException {
         try {
             return Optional.of(text(file));
         } catch (NoSuchFileException e) {

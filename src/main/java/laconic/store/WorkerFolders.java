@@ -180,7 +180,7 @@ public record WorkerFolders(Path root) {
     }
 
     /** The round of the checkpoint that a worker would read; 0 for none. Names the files that are damaged. */
-    public static long soundRound(Path folder) {
+    public static long intactRound(Path folder) {
         try {
             SavedState saved = new CheckpointFiles(folder, 0).read();
             return saved == null ? 0 : new StateReader(saved).number();

@@ -86,7 +86,7 @@ class SetbacksTest {
     void aDamagedStateCountsOnlyIfNoOtherHasReplacedIt() {
         String lost = "Damaged files in /a have cost worker 1 its place in the training: these begin anew.";
         List<RunEvent.Trouble> events = List.of(
-                new RunEvent.Warning("Worker 0 has found damaged files in /b, and has taken a sound state."),
+                new RunEvent.Warning("Worker 0 has found damaged files in /b, and has taken an intact state."),
                 new RunEvent.Warning(lost));
 
         assertThat(Setbacks.of(events, Map.of(), OptionalDouble.empty())

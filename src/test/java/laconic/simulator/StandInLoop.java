@@ -477,7 +477,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public CompletableFuture<Report.ModelFile> soundModel() {
+    public CompletableFuture<Report.ModelFile> healthyModel() {
         return completedFuture(null);
     }
 }

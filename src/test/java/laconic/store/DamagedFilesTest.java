@@ -48,7 +48,7 @@ class DamagedFilesTest {
         Path file = folder.resolve("file");
         CheckedFile.write(file, text);
         Damages.each(file, 100, damage -> {
-            assertThat(CheckedFile.textIfSound(file)).isEmpty();
+            assertThat(CheckedFile.textIfIntact(file)).isEmpty();
             assertThat(damage.isNamed()).isEqualTo(!damage.isDeleted());
         });
         assertThat(CheckedFile.text(file)).isEqualTo(text);

@@ -196,7 +196,7 @@ final class KnownMembers extends AbstractBehavior<Commands.Known> {
     static List<String> read(Path states) {
         Path file = states.resolve(FILE);
         try {
-            return CheckedFile.textIfSound(file).orElse("").lines().toList();
+            return CheckedFile.textIfIntact(file).orElse("").lines().toList();
         } catch (IOException e) {
             LOG.warn("{} cannot be read, so this server finds members through its seeds only: {}", file, e.toString());
             return List.of();

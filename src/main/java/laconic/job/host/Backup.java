@@ -39,7 +39,7 @@ record Backup(KeeperClient keeper, WorkerFolders workers, FileCopies files, Path
         try {
             RunCopy open = RunCopy.ofKeeper(CheckedFile.read(folder.resolve(COPY)));
             return BackupVersion.of(
-                    open, RunCopy.Server.of(open.server()), WorkerFolders.soundRound(folder.resolve(WORKERS)));
+                    open, RunCopy.Server.of(open.server()), WorkerFolders.intactRound(folder.resolve(WORKERS)));
         } catch (BadInputException e) {
             throw new CheckpointException(e.getMessage());
         }
@@ -55,7 +55,7 @@ record Backup(KeeperClient keeper, WorkerFolders workers, FileCopies files, Path
 
     /** At a stop, the script saves its state only after the model has been written. */
     static boolean isComplete(Path folder) {
-        String ending = ".state-" + WorkerFolders.soundRound(folder);
+        String ending = ".state-" + WorkerFolders.intactRound(folder);
         return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of).anyMatch(name -> name.endsWith(ending));
     }
 
@@ -63,9 +63,9 @@ record Backup(KeeperClient keeper, WorkerFolders workers, FileCopies files, Path
         return BackupVersion.of(copy, copy.unsealed(keeper.invitation()), round);
     }
 
-    /** The round of this machine's sound checkpoint; 0 for none. */
+    /** The round of this machine's intact checkpoint; 0 for none. */
     long ownRound(long session) {
-        return WorkerFolders.soundRound(workers.path(session));
+        return WorkerFolders.intactRound(workers.path(session));
     }
 
     /**
@@ -80,7 +80,7 @@ record Backup(KeeperClient keeper, WorkerFolders workers, FileCopies files, Path
         if (folder.isEmpty()) {
             return true;
         }
-        BackupVersion own = versionOf(copy, source.hasModel ? WorkerFolders.soundRound(folder.get()) : 0);
+        BackupVersion own = versionOf(copy, source.hasModel ? WorkerFolders.intactRound(folder.get()) : 0);
         Keeper.Stock stock = keeper.stock();
         if (!own.mayReplace(stock.version())) {
             return true;
@@ -120,7 +120,7 @@ record Backup(KeeperClient keeper, WorkerFolders workers, FileCopies files, Path
             return known;
         }
         RunCopy copy = fetchedCopy();
-        BackupVersion fetched = versionOf(copy, WorkerFolders.soundRound(scratch.resolve(WORKERS)));
+        BackupVersion fetched = versionOf(copy, WorkerFolders.intactRound(scratch.resolve(WORKERS)));
         if (fetched.round() > ownRound(fetched.session())) {
             install(workers.path(fetched.session()));
             keeper.notices()

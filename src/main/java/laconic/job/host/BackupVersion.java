@@ -9,7 +9,7 @@ import java.util.Comparator;
  * How much training a {@link Backup} has. The election's terms cannot tell: they begin anew with another invitation, and machines that have
  * lost their disks use a term again.
  *
- * @param round of the sound checkpoint; 0 for none, as with a site's backup
+ * @param round of the intact checkpoint; 0 for none, as with a site's backup
  * @param nanos the run's clock in the hub's state, which each leader takes over from the last one
  * @param isLast whether the run had been stopped, or had failed
  */

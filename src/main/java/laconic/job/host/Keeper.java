@@ -95,7 +95,7 @@ final class Keeper implements KeeperCall {
         readVersion();
     }
 
-    /** Any sound backup may replace a damaged one. */
+    /** Any intact backup may replace a damaged one. */
     private synchronized void readVersion() {
         try {
             version = Backup.versionIn(folder.resolve(BACKUP));

@@ -31,7 +31,7 @@ final class ServingMachines implements Seating {
         this.file = file;
         this.addressOf = addressOf;
         addresses = new ArrayList<>(
-                CheckedFile.textIfSound(file).orElse("first").lines().toList());
+                CheckedFile.textIfIntact(file).orElse("first").lines().toList());
     }
 
     synchronized void setShares(List<Integer> slots) {

@@ -44,8 +44,9 @@ record Succession(JoinSetup setup, Path pointer, Path out, long term, String add
     /** A machine keeps its directory through its terms. A hub with the model has only one directory. */
     JoinState open(RunCopy before, Optional<RunCopy.Server> server) throws IOException {
         boolean hasModel = server.isPresent() && server.get().hub().state().length == 0;
-        String known =
-                hasModel ? before.directory() : CheckedFile.textIfSound(pointer).orElse("");
+        String known = hasModel
+                ? before.directory()
+                : CheckedFile.textIfIntact(pointer).orElse("");
         RunFolder own = RunFolder.existing(Path.of(known));
         boolean isOfRun = server.isPresent()
                 && ClusterRun.isIn(own)

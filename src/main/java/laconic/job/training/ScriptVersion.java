@@ -29,7 +29,7 @@ final class ScriptVersion {
         Path states = folder.isOfJoin() ? folder.checkpoint() : RunFolder.makePrivate(folder.file(Script.STATES));
         file = states.resolve("script");
         String now = Experiment.hash(sources.stream().map(SourceFile::digest).collect(Collectors.joining()));
-        before = CheckedFile.textIfSound(file).orElse(now);
+        before = CheckedFile.textIfIntact(file).orElse(now);
         CheckedFile.write(file, now);
         return before.equals(now)
                 ? Optional.empty()

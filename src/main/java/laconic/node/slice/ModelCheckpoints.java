@@ -92,7 +92,7 @@ final class ModelCheckpoints {
             return false;
         }
         began = out.nanos();
-        // After a failure the loop must keep the state that belongs to the last sound checkpoint.
+        // After a failure the loop must keep the state that belongs to the last intact checkpoint.
         aside = setup.fetchesInPlace() && !wanted && !hasFailed ? disk.ring(Long.MAX_VALUE / 2) : null;
         StateWriter state = new StateWriter().borrowing(true).number(round);
         model(slices).forEach(aside == null ? each -> each.save(state) : each -> LentReplica.save(each, aside, state));
@@ -108,7 +108,7 @@ final class ModelCheckpoints {
      * lower round, because only the steps up to that round are in all slices.
      */
     long writeNewest(List<SliceWorker> slices) throws WorkerDisk.Failure {
-        long newest = slices.stream().mapToLong(SliceWorker::soundRound).min().orElseThrow();
+        long newest = slices.stream().mapToLong(SliceWorker::intactRound).min().orElseThrow();
         if (newest <= 0) {
             return 0;
         }

@@ -61,9 +61,9 @@ final class SliceWorker extends ForwardingOutbox {
     }
 
     /** As {@link #replicaRound}, but none while a fetch or a mismatch has left the replicas unfit for a checkpoint. */
-    long soundRound() {
-        boolean isSound = live && !node.isPartial() && replicas().stream().noneMatch(Replica::isSuspect);
-        return isSound ? replicaRound : Message.Downlink.NONE;
+    long intactRound() {
+        boolean isIntact = live && !node.isPartial() && replicas().stream().noneMatch(Replica::isSuspect);
+        return isIntact ? replicaRound : Message.Downlink.NONE;
     }
 
     boolean isLive() {

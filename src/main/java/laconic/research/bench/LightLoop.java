@@ -273,7 +273,7 @@ final class LightLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public CompletableFuture<Report.ModelFile> soundModel() {
+    public CompletableFuture<Report.ModelFile> healthyModel() {
         return completedFuture(null);
     }
 }

@@ -44,7 +44,7 @@ public sealed interface LoopRequest<R> {
     /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */
     record Export(long after, long rounds) implements OfHub<Bulk> {}
 
-    /** The file of the model from before the worker's {@link Note.Status#jump}. */
+    /** The file of the healthy model from before the worker's {@link Note.Status#jump}. Released frames have this record's name. */
     record SoundModel() implements OfHub<Bulk> {}
 
     /** As {@link laconic.node.gossip.LoopPeerNode#prepareReturn}. */

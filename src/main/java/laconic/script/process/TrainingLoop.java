@@ -99,7 +99,7 @@ public final class TrainingLoop implements Loop {
     private volatile Node node;
 
     /** The model from before the last series of jumps. Its export begins while the script still holds the jump's report. */
-    private volatile CompletableFuture<Report.ModelFile> soundModel = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<Report.ModelFile> healthyModel = CompletableFuture.completedFuture(null);
 
     /** The round before which the peers take their mean for a stop; null for none. */
     private volatile Long stopRound;
@@ -124,7 +124,7 @@ public final class TrainingLoop implements Loop {
         peers = new Peers(machine.workers(), this, local);
         models = new WholeModels(machine, process, peers);
         script.requests.peers = this::request;
-        published.onFirstJump = () -> soundModel = models.newestModel(0);
+        published.onFirstJump = () -> healthyModel = models.newestModel(0);
         ModelDescription model = machine.begun().join();
         if (worker == 0 && model.hasFloat64() && model.precision() != Precision.FLOAT64) {
             published.notices.add(new RunEvent.Warning(
@@ -549,8 +549,8 @@ public final class TrainingLoop implements Loop {
     }
 
     @Override
-    public CompletableFuture<Report.ModelFile> soundModel() {
-        return soundModel;
+    public CompletableFuture<Report.ModelFile> healthyModel() {
+        return healthyModel;
     }
 
     /** Forwards the script's output, notices and hands to the hub. Without a node, only logs the warnings. */

@@ -22,7 +22,7 @@ public interface Parameters {
         return Precision.FLOAT32;
     }
 
-    /** Whether the values have changed, or may be changing. What was read before the answer false is sound. */
+    /** Whether the values have changed, or may be changing. What was read before the answer false is intact. */
     default boolean isOverwritten() {
         return false;
     }

@@ -97,5 +97,5 @@ public interface Loop {
     CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica);
 
     /** As {@link LoopRequest.SoundModel}. The result may be null. */
-    CompletableFuture<Report.ModelFile> soundModel();
+    CompletableFuture<Report.ModelFile> healthyModel();
 }

@@ -26,9 +26,9 @@ public final class LoopCheckpoints {
 
     /** Returns whether the model was free of doubt until now. */
     public synchronized boolean onJump(long round) {
-        boolean wasSound = jump == 0;
+        boolean wasHealthy = jump == 0;
         jump = round;
-        return wasSound;
+        return wasHealthy;
     }
 
     public synchronized long jump() {

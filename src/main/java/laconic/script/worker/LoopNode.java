@@ -132,7 +132,7 @@ public final class LoopNode extends NodeWrapper {
             return asBulk(loop.export(it, replica == null || replica.length() == 0 ? null : replica));
         }
         if (request instanceof LoopRequest.SoundModel) {
-            return asBulk(loop.soundModel());
+            return asBulk(loop.healthyModel());
         }
         isAborted |= request instanceof LoopRequest.Abort;
         isStopped |= isAborted && loop.site() != null; // The rounds may still go on.

@@ -129,7 +129,7 @@ class KeeperTest {
     }
 
     private long keptRound() {
-        return WorkerFolders.soundRound(root.resolve("volume/backup/workers"));
+        return WorkerFolders.intactRound(root.resolve("volume/backup/workers"));
     }
 
     private Delivery delivery(KeeperClient keeper) {
@@ -159,7 +159,7 @@ class KeeperTest {
         RunCopy chosen = keeping(keeper, "back", false)
                 .restore(known, history(keeper, "back"), true, Duration.ZERO)
                 .orElseThrow();
-        assertThat(WorkerFolders.soundRound(folder("back"))).isEqualTo(newer);
+        assertThat(WorkerFolders.intactRound(folder("back"))).isEqualTo(newer);
         assertThat(chosen.unsealed(keeper.invitation()).hub().round()).isEqualTo(newer);
         assertThat(root.resolve("back/history/rounds.csv")).hasContent("rows to " + newer);
     }
@@ -210,7 +210,7 @@ class KeeperTest {
     }
 
     @Test
-    void aSoundBackupReplacesADamagedOneOfALaterRound() throws Exception {
+    void anIntactBackupReplacesADamagedOneOfALaterRound() throws Exception {
         sendBackup(install("a"));
         write("volume/backup/workers/worker-1.model", "damaged");
         KeeperClient keeper = install("a");
@@ -227,7 +227,7 @@ class KeeperTest {
                 .isSameAs(other.copy());
         backup(keeper, "other").send(other, false);
         assertThat(keptRound()).isEqualTo(10);
-        assertThat(WorkerFolders.soundRound(root.resolve("volume/backup-0000000000000007/workers")))
+        assertThat(WorkerFolders.intactRound(root.resolve("volume/backup-0000000000000007/workers")))
                 .isEqualTo(40);
     }
 
@@ -265,7 +265,7 @@ class KeeperTest {
         keeping(keeper, "old", true).onEarlyEnd(Optional.empty(), Optional.empty(), new Control.Dismiss(3, ""), true);
         assertThatThrownBy(() -> restore(keeper)).hasMessageContaining("helm uninstall and the same helm install");
         keeping(keeper, "new", false).restore(RunCopy.NONE, history(keeper, "new"), true, Duration.ZERO);
-        assertThat(WorkerFolders.soundRound(folder("new"))).isEqualTo(40);
+        assertThat(WorkerFolders.intactRound(folder("new"))).isEqualTo(40);
         assertThat(keeper.status()).isEqualTo(KeeperStatus.UNFINISHED);
     }
 

@@ -86,7 +86,7 @@ class RunTextTest {
 
     @ParameterizedTest
     @CsvSource({"STOPPED, true", "DIVERGED, false", "FAILED, false"})
-    void onlyASoundRunEndsWithAdviceOnItsSpeed(Report.Outcome outcome, boolean advises, @TempDir Path directory)
+    void onlyAHealthyRunEndsWithAdviceOnItsSpeed(Report.Outcome outcome, boolean advises, @TempDir Path directory)
             throws IOException {
         String settings = "workers = 2, problem { type = quadratic, dimension = 3 }, method { type = sgd, step = 1 }";
         Trial trial = Trial.of(Experiment.parse(settings, "a", Path.of(""), List.of()));

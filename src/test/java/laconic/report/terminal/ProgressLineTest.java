@@ -103,9 +103,9 @@ class ProgressLineTest {
                 .endsWith("0: 100% 1: 0%  worker 1 has taken no step for 15 s");
     }
 
-    /** Worker 1 has steps only in the windows of its failed trial at 10 s, and of its sound trial at 30 s. */
+    /** Worker 1 has steps only in the windows of its failed trial at 10 s, and of its healthy trial at 30 s. */
     @Test
-    void aWorkerIsShownAsSetAsideUntilATrialIsSound() {
+    void aWorkerIsShownAsSetAsideUntilATrialIsHealthy() {
         for (int seconds = 5; seconds <= 30; seconds += 5) {
             if (seconds <= 10) {
                 progress.accept(new Report.Script(1, 0, new RunEvent.Accident(true)));

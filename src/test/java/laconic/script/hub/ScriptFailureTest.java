@@ -18,7 +18,7 @@ class ScriptFailureTest {
     }
 
     @Test
-    void theSoundSiteReadsTheOtherSitesErrorWhicheverCameFirst() {
+    void theHealthySiteReadsTheOtherSitesErrorWhicheverCameFirst() {
         Map<Integer, String> errors = Map.of(0, LATE, 1, "the loader has no batch");
         assertThat(read(0, LATE, errors)).isEqualTo("Lima: the loader has no batch");
         assertThat(read(1, errors.get(1), errors)).isEqualTo("Lima: the loader has no batch");
