@@ -88,8 +88,6 @@ class ArchitectureTest {
                 .definedBy("laconic")
                 .whereLayer("library")
                 .mayNotBeAccessedByAnyLayer()
-                .ignoreDependency(
-                        resideInAnyPackage(packages("network.link")), resideInAnyPackage(packages("job", "actor")))
                 .ensureAllClassesAreContainedInArchitecture()
                 .check(MAIN);
     }
@@ -157,6 +155,21 @@ class ArchitectureTest {
                         "actor.client",
                         "actor.web",
                         "actor.member"))
+                .check(MAIN);
+    }
+
+    @Test
+    void packagesOfTheNetworkUseOnlyThoseBefore() {
+        inOrder(List.of(
+                        "network.frame",
+                        "network.tls",
+                        "network.socket",
+                        "network.auth",
+                        "network.connection",
+                        "network.call",
+                        "network.link",
+                        "network.routing",
+                        "network.election"))
                 .check(MAIN);
     }
 

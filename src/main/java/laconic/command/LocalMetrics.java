@@ -8,7 +8,7 @@ import laconic.actor.web.MemberPages;
 import laconic.actor.web.WebServer;
 import laconic.experiment.trial.Trial;
 import laconic.network.ClusterException;
-import laconic.network.link.HostPort;
+import laconic.network.socket.HostPort;
 import laconic.node.Report;
 import laconic.report.Version;
 import laconic.report.metrics.NodeMetrics;

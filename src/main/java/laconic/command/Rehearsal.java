@@ -11,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import laconic.network.link.Endpoint;
+import laconic.network.connection.Access;
 import laconic.report.terminal.TerminalLog;
 
 /**
@@ -28,7 +28,7 @@ public final class Rehearsal {
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
         CompletableFuture.delayedExecutor(TIMEOUT_MINUTES, TimeUnit.MINUTES)
                 .execute(() -> Runtime.getRuntime().halt(1));
-        System.setProperty(Endpoint.LOOPBACK_ONLY, "true");
+        System.setProperty(Access.LOOPBACK_ONLY, "true");
         PrintWriter err = new PrintWriter(System.err, true);
         TerminalLog.install(err);
         loadClassesOfScripts();

@@ -16,7 +16,7 @@ import laconic.job.training.MetricsOption;
 import laconic.job.training.ParticipationOption;
 import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
-import laconic.network.link.HostPort;
+import laconic.network.socket.HostPort;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;

@@ -1,2 +1,2 @@
-/** How bytes get from one machine to another: frames, links and TLS. Begin with {@link laconic.network.link.Endpoint}. */
+/** How bytes get from one machine to another: frames, links and TLS. Begin with {@link laconic.network.routing.Endpoint}. */
 package laconic.network;

@@ -12,8 +12,8 @@ import java.util.SplittableRandom;
 import java.util.function.BiPredicate;
 import laconic.job.election.Election;
 import laconic.job.election.ElectionMessage;
-import laconic.job.election.Entry;
 import laconic.job.election.Promise;
+import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Role;
 import laconic.job.election.Rules;
 import laconic.job.election.Standing;
@@ -282,8 +282,8 @@ final class ElectionWorld {
         /** No protocol outlives the only copy. So the disk goes only if another one has its entry, or a newer one. */
         void loseDisk(long delay) {
             boolean hasCopy = hosts.stream()
-                    .anyMatch(other ->
-                            other != this && Entry.OLDEST_FIRST.compare(other.disk.entry(), disk.entry()) >= 0);
+                    .anyMatch(other -> other != this
+                            && ReplicatedEntry.OLDEST_FIRST.compare(other.disk.entry(), disk.entry()) >= 0);
             if (election != null && hasCopy) {
                 restartAfter(delay);
                 disk = Promise.NONE;

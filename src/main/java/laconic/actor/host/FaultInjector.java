@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import laconic.experiment.FaultsConfig;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.routing.ServerEndpoint;
 import laconic.node.Odds;
 import laconic.node.event.Fault;
 

@@ -2,7 +2,7 @@ package laconic.actor.host;
 
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
-import laconic.network.link.Endpoint;
+import laconic.network.routing.Endpoint;
 
 /**
  * The faults that an experiment file injects into a run, with the random seed that decides which messages they hit.

@@ -29,7 +29,7 @@ import laconic.actor.web.WebServer;
 import laconic.actor.wire.ActorSystems;
 import laconic.actor.wire.ReleaseChecker;
 import laconic.network.ClusterException;
-import laconic.network.link.Threads;
+import laconic.network.socket.Threads;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsCredentials;
 import laconic.report.metrics.NodeMetrics;

@@ -41,6 +41,7 @@ import laconic.network.ClusterException;
 import laconic.network.frame.FrameCodec;
 import laconic.network.frame.FrameVersions;
 import laconic.network.frame.NodeKeys;
+import laconic.network.routing.MemberNames;
 import laconic.report.metrics.LiveRun;
 
 /**
@@ -247,7 +248,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
                 .exists(each -> each.address().equals(member.path().address())
                         && !each.appVersion().equals(cluster.selfMember().appVersion()));
         if (isOther && ofOtherRelease.add(member)) {
-            notice(Roster.readable(Addresses.name(member)) + " is left out, because " + Program.OTHER_RELEASE);
+            notice(MemberNames.readable(Addresses.name(member)) + " is left out, because " + Program.OTHER_RELEASE);
         }
         if (isOther && givesUp) {
             refuse(member, Program.OTHER_RELEASE);

@@ -7,7 +7,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.routing.ServerEndpoint;
 import laconic.process.Timeouts;
 import laconic.store.CheckedFile;
 

@@ -16,7 +16,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Key;
 import laconic.experiment.Kind;
 import laconic.experiment.Settings;
-import laconic.network.link.Endpoint;
+import laconic.network.routing.Endpoint;
 import laconic.network.tls.TlsEngines;
 import laconic.process.Scripts;
 import laconic.report.metrics.NodeMetrics;

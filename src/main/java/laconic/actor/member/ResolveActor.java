@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import laconic.actor.protocol.Addresses;
 import laconic.actor.protocol.Commands;
 import laconic.actor.protocol.Control;
-import laconic.actor.rules.Roster;
 import laconic.network.ClusterException;
+import laconic.network.routing.MemberNames;
 
 /** On a server: asks one member for its script's first answer. The member ignores a retry while it works, and has the script's time-out. */
 final class ResolveActor {
@@ -40,7 +40,8 @@ final class ResolveActor {
                             it -> Behaviors.stopped(() -> answer.complete(it.text())))
                     .onMessage(
                             Control.Resolved.class,
-                            it -> fail(answer, ClusterException.badInput(Roster.readable(name) + ": " + it.text())))
+                            it -> fail(
+                                    answer, ClusterException.badInput(MemberNames.readable(name) + ": " + it.text())))
                     .onSignal(Terminated.class, it -> fail(answer, lost(name)))
                     .build();
         }));
@@ -53,6 +54,6 @@ final class ResolveActor {
 
     static ClusterException lost(String member) {
         return ClusterException.notFinished(
-                Roster.readable(member) + " was lost before its script's first answer; start the run again");
+                MemberNames.readable(member) + " was lost before its script's first answer; start the run again");
     }
 }

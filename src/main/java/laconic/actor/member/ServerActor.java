@@ -30,7 +30,7 @@ import laconic.actor.protocol.Run;
 import laconic.actor.protocol.Services;
 import laconic.actor.wire.EndpointTransport;
 import laconic.network.ClusterException;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.routing.ServerEndpoint;
 import laconic.network.tls.RateLimiter;
 import laconic.report.metrics.LiveRun;
 import laconic.report.metrics.Traffic;

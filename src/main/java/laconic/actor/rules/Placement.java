@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
+import laconic.network.routing.MemberNames;
 import laconic.node.event.Fault;
 
 /**
@@ -393,7 +394,7 @@ public final class Placement<M, N> {
         nodes.putAll(there);
         narrow(member, theirs);
         if (phase == Phase.RUNNING) {
-            effects.notice(Roster.readable(name.apply(member)) + " runs " + Roster.workers(there.keySet())
+            effects.notice(MemberNames.readable(name.apply(member)) + " runs " + Roster.workers(there.keySet())
                     + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
@@ -417,7 +418,7 @@ public final class Placement<M, N> {
         FrameVersions all = wires.and(theirs);
         if (all.newest() < wires.newest()) {
             effects.notice("the run speaks wire version " + all.newest() + ", the newest of "
-                    + Roster.readable(name.apply(member)));
+                    + MemberNames.readable(name.apply(member)));
         }
         wires = all;
     }
@@ -459,7 +460,7 @@ public final class Placement<M, N> {
             return;
         }
         open.remove(member);
-        String reason = Roster.readable(name.apply(member)) + " declined: " + why;
+        String reason = MemberNames.readable(name.apply(member)) + " declined: " + why;
         if (phase != Phase.RUNNING && recalling.slots() == 0) {
             end(ClusterException.BAD_INPUT, reason);
             return;
@@ -511,7 +512,7 @@ public final class Placement<M, N> {
                 ? null
                 : byMember.entrySet().stream()
                         .map(each -> Fault.names(each.getValue())
-                                + (each.getKey().isEmpty() ? "" : " of " + Roster.readable(each.getKey())))
+                                + (each.getKey().isEmpty() ? "" : " of " + MemberNames.readable(each.getKey())))
                         .collect(Collectors.joining(", or "));
     }
 
@@ -557,7 +558,7 @@ public final class Placement<M, N> {
             roster.confirmedHosts().forEach(this::begin);
         } else if (open.isEmpty()) {
             for (M member : extra) {
-                effects.notice(Roster.readable(name.apply(member)) + " is refused: the run has its " + terms.most
+                effects.notice(MemberNames.readable(name.apply(member)) + " is refused: the run has its " + terms.most
                         + (terms.most == 1 ? " member" : " members"));
                 roster.decline(member);
                 refused.add(member);
@@ -577,8 +578,8 @@ public final class Placement<M, N> {
             open.remove(task.member());
             processes.remove(task.member());
             task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
-            String reason = Roster.readable(name.apply(task.member())) + ", which ran " + Roster.workers(task.slots())
-                    + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
+            String reason = MemberNames.readable(name.apply(task.member())) + ", which ran "
+                    + Roster.workers(task.slots()) + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
             if (phase != Phase.HOSTING && !terms.survives) {
                 end(ClusterException.NOT_FINISHED, reason);
                 return;

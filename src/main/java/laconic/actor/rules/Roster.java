@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -28,8 +26,6 @@ public final class Roster<M> {
 
     /** A block of slots that a member is asked to host. */
     public record Task<M>(M member, List<Integer> slots) {}
-
-    private static final Pattern ENDPOINT = Pattern.compile("(?:server|at-([0-9a-f-]+))-[0-9a-f]{16}:\\d+");
 
     private final Comparator<? super M> order;
     private final Map<String, Set<M>> present = new HashMap<>();
@@ -46,18 +42,6 @@ public final class Roster<M> {
     public static String workers(Collection<Integer> slots) {
         IntSummaryStatistics all = slots.stream().mapToInt(slot -> slot).summaryStatistics();
         return slots.size() == 1 ? "worker " + all.getMin() : "workers " + all.getMin() + " to " + all.getMax();
-    }
-
-    /** Names a member for the user. With a token its host:port has its certificate's hash, and a port that is never opened. */
-    public static String readable(String member) {
-        Matcher endpoint = ENDPOINT.matcher(member);
-        if (!endpoint.matches()) {
-            return member;
-        }
-        String address = endpoint.group(1);
-        return address == null
-                ? "the first machine"
-                : "the machine at " + address.replace('-', address.matches("\\d+(-\\d+){3}") ? '.' : ':');
     }
 
     public static String waiting(int needed, int here) {

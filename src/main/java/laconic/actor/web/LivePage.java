@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.actor.protocol.Addresses;
-import laconic.actor.rules.Roster;
+import laconic.network.routing.MemberNames;
 import laconic.report.metrics.LiveRun;
 
 /**
@@ -163,7 +163,7 @@ public final class LivePage {
     private static Map<String, Object> row(String address, String role, String status, boolean reachable) {
         Map<String, Object> row = new LinkedHashMap<>();
         row.put("address", address);
-        row.put("name", Roster.readable(address));
+        row.put("name", MemberNames.readable(address));
         row.put("role", role);
         row.put("status", status);
         row.put("reachable", reachable);

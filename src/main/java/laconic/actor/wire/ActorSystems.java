@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import laconic.actor.protocol.Addresses;
 import laconic.network.ClusterException;
-import laconic.network.link.Endpoint;
+import laconic.network.routing.Endpoint;
 import laconic.network.tls.TlsCredentials;
 import laconic.network.tls.TlsEngines;
 

@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import laconic.actor.protocol.Addresses;
 import laconic.network.frame.CompositeBuffer;
-import laconic.network.link.Threads;
+import laconic.network.socket.Threads;
 import laconic.network.tls.TlsEngines;
 import laconic.process.Timeouts;
 import org.slf4j.Logger;

@@ -27,7 +27,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import laconic.network.ClusterException;
-import laconic.network.link.Threads;
+import laconic.network.socket.Threads;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsEngines;
 import laconic.process.Timeouts;

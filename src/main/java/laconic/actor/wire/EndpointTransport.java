@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import laconic.actor.protocol.Addresses;
 import laconic.network.frame.CompositeBuffer;
-import laconic.network.link.Endpoint;
+import laconic.network.routing.Endpoint;
 import scala.Option;
 import scala.concurrent.Future;
 

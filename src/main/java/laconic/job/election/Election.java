@@ -106,7 +106,7 @@ public final class Election {
     /** A leader hands over. Any other machine is soon no voter any more. */
     public void leave(long now) {
         become(Role.LEAVING, now);
-        Entry.Version stored = voter.promise().entry().version();
+        ReplicatedEntry.Version stored = voter.promise().entry().version();
         effects.send(
                 stored.leader(), new Acknowledgement(self(), voter.promise().term(), stored));
     }

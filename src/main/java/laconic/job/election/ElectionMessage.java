@@ -27,9 +27,9 @@ public sealed interface ElectionMessage {
      *
      * @param entry null unless the receiver may lack the newest entry
      */
-    record Heartbeat(long term, int place, String origin, Entry entry) implements Request {}
+    record Heartbeat(long term, int place, String origin, ReplicatedEntry entry) implements Request {}
 
-    record Acknowledgement(Participant from, long term, Entry.Version stored) implements Answer {}
+    record Acknowledgement(Participant from, long term, ReplicatedEntry.Version stored) implements Answer {}
 
     /** The leader of this term has stopped leading, so nobody needs to wait for a time-out. */
     record Resignation(long term) implements Request {}

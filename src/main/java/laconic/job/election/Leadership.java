@@ -30,7 +30,7 @@ final class Leadership {
     private final List<String> founders;
 
     private final long began;
-    private Entry entry;
+    private ReplicatedEntry entry;
     private long written;
     private long committed;
     private long lastHeartbeat;
@@ -42,11 +42,16 @@ final class Leadership {
         began = now;
         votes.machines().forEach(each -> followers.put(each.id(), new Follower(each, 0, now)));
         founders = votes.isMajority() ? List.of() : List.copyOf(followers.keySet());
-        Entry newest = votes.newest();
+        ReplicatedEntry newest = votes.newest();
         Voters voters = votes.isMajority() ? newest.voters() : Voters.of(List.of(self));
         String origin = newest.isBlank() ? self.id() : newest.origin();
         write(
-                new Entry(new Entry.Version(term, 1, self.id()), origin, voters, newest.isMovable(), newest.content()),
+                new ReplicatedEntry(
+                        new ReplicatedEntry.Version(term, 1, self.id()),
+                        origin,
+                        voters,
+                        newest.isMovable(),
+                        newest.content()),
                 now);
     }
 
@@ -65,14 +70,14 @@ final class Leadership {
         return entry.version().number();
     }
 
-    private void write(Entry next, long now) {
+    private void write(ReplicatedEntry next, long now) {
         entry = next;
         written = now;
         lastHeartbeat = now;
         effects.broadcast(heartbeat(entry));
     }
 
-    private Heartbeat heartbeat(Entry carried) {
+    private Heartbeat heartbeat(ReplicatedEntry carried) {
         return new Heartbeat(term(), self.place(), entry.origin(), carried);
     }
 

@@ -5,7 +5,7 @@ package laconic.job.election;
  *
  * @param term the machine gives no further vote in this term, and obeys no leader of an earlier one
  */
-public record Promise(long term, Entry entry) {
+public record Promise(long term, ReplicatedEntry entry) {
 
-    public static final Promise NONE = new Promise(0, Entry.BLANK);
+    public static final Promise NONE = new Promise(0, ReplicatedEntry.BLANK);
 }

@@ -19,7 +19,7 @@ public record Standing(
         Participant self,
         Role role,
         long term,
-        Entry entry,
+        ReplicatedEntry entry,
         int leaderPlace,
         boolean hearsLeader,
         List<Participant> present,

@@ -34,11 +34,11 @@ final class Support {
         return supporters.values().stream().map(Supporter::machine).toList();
     }
 
-    Entry newest() {
+    ReplicatedEntry newest() {
         return supporters.values().stream()
                 .map(each -> each.promise.entry())
-                .max(Entry.OLDEST_FIRST)
-                .orElse(Entry.BLANK);
+                .max(ReplicatedEntry.OLDEST_FIRST)
+                .orElse(ReplicatedEntry.BLANK);
     }
 
     long highestTerm() {
@@ -58,7 +58,7 @@ final class Support {
     }
 
     boolean elects(Participant candidate) {
-        Entry newest = newest();
+        ReplicatedEntry newest = newest();
         if (isMajority()) {
             return newest.isMovable() || newest.version().leader().equals(candidate.id());
         }

@@ -56,7 +56,7 @@ final class Voter {
     }
 
     void onHeartbeat(Heartbeat heartbeat, long now) {
-        Entry held = promise.entry();
+        ReplicatedEntry held = promise.entry();
         isForeign |= held.content().length > 0 && !held.origin().equals(heartbeat.origin());
         if (isForeign || heartbeat.term() < promise.term() || heartbeat.term() == resignedTerm) {
             return;
@@ -70,7 +70,7 @@ final class Voter {
         loyalUntil = now + rules.silenceNanos();
     }
 
-    private static boolean replaces(Entry.Version sent, Entry.Version held) {
+    private static boolean replaces(ReplicatedEntry.Version sent, ReplicatedEntry.Version held) {
         return !sent.hasTermOf(held) || sent.number() > held.number();
     }
 

@@ -12,9 +12,9 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import laconic.network.link.KeeperCall;
-import laconic.network.link.SharedInvitation;
-import laconic.network.link.Threads;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.call.KeeperCall;
+import laconic.network.socket.Threads;
 import laconic.store.Parcel;
 import laconic.store.TemporaryFolder;
 

@@ -11,7 +11,7 @@ import laconic.experiment.BadInputException;
 import laconic.job.launcher.Launcher;
 import laconic.job.launcher.Variables;
 import laconic.network.ClusterException;
-import laconic.network.link.SharedInvitation;
+import laconic.network.auth.SharedInvitation;
 import picocli.CommandLine.Option;
 
 /**

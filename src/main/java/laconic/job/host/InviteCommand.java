@@ -9,7 +9,7 @@ import laconic.experiment.BadInputException;
 import laconic.job.training.ExitCodes;
 import laconic.job.training.Subcommand;
 import laconic.network.ClusterException;
-import laconic.network.link.SharedInvitation;
+import laconic.network.auth.SharedInvitation;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;

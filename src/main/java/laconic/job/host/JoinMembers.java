@@ -16,8 +16,8 @@ import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.DirectPort;
 import laconic.experiment.BadInputException;
 import laconic.network.ClusterException;
-import laconic.network.link.Endpoint;
-import laconic.network.link.HostPort;
+import laconic.network.routing.Endpoint;
+import laconic.network.socket.HostPort;
 import laconic.network.tls.CertifiedHost;
 import laconic.store.WorkerFolders;
 

@@ -5,8 +5,8 @@ import java.util.Optional;
 import laconic.experiment.BadInputException;
 import laconic.job.launcher.Launcher;
 import laconic.network.ClusterException;
-import laconic.network.link.HostPort;
-import laconic.network.link.Token;
+import laconic.network.auth.Token;
+import laconic.network.socket.HostPort;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 

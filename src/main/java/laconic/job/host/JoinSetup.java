@@ -10,7 +10,7 @@ import java.util.function.Function;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.training.ExperimentOptions;
-import laconic.network.link.WorkerEndpoint;
+import laconic.network.routing.WorkerEndpoint;
 import laconic.process.Scripts;
 import laconic.store.RunRecord;
 

@@ -9,7 +9,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
-import laconic.network.link.Invitation;
+import laconic.network.auth.Invitation;
 import laconic.node.StoredText;
 import laconic.store.LockFile;
 import laconic.store.RunLogs;

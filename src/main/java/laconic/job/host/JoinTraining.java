@@ -10,7 +10,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.job.training.ExperimentOptions;
-import laconic.network.link.Token;
+import laconic.network.auth.Token;
 import laconic.store.RunRecord;
 
 /** What a {@code laconic join} command says to train, as an experiment and as words. */

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import laconic.job.training.RunFolder;
-import laconic.network.link.KeeperCall;
+import laconic.network.call.KeeperCall;
 import laconic.store.CheckedFile;
 import laconic.store.CheckpointException;
 import laconic.store.FolderMirror;

@@ -10,9 +10,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
-import laconic.network.link.HostPort;
-import laconic.network.link.KeeperCall;
-import laconic.network.link.SharedInvitation;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.call.KeeperCall;
+import laconic.network.socket.HostPort;
 import laconic.store.Parcel;
 import laconic.store.TemporaryFolder;
 

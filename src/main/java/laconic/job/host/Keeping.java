@@ -15,9 +15,8 @@ import laconic.job.election.Role;
 import laconic.job.election.Standing;
 import laconic.job.training.RunFolder;
 import laconic.network.ClusterException;
-import laconic.network.link.ElectionHost;
-import laconic.network.link.SharedInvitation;
-import laconic.network.link.Threads;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
 import laconic.store.WorkerFolders;
 

@@ -18,19 +18,18 @@ import laconic.actor.protocol.Control;
 import laconic.actor.web.WebServer;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.job.election.Entry;
+import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Role;
 import laconic.job.election.Rules;
 import laconic.job.election.Standing;
 import laconic.job.training.ExitCodes;
 import laconic.job.training.Training;
 import laconic.network.ClusterException;
-import laconic.network.link.ElectionHost;
-import laconic.network.link.ElectionNetwork;
-import laconic.network.link.SharedInvitation;
-import laconic.network.link.Threads;
-import laconic.network.link.Token;
-import laconic.network.link.WorkerEndpoint;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.auth.Token;
+import laconic.network.election.ElectionNetwork;
+import laconic.network.routing.WorkerEndpoint;
+import laconic.network.socket.Threads;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.script.process.TrainingLoop;
@@ -101,10 +100,10 @@ final class Machine {
                 identity::store);
         duty = new FileDuty(identity.file("duty"), notices);
         news = new ElectionNews(token.addresses(), members.min(), notices);
-        network = new ElectionNetwork(token, invitation, command.place.listen, own, notices);
-        election = network.election();
+        election = new ElectionHost(token, invitation, command.place.listen, own, notices);
+        network = election.network();
         seat = invitation.map(each -> new Term.Seat(
-                command, each, network, identity, new History(identity.file("history"), each), duty, keeping));
+                command, each, election, identity, new History(identity.file("history"), each), duty, keeping));
         mirror = invitation.map(
                 each -> new FileMirror(files, each, () -> !election.dismissal().isDone()));
         if (mirror.isPresent()) {
@@ -120,7 +119,7 @@ final class Machine {
         try (MachineIdentity identity = new MachineIdentity(state, token, command.place.name(), setup.notices())) {
             FileCopies files = new FileCopies(identity.file("files"));
             Optional<Keeping> keeping = invitation.flatMap(each -> Keeping.of(command, setup, each, identity, files));
-            Entry entry = identity.newestOnDisk();
+            ReplicatedEntry entry = identity.newestOnDisk();
             RunCopy stored = RunCopy.of(entry);
             if (stored.state().isOver()) {
                 invitation.ifPresent(each -> requireSameCommand(stored, each, setup));
@@ -218,7 +217,7 @@ final class Machine {
         Optional<WebServer> pages =
                 MachinePages.serve(command.metricsAddress, election, this::takesPart, () -> term.flatMap(Term::server)
                         .or(() -> ownWorker().flatMap(Worker::member)));
-        try (network) {
+        try (election) {
             Threads.daemon("laconic-worker", this::work);
             keeping().ifPresent(each -> each.watchForEnd(election));
             keeping().ifPresent(each -> each.sendBackups(election, this::forBackup));
@@ -348,7 +347,7 @@ final class Machine {
 
     private void follow(Standing standing, RunCopy copy) {
         duty.follow(copy.writer(), standing.self().id());
-        network.follow(standing);
+        network.follow(standing.term(), standing.self().place(), standing.leaderPlace());
         if (!isMirroring && standing.self().mayLead() && command.trains()) {
             isMirroring = true;
             List<String> others = new ArrayList<>(token.addresses());

@@ -12,9 +12,9 @@ import java.util.stream.Stream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
 import laconic.experiment.BadInputException;
-import laconic.job.election.Entry;
 import laconic.job.election.Promise;
-import laconic.network.link.Token;
+import laconic.job.election.ReplicatedEntry;
+import laconic.network.auth.Token;
 import laconic.store.MachineFolder;
 import laconic.store.ThisHost;
 import laconic.store.WorkerFolders;
@@ -82,7 +82,7 @@ public final class MachineIdentity implements AutoCloseable {
                 .filter(each -> !each.equals(own))
                 .flatMap(each -> read(each).stream())
                 .map(each -> each.promise.entry())
-                .max(Entry.OLDEST_FIRST)
+                .max(ReplicatedEntry.OLDEST_FIRST)
                 .map(entry -> new Promise(entry.version().term(), entry))
                 .orElse(Promise.NONE);
     }
@@ -92,10 +92,10 @@ public final class MachineIdentity implements AutoCloseable {
     }
 
     /** On a shared disk, the other machines' entries tell of an end that this machine has missed. */
-    Entry newestOnDisk() {
+    ReplicatedEntry newestOnDisk() {
         return Stream.of(stored.promise, inherited(folder.path()))
                 .map(Promise::entry)
-                .max(Entry.OLDEST_FIRST)
+                .max(ReplicatedEntry.OLDEST_FIRST)
                 .orElseThrow();
     }
 

@@ -14,8 +14,7 @@ import laconic.actor.web.WebServer;
 import laconic.actor.wire.ActorSystems;
 import laconic.job.election.Role;
 import laconic.network.ClusterException;
-import laconic.network.link.ElectionHost;
-import laconic.network.link.HostPort;
+import laconic.network.socket.HostPort;
 import laconic.report.metrics.LeadMetrics;
 
 /** Serves the metrics and health of a machine in a run with an election. They are its server's while it leads, and else its workers'. */

@@ -3,7 +3,7 @@ package laconic.job.host;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import laconic.job.training.ExitCodes;
-import laconic.network.link.Threads;
+import laconic.network.socket.Threads;
 import laconic.script.process.child.MemoryKills;
 
 /** Ends the command of a machine whose script lacks memory. The machine leaves as at a signal, so a leader hands over first. */

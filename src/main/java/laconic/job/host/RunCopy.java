@@ -16,8 +16,8 @@ import laconic.compress.coding.Records;
 import laconic.compress.coding.SavedState;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.job.election.Entry;
-import laconic.network.link.SharedInvitation;
+import laconic.job.election.ReplicatedEntry;
+import laconic.network.auth.SharedInvitation;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 import laconic.store.RunRecord;
@@ -111,7 +111,7 @@ public record RunCopy(
         }
     }
 
-    static RunCopy of(Entry entry) {
+    static RunCopy of(ReplicatedEntry entry) {
         try {
             return entry.content().length == 0 ? NONE : Records.decode(RunCopy.class, entry.content());
         } catch (DecodeException e) {

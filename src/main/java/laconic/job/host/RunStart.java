@@ -11,6 +11,7 @@ import laconic.actor.member.ClusterMember;
 import laconic.actor.rules.Roster;
 import laconic.experiment.Experiment;
 import laconic.network.ClusterException;
+import laconic.network.routing.MemberNames;
 import laconic.process.Timeouts;
 
 /** A leader's way to its complete experiment: waits for the members, gives them their shares, and starts their scripts. */
@@ -156,7 +157,7 @@ final class RunStart {
 
     /** Completes the experiment with the script of the member that will host worker 0. */
     private CompletableFuture<Experiment> completedBy(ClusterMember hub, String member, Experiment placed) {
-        notices.accept("waiting for the script's first answer from " + Roster.readable(member));
+        notices.accept("waiting for the script's first answer from " + MemberNames.readable(member));
         return hub.resolveOn(member, question(placed, null))
                 .thenApplyAsync(answer -> RemoteScripts.answered(placed, answer), SCRIPT_THREAD);
     }

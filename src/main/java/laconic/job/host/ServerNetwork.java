@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.routing.ServerEndpoint;
 
 /** What a {@link Leader} needs to know of the network: the one place in which {@code --server} and a token differ for it. */
 interface ServerNetwork {

@@ -26,7 +26,7 @@ final class ServingMachines implements Seating {
     private final Map<Integer, String> members = new HashMap<>();
     private List<Integer> withShares = List.of();
 
-    /** @param addressOf as {@link laconic.network.link.ServerEndpoint#addressOf} */
+    /** @param addressOf as {@link laconic.network.routing.ServerEndpoint#addressOf} */
     ServingMachines(Path file, UnaryOperator<String> addressOf) throws IOException {
         this.file = file;
         this.addressOf = addressOf;

@@ -9,7 +9,7 @@ import laconic.actor.protocol.Control;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.training.ExitCodes;
-import laconic.network.link.Token;
+import laconic.network.auth.Token;
 import laconic.store.MachineFolder;
 import laconic.store.WorkerFolders;
 

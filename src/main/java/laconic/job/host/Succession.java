@@ -10,7 +10,7 @@ import laconic.actor.member.FormerMembers;
 import laconic.experiment.BadInputException;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.routing.ServerEndpoint;
 import laconic.report.Recorder;
 import laconic.report.directory.RoundsCsv;
 import laconic.store.CheckedFile;

@@ -21,11 +21,9 @@ import laconic.job.election.Standing;
 import laconic.job.training.ExitCodes;
 import laconic.job.training.RunFolder;
 import laconic.network.ClusterException;
-import laconic.network.link.ElectionHost;
-import laconic.network.link.ElectionNetwork;
-import laconic.network.link.OwnerCall;
-import laconic.network.link.ServerEndpoint;
-import laconic.network.link.SharedInvitation;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.call.OwnerCall;
+import laconic.network.routing.ServerEndpoint;
 import laconic.process.Timeouts;
 import laconic.report.Recorder;
 import laconic.store.RunHead;
@@ -39,7 +37,7 @@ final class Term implements Mandate {
     record Seat(
             JoinCommand command,
             SharedInvitation invitation,
-            ElectionNetwork network,
+            ElectionHost election,
             MachineIdentity identity,
             History history,
             FileDuty duty,
@@ -75,13 +73,13 @@ final class Term implements Mandate {
         this.seat = seat;
         this.setup = setup;
         number = elected.term();
-        election = seat.network.election();
+        election = seat.election;
         copy = RunCopy.of(elected.entry());
         isMovable = elected.entry().isMovable();
         // This machine's own command may differ from the run's, as with --allow-different.
         command = copy.hasBegun() ? copy.unsealed(seat.invitation).command() : RunChoice.portable(setup.experiment());
-        String terms = own.isDone() ? seat.network.workers().terms() : setup.terms();
-        endpoint = seat.network.openServer(seat.invitation, terms, this::answer);
+        String terms = own.isDone() ? election.network().workers().terms() : setup.terms();
+        endpoint = election.network().openServer(seat.invitation, terms, this::answer);
         thread = new Thread(() -> run(own), "laconic-leader");
         thread.setDaemon(true);
         thread.start();
@@ -183,7 +181,7 @@ final class Term implements Mandate {
 
     private void awaitEndpoints() throws InterruptedException {
         long until = System.nanoTime() + Timeouts.current().handshake().toNanos();
-        while (!seat.network.haveAllReached(endpoint) && System.nanoTime() - until < 0) {
+        while (!election.haveAllReached(endpoint) && System.nanoTime() - until < 0) {
             Thread.sleep(POLL_MILLIS);
         }
     }
@@ -197,7 +195,7 @@ final class Term implements Mandate {
 
     /** After a restart of all machines a majority goes on, unless each has its own data. */
     private OptionalInt remainingMembers(boolean hasSurvivors, Experiment experiment) {
-        int here = seat.network.trainingMachines();
+        int here = election.trainingMachines();
         if (hasSurvivors) {
             return OptionalInt.of(here);
         }

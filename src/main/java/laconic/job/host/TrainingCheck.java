@@ -8,9 +8,9 @@ import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.actor.host.Program;
-import laconic.actor.rules.Roster;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.network.routing.MemberNames;
 import laconic.node.ScriptQuestion;
 import laconic.node.StoredText;
 import laconic.process.Script;
@@ -126,7 +126,7 @@ final class TrainingCheck implements Program.Survey {
     public void onAnswer(String member, String answer) {
         if (!answer.isEmpty()) {
             String line = answer.substring(0, Math.min(answer.length(), ANSWER_MAX));
-            String name = Roster.readable(member);
+            String name = MemberNames.readable(member);
             warn((name.equals(member) ? "member " + member : name) + ": " + line.replaceAll("\\p{Cc}", " "));
         }
     }

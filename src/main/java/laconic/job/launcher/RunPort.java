@@ -2,7 +2,7 @@ package laconic.job.launcher;
 
 import java.util.List;
 import java.util.stream.Stream;
-import laconic.network.link.HostPort;
+import laconic.network.socket.HostPort;
 
 /** The port of a run on hosts that other runs may share. It lies below those that Linux gives to clients. */
 final class RunPort {

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import laconic.experiment.BadInputException;
-import laconic.network.link.HostPort;
+import laconic.network.socket.HostPort;
 import picocli.CommandLine.Option;
 
 /** The option {@code --metrics}. */

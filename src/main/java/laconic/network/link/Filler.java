@@ -17,15 +17,15 @@ import org.slf4j.LoggerFactory;
  * count as lost. So the receiver acknowledges each packet with the time that it has waited in queues. As in LEDBAT, the sender's window
  * grows only while that time is short.
  */
-final class Filler {
+public final class Filler {
 
-    static final Logger LOG = LoggerFactory.getLogger("laconic.links");
+    public static final Logger LOG = LoggerFactory.getLogger("laconic.links");
 
     private static final long ONE_MILLIS = 3000;
     private static final long ALL_MILLIS = 2000;
 
     /** The bits a second, and the seconds of a round trip, that are assumed between two processes of one computer. */
-    static final double LOCAL_RATE = 1e9;
+    public static final double LOCAL_RATE = 1e9;
 
     private static final double LOCAL_ROUND_TRIP = 0.001;
 
@@ -94,7 +94,7 @@ final class Filler {
     }
 
     /** Sends filler, once. The result is the bits a second that have arrived from the other end. */
-    synchronized CompletableFuture<Double> measure() {
+    public synchronized CompletableFuture<Double> measure() {
         if (measurement == null) {
             bulk.useAtMost(1);
             // No further phase begins if assumeLocal has completed this future.
@@ -120,7 +120,7 @@ final class Filler {
     }
 
     /** For a link that opens during a run, and is not measured. The rate is that of this endpoint's uplink; NaN if unknown. */
-    synchronized void assume(double bitsPerSecond) {
+    public synchronized void assume(double bitsPerSecond) {
         if (measurement == null && bitsPerSecond > 0) {
             bulk.useAtMost(connections(bitsPerSecond, ASSUMED_ROUND_TRIP));
             if (bitsPerSecond < SLOW) {
@@ -135,7 +135,7 @@ final class Filler {
     }
 
     /** The seconds of the shortest round trip; infinite if nothing was measured. */
-    synchronized double roundTrip() {
+    public synchronized double roundTrip() {
         return roundTrip;
     }
 
@@ -200,7 +200,7 @@ final class Filler {
     }
 
     /** An acknowledgement is a heartbeat with a content, which an earlier release ignores. */
-    synchronized void onFiller(byte[] content) {
+    public synchronized void onFiller(byte[] content) {
         long stamp = ByteBuffer.wrap(content).getLong();
         long transit = System.nanoTime() - stamp;
         transitMin = Math.min(transitMin, transit);
@@ -208,7 +208,7 @@ final class Filler {
         send(Packet.Kind.HEARTBEAT, out.putInt(content.length).putLong(stamp).putLong(transit - transitMin));
     }
 
-    synchronized void onHeartbeat(byte[] content) {
+    public synchronized void onHeartbeat(byte[] content) {
         if (content.length == ACKNOWLEDGEMENT_BYTES) {
             ByteBuffer in = ByteBuffer.wrap(content);
             int length = in.getInt();

@@ -13,26 +13,29 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Outage;
 import laconic.network.frame.CompositeBufferReader;
 import laconic.network.frame.CompositeBufferWriter;
+import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
 
 /**
  * The connections between two endpoints, each of which carries both directions. Small packets have one connection to themselves, so they never
  * wait behind a model. Large packets share a {@link StripedStream}. If one connection breaks, the link ends, and is dialled anew.
  */
-final class Link {
+public final class Link {
 
     /** Gets packets on the link's threads. */
     @FunctionalInterface
-    interface Receiver {
+    public interface Receiver {
 
         /** @param taken the receiver runs this when the packet has left its queue, which makes room for further packets */
         void onPacket(Link link, Packet packet, Runnable taken);
     }
 
     /** The largest frame that goes with the small packets. */
-    static final int SMALL = Connection.RECORD;
+    public static final int SMALL = Connection.RECORD;
 
     static final int BULK_CONNECTIONS_MAX = 32;
 
@@ -80,7 +83,7 @@ final class Link {
     private Outage outage;
 
     /** Packets are queued until {@link #start}. */
-    Link(String peer, long number, Connection control, LinkBudget budget, Receiver receiver) {
+    public Link(String peer, long number, Connection control, LinkBudget budget, Receiver receiver) {
         this.budget = budget;
         this.peer = peer;
         this.number = number;
@@ -99,7 +102,7 @@ final class Link {
         threads.onEnd(this::dropQueued);
     }
 
-    void start(Outage ofEndpoint) {
+    public void start(Outage ofEndpoint) {
         outage = ofEndpoint;
         smallWriter.start();
         smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> send(HEARTBEAT, sent -> {}));
@@ -116,19 +119,19 @@ final class Link {
         return budget;
     }
 
-    String peer() {
+    public String peer() {
         return peer;
     }
 
-    long number() {
+    public long number() {
         return number;
     }
 
-    Threads threads() {
+    public Threads threads() {
         return threads;
     }
 
-    Filler filler() {
+    public Filler filler() {
         return filler;
     }
 
@@ -136,7 +139,7 @@ final class Link {
         return bulk;
     }
 
-    void addBulk(Connection connection) throws IOException {
+    public void addBulk(Connection connection) throws IOException {
         if (bulkConnections.incrementAndGet() > BULK_CONNECTIONS_MAX) {
             throw new IOException("a link has too many connections");
         }
@@ -144,7 +147,7 @@ final class Link {
     }
 
     /** Never waits. A packet is lost if its queue is full. */
-    void send(Packet packet, Consumer<Boolean> done) {
+    public void send(Packet packet, Consumer<Boolean> done) {
         boolean isLarge = packet.kind() == Packet.Kind.FILLER
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
         if (isLarge && bulk.isSlow() && packet.content().length() <= COMPARED_MAX) {

@@ -8,7 +8,7 @@ import java.util.function.IntSupplier;
  * @param links the endpoint's present number of links
  * @param endpoints the run's worker endpoints. An endpoint that is dialled has a link to each
  */
-record LinkBudget(IntSupplier links, IntSupplier endpoints) {
+public record LinkBudget(IntSupplier links, IntSupplier endpoints) {
 
     private static final int BULK_CONNECTIONS = 8 * Link.BULK_CONNECTIONS_MAX;
 

@@ -10,23 +10,23 @@ import laconic.network.frame.CompositeBuffer;
  * @param from the endpoint that has made it. A receiver believes this only if the packet comes from the server endpoint, which relays
  * @param to the endpoint; for Akka's bytes followed by {@code :port}, and for a frame also by a space and the actor
  */
-record Packet(Kind kind, String from, String to, CompositeBuffer content) {
+public record Packet(Kind kind, String from, String to, CompositeBuffer content) {
 
     /** The order is the format on a link. */
-    enum Kind {
+    public enum Kind {
         HEARTBEAT,
         /** Akka's stream number, and whole frames of Akka. */
         AKKA,
         /** A frame for a node. */
         FRAME,
-        /** From the server endpoint: a {@link Directory}. */
+        /** From the server endpoint: a {@link laconic.network.routing.EndpointDirectory}. */
         DIRECTORY,
         /** A sentence for the user. To the server endpoint: why the sender is refused. */
         NOTICE,
         /** From the server endpoint: begin to measure the links. See {@link Filler}. */
         MEASURE,
         FILLER,
-        /** To the server endpoint: a report of {@link Filler}. From the server endpoint: what {@link LinkRates} knows. */
+        /** To the server endpoint: a report of {@link Filler}. From the server endpoint: what {@link laconic.network.routing.LinkRates} knows. */
         RATE,
         /** From the server endpoint: a {@link laconic.node.event.Fault} that hits the receiver now. */
         FAULT,
@@ -38,7 +38,7 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         END
     }
 
-    Packet(Kind kind, String from, String to, byte[] bytes) {
+    public Packet(Kind kind, String from, String to, byte[] bytes) {
         this(kind, from, to, CompositeBuffer.of(bytes));
     }
 
@@ -48,12 +48,12 @@ record Packet(Kind kind, String from, String to, CompositeBuffer content) {
         out.writeUTF(to);
     }
 
-    String endpoint() {
+    public String endpoint() {
         int colon = to.indexOf(':');
         return colon < 0 ? to : to.substring(0, colon);
     }
 
-    Packet withFrom(String endpoint) {
+    public Packet withFrom(String endpoint) {
         return new Packet(kind, endpoint, to, content);
     }
 }

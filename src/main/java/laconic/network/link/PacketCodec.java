@@ -10,6 +10,7 @@ import java.util.zip.DataFormatException;
 import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.Inflater;
+import laconic.network.connection.Connection;
 
 /**
  * The packets on one end of a control connection. One thread may write while another reads.

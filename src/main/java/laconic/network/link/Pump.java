@@ -8,12 +8,13 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import laconic.network.socket.Threads;
 
 /**
  * Work that has a thread only while there is something to do, such as emptying a queue. An endpoint has hundreds of such queues, and few of
  * them are busy at one time. The work never runs twice at once. It belongs to its {@link Threads}, as if they had started it.
  */
-final class Pump {
+public final class Pump {
 
     private static final long SPARE_THREAD_SECONDS = 5;
 
@@ -32,7 +33,7 @@ final class Pump {
     private volatile long idleSinceNanos;
     private Thread borrowed;
 
-    Pump(Threads threads, Threads.Work work) {
+    public Pump(Threads threads, Threads.Work work) {
         this.threads = threads;
         this.work = work;
     }
@@ -44,13 +45,13 @@ final class Pump {
     }
 
     /** Runs the work for the first time. Call it once. */
-    void start() {
+    public void start() {
         threads.onEnd(this::interrupt);
         submit();
     }
 
     /** Makes the work run again, from its beginning. Never waits. */
-    void wake() {
+    public void wake() {
         if (wakes.getAndIncrement() == 0) {
             submit();
         }

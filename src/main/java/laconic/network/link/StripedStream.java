@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Semaphore;
+import laconic.network.connection.Connection;
+import laconic.network.socket.Threads;
 
 /**
  * An ordered stream of bytes in both directions, over several connections. A lost packet halves the rate of one TCP connection only, so

@@ -1,5 +1,2 @@
-/**
- * Connects the machines of {@code laconic join --invite}, which may be behind routers. Each process is an endpoint, and dials the first one.
- * Begin with {@link laconic.network.link.Endpoint}.
- */
+/** The packets between two endpoints, over one control connection and several bulk connections. Begin with {@link laconic.network.link.Link}. */
 package laconic.network.link;

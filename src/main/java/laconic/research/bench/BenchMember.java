@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
-import laconic.network.link.Threads;
+import laconic.network.socket.Threads;
 
 /** The main class of a benchmark cluster's processes: runs a member, and profiles it on commands from standard input, until that closes. */
 public final class BenchMember {

@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import laconic.compress.coding.DecodeException;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.frame.FrameCodec;
-import laconic.network.link.Endpoint;
+import laconic.network.routing.Endpoint;
 import laconic.node.Message;
 import laconic.node.Node;
 import laconic.node.NodeFuture;

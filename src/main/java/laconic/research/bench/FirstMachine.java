@@ -13,8 +13,8 @@ import java.util.Locale;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 import laconic.network.ClusterException;
-import laconic.network.link.Invitation;
-import laconic.network.link.ServerEndpoint;
+import laconic.network.auth.Invitation;
+import laconic.network.routing.ServerEndpoint;
 
 /** The measured process of {@link MachinesBench}: the server's endpoint, the hub and worker 0. It prints one line of figures. */
 final class FirstMachine {

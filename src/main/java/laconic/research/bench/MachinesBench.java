@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import laconic.network.link.Endpoint;
+import laconic.network.connection.Access;
 import laconic.process.Timeouts;
 
 /**
@@ -50,7 +50,7 @@ public record MachinesBench(int dimension, double roundSeconds, boolean json, Pr
                 Children.java(FirstMachine.class, "" + machines, "" + allListen, "" + dimension, "" + roundSeconds);
         // A compiler's thread that ends would take its time along.
         builder.command()
-                .addAll(1, List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-D" + Endpoint.LOOPBACK_ONLY + "=true"));
+                .addAll(1, List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-D" + Access.LOOPBACK_ONLY + "=true"));
         // All machines share this computer's processor.
         builder.environment().putIfAbsent(Timeouts.VARIABLE, "connect = 2m, handshake = 2m, heartbeat = 2m");
         Process first = builder.redirectError(ProcessBuilder.Redirect.INHERIT).start();

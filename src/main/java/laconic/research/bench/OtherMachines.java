@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.network.ClusterException;
-import laconic.network.link.Token;
-import laconic.network.link.WorkerEndpoint;
+import laconic.network.auth.Token;
+import laconic.network.routing.WorkerEndpoint;
 
 /** The process of {@link MachinesBench} that holds all machines but the first, each with its own endpoint. It answers {@link FirstMachine}'s lines. */
 final class OtherMachines {

@@ -6,6 +6,7 @@ import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import laconic.network.routing.MemberNames;
 import org.junit.jupiter.api.Test;
 
 /** Tests the assignment of a run's slots to cluster members. */
@@ -95,8 +96,8 @@ class RosterTest {
 
     @Test
     void anEndpointIsNamedByItsAddress() {
-        assertThat(Roster.readable("at-10-0-0-2-a36a4967a94fff9d:47968")).isEqualTo("the machine at 10.0.0.2");
-        assertThat(Roster.readable("server-f193f1ec161b47d9:34570")).isEqualTo("the first machine");
-        assertThat(Roster.readable("server-0:2551")).isEqualTo("server-0:2551");
+        assertThat(MemberNames.readable("at-10-0-0-2-a36a4967a94fff9d:47968")).isEqualTo("the machine at 10.0.0.2");
+        assertThat(MemberNames.readable("server-f193f1ec161b47d9:34570")).isEqualTo("the first machine");
+        assertThat(MemberNames.readable("server-0:2551")).isEqualTo("server-0:2551");
     }
 }

@@ -12,7 +12,7 @@ import laconic.actor.member.FormerMembers;
 import laconic.experiment.BadInputException;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
-import laconic.network.link.Invitation;
+import laconic.network.auth.Invitation;
 import laconic.store.RunLog;
 import laconic.store.RunRecord;
 import org.junit.jupiter.api.BeforeEach;

@@ -3,8 +3,8 @@ package laconic.job.host;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import laconic.job.election.Entry;
 import laconic.job.election.Participant;
+import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Role;
 import laconic.job.election.Standing;
 import org.junit.jupiter.api.Test;
@@ -27,7 +27,7 @@ class FileDutyTest {
         Participant leader = new Participant("leader", 0, leaderTrains, false);
         List<Participant> present =
                 List.of(leader, new Participant("north", 1, true, false), new Participant("south", 2, true, false));
-        Standing standing = new Standing(leader, Role.LEADER, 1, Entry.BLANK, 0, true, present, 1, false);
+        Standing standing = new Standing(leader, Role.LEADER, 1, ReplicatedEntry.BLANK, 0, true, present, 1, false);
 
         assertThat(FileDuty.writer(standing, before, lacksFirstWorker)).isEqualTo(writer);
     }
@@ -37,7 +37,7 @@ class FileDutyTest {
         Participant leader = new Participant("leader", 0, false, false);
         Participant home = new Participant("home", Participant.NO_PLACE, true, false);
         List<Participant> present = List.of(leader, home, new Participant("standby", 1, true, false));
-        Standing standing = new Standing(leader, Role.LEADER, 1, Entry.BLANK, 0, true, present, 1, false);
+        Standing standing = new Standing(leader, Role.LEADER, 1, ReplicatedEntry.BLANK, 0, true, present, 1, false);
 
         assertThat(FileDuty.writer(standing, "lost", false)).isEqualTo("standby");
         assertThat(FileDuty.writer(standing, "home", false)).isEqualTo("home");

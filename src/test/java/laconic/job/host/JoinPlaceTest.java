@@ -11,7 +11,7 @@ import laconic.experiment.BadInputException;
 import laconic.job.launcher.Launcher;
 import laconic.job.launcher.Variables;
 import laconic.network.ClusterException;
-import laconic.network.link.Token;
+import laconic.network.auth.Token;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

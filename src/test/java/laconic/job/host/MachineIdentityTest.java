@@ -8,11 +8,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import laconic.job.election.Entry;
 import laconic.job.election.Promise;
+import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Voters;
-import laconic.network.link.SharedInvitation;
-import laconic.network.link.Token;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.auth.Token;
 import laconic.store.WorkerFolders;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tests that a machine's identity and its promise last exactly as long as each other. */
 class MachineIdentityTest {
 
-    private static final Entry ENTRY =
-            new Entry(new Entry.Version(3, 9, "a"), "a", new Voters(Map.of("a", 0), Map.of()), true, new byte[] {7});
+    private static final ReplicatedEntry ENTRY = new ReplicatedEntry(
+            new ReplicatedEntry.Version(3, 9, "a"), "a", new Voters(Map.of("a", 0), Map.of()), true, new byte[] {7});
 
     private final List<String> notices = new ArrayList<>();
 

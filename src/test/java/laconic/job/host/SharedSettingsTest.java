@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.job.training.ExperimentOptions;
-import laconic.network.link.Invitation;
+import laconic.network.auth.Invitation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import laconic.network.socket.Threads;
 import org.junit.jupiter.api.Test;
 
 class PumpTest {

@@ -1,0 +1,2 @@
+/** Who may take part in a run: certificates, tokens and invitations. */
+package laconic.network.auth;

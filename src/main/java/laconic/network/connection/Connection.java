@@ -1,0 +1,269 @@
+package laconic.network.connection;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import laconic.network.auth.TlsIdentity;
+import laconic.network.auth.Token;
+import laconic.network.socket.HostPort;
+import laconic.network.socket.Proxy;
+import laconic.network.socket.Threads;
+import laconic.network.tls.TlsEngines;
+import laconic.process.Timeouts;
+
+/** One TLS connection between two endpoints, and its handshake: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
+public final class Connection implements AutoCloseable {
+
+    /** The most bytes of one TLS record. */
+    public static final int RECORD = 1 << 14;
+
+    /** The time for a handshake. */
+    static final int HANDSHAKE_MILLIS = Timeouts.millis(Timeouts.current().handshake());
+
+    /** The last byte is the version. */
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
+
+    /** This version has a {@link Route}. Other runs keep the first one, which earlier releases speak. */
+    private static final int ROUTED_GREETING = GREETING + 1;
+
+    private static final int TEXT_MAX = 4 << 20;
+
+    /** What a connection is for. */
+    public enum Purpose {
+        /** The first connection of a link. */
+        CONTROL,
+        /** A further connection of a link. */
+        BULK,
+        /** Checks that the other endpoint can be dialled, and closes. */
+        PROBE,
+        /** Carries an election's messages. See {@link laconic.network.election.ElectionLinks}. */
+        ELECTION,
+        /** A standby copies the leader's run directory. */
+        MIRROR,
+        /** {@code laconic stop}. */
+        STOP,
+        /** A machine calls the run's keeper. See {@link laconic.network.call.KeeperCall}. */
+        KEEPER,
+        /** A standby copies the files that the script has saved. See {@link laconic.network.call.KeeperCall#makeToMachine}. */
+        FILES
+    }
+
+    /**
+     * In a run with an election, one port serves two endpoints and the election.
+     *
+     * @param peer the endpoint that is meant; for the election, the invitation's addresses
+     * @param place of the dialling machine; for the election, the one that was dialled
+     */
+    public record Route(String peer, int place) {}
+
+    /**
+     * @param name of the dialling endpoint; empty until the server endpoint has named it
+     * @param link a random number, equal in all connections of a link
+     * @param port on which the dialling endpoint listens; 0 for none
+     * @param route null without an election
+     */
+    public record Hello(byte[] secret, String name, Purpose purpose, long link, int port, Route route) {}
+
+    /**
+     * @param name of the dialling endpoint
+     * @param terms the server endpoint's description of its run; empty except on its control connections
+     */
+    public record Welcome(String name, String terms) {}
+
+    /** The other end will never accept this endpoint. The message is a sentence for the user. */
+    public static final class Refused extends IOException {
+        Refused(String sentence) {
+            super(sentence);
+        }
+    }
+
+    private enum Verdict {
+        WELCOME,
+        WRONG_SECRET,
+        OTHER_RELEASE
+    }
+
+    private final Socket plain;
+    private final SSLSocket secured;
+    private final DataInputStream in;
+    private final DataOutputStream out;
+
+    /** Takes over the socket, and runs the TLS handshake. */
+    Connection(Socket plain, SSLContext context, boolean dials) throws IOException {
+        this(plain, context, dials, plain.getInetAddress().getHostAddress());
+    }
+
+    /** @param host as it was dialled. TLS sends a name along, by which a gateway may admit the connection */
+    private Connection(Socket plain, SSLContext context, boolean dials, String host) throws IOException {
+        this.plain = plain;
+        plain.setTcpNoDelay(true);
+        plain.setSoTimeout(HANDSHAKE_MILLIS);
+        secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+        SSLParameters parameters = TlsEngines.parameters();
+        parameters.setProtocols(new String[] {"TLSv1.3"});
+        secured.setUseClientMode(dials);
+        secured.setSSLParameters(parameters);
+        secured.startHandshake();
+        in = new DataInputStream(new BufferedInputStream(secured.getInputStream(), RECORD));
+        out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), RECORD));
+    }
+
+    /**
+     * Nothing is sent before the other end has shown the certificate that {@code context} expects.
+     *
+     * @param proxy null for a direct connection
+     */
+    public static Connection dial(HostPort address, Proxy proxy, SSLContext context) throws IOException {
+        Socket socket = proxy == null ? address.connect() : proxy.connect(address);
+        try {
+            return new Connection(socket, context, true, address.host());
+        } catch (IOException e) {
+            Threads.close(socket);
+            throw e.getCause() instanceof TlsIdentity.Unexpected
+                    ? new Refused(
+                            "has another certificate than the token names: the token's run has ended, or this is another machine"
+                                    + (proxy == null ? "" : ", or " + proxy + " inspects TLS"))
+                    : e;
+        }
+    }
+
+    /** Closes the connection unless the other end welcomes it. */
+    public Welcome greet(Hello hello) throws IOException {
+        try {
+            out.writeInt(hello.route == null ? GREETING : ROUTED_GREETING);
+            out.write(hello.secret);
+            out.writeUTF(hello.name);
+            out.write(hello.purpose.ordinal());
+            out.writeLong(hello.link);
+            out.writeShort(hello.port);
+            if (hello.route != null) {
+                out.writeUTF(hello.route.peer);
+                out.writeByte(hello.route.place);
+            }
+            out.flush();
+            int verdict = in.readUnsignedByte();
+            if (verdict != Verdict.WELCOME.ordinal()) {
+                throw new Refused(
+                        verdict == Verdict.WRONG_SECRET.ordinal()
+                                ? "does not accept the token: copy it again from the line that laconic join --invite has printed"
+                                : "runs another release of Laconic: install the same one on all machines");
+            }
+            return new Welcome(in.readUTF(), new String(readBytes(TEXT_MAX), StandardCharsets.UTF_8));
+        } catch (IOException e) {
+            close();
+            throw e;
+        }
+    }
+
+    /** Reads the dialling end's greeting. If that end is of another release, tells it so and returns null. */
+    Hello readHello() throws IOException {
+        int greeting = in.readInt();
+        if (greeting != GREETING && greeting != ROUTED_GREETING) {
+            answer(Verdict.OTHER_RELEASE);
+            return null;
+        }
+        byte[] secret = in.readNBytes(Token.SECRET_BYTES);
+        return new Hello(
+                secret,
+                in.readUTF(),
+                readKind(in, Purpose.values()),
+                in.readLong(),
+                in.readUnsignedShort(),
+                greeting == GREETING ? null : new Route(in.readUTF(), in.readByte()));
+    }
+
+    public void refuseSecret() throws IOException {
+        answer(Verdict.WRONG_SECRET);
+    }
+
+    private void answer(Verdict verdict) throws IOException {
+        out.write(verdict.ordinal());
+        out.flush();
+    }
+
+    public void welcome(Welcome welcome) throws IOException {
+        out.write(Verdict.WELCOME.ordinal());
+        out.writeUTF(welcome.name);
+        writeBytes(welcome.terms.getBytes(StandardCharsets.UTF_8));
+        out.flush();
+    }
+
+    public static <T> T readKind(DataInputStream in, T[] kinds) throws IOException {
+        int kind = in.readUnsignedByte();
+        if (kind >= kinds.length) {
+            throw new IOException("an unknown kind of message, " + kind);
+        }
+        return kinds[kind];
+    }
+
+    public static int readLength(DataInputStream in, int most) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > most) {
+            throw new IOException("a message of " + length + " bytes");
+        }
+        return length;
+    }
+
+    /** Reads a length, and that many bytes. */
+    public byte[] readBytes(int most) throws IOException {
+        byte[] bytes = new byte[readLength(in, most)];
+        in.readFully(bytes);
+        return bytes;
+    }
+
+    public void writeBytes(byte[] bytes) throws IOException {
+        out.writeInt(bytes.length);
+        out.write(bytes);
+    }
+
+    public DataInputStream in() {
+        return in;
+    }
+
+    public DataOutputStream out() {
+        return out;
+    }
+
+    /** Makes a read fail after {@code millis} without data. */
+    public void expectHeartbeats(int millis) throws IOException {
+        plain.setSoTimeout(millis);
+    }
+
+    public byte[] peerFingerprint() throws IOException {
+        return TlsIdentity.fingerprint(secured.getSession().getPeerCertificates()[0]);
+    }
+
+    /** The other end's address, as this machine sees it. With a proxy in between, it is the proxy's. */
+    public String host() {
+        return plain.getInetAddress().getHostAddress();
+    }
+
+    /**
+     * The two ports of a connection on the loopback; empty for any other connection. Both ends get the same bytes, unless a tunnel or a
+     * proxy lies between them.
+     */
+    public Optional<byte[]> loopbackPorts() {
+        if (!plain.getInetAddress().isLoopbackAddress()) {
+            return Optional.empty();
+        }
+        return Optional.of(ByteBuffer.allocate(2 * Integer.BYTES)
+                .putInt(Math.min(plain.getPort(), plain.getLocalPort()))
+                .putInt(Math.max(plain.getPort(), plain.getLocalPort()))
+                .array());
+    }
+
+    /** Closes the plain socket: closing TLS would wait for a blocked writer. */
+    @Override
+    public void close() {
+        Threads.close(plain);
+    }
+}

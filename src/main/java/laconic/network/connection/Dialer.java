@@ -1,0 +1,44 @@
+package laconic.network.connection;
+
+import java.io.IOException;
+import java.util.function.IntSupplier;
+import javax.net.ssl.SSLContext;
+import laconic.network.auth.Token;
+import laconic.network.connection.Connection.Hello;
+import laconic.network.connection.Connection.Purpose;
+import laconic.network.socket.HostPort;
+import laconic.network.socket.ProxySettings;
+
+/**
+ * Opens connections to one other end.
+ *
+ * @param place of this machine in a {@link laconic.network.auth.SharedInvitation}
+ */
+public record Dialer(String peer, SSLContext context, Token token, ProxySettings proxies, IntSupplier place) {
+
+    /** Returns if the endpoint answers at this address. */
+    public void probe(String address, String name) throws IOException {
+        try (Connection connection = dial(address)) {
+            connection.greet(hello(name, Purpose.PROBE, 0, 0));
+        }
+    }
+
+    /** Opens a single connection, which must then be greeted. */
+    public Connection dial(String address) throws IOException {
+        HostPort at = parse(address);
+        return Connection.dial(at, proxies.proxyFor(at), context);
+    }
+
+    public Hello hello(String name, Purpose purpose, long link, int port) {
+        Connection.Route route = token.hasElection() ? new Connection.Route(peer, place.getAsInt()) : null;
+        return new Hello(token.secret(), name, purpose, link, port, route);
+    }
+
+    public static HostPort parse(String address) throws IOException {
+        HostPort parsed = HostPort.parse(address);
+        if (parsed == null) {
+            throw new IOException(address + " is no address of this machine's network");
+        }
+        return parsed;
+    }
+}

@@ -1,0 +1,258 @@
+package laconic.network.election;
+
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.compress.coding.DecodeException;
+import laconic.network.auth.Token;
+import laconic.network.connection.Access;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Connection.Hello;
+import laconic.network.connection.Connection.Purpose;
+import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Dialer;
+import laconic.network.socket.Proxy;
+import laconic.network.socket.Threads;
+import laconic.process.Timeouts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The connections of an election. Every machine dials every address of the invitation. Requests come from the end that was dialled, which
+ * has shown the run's certificate. So a machine with only the token can answer, but never ask.
+ */
+public final class ElectionLinks {
+
+    /** It is called on any thread. A {@link DecodeException} closes the connection of that message. */
+    public interface Receiver {
+
+        /** @param from a machine that this one has dialled, and that has shown the run's certificate */
+        void onRequest(String from, byte[] request) throws DecodeException;
+
+        /** @param from a machine that may have only the token. The receiver must check that the bytes are an answer in that name */
+        void onAnswer(String from, byte[] answer) throws DecodeException;
+
+        /** Somebody has reached this machine at an address of the invitation. */
+        void onPlace(int place);
+
+        /** Another machine answers at this machine's address. */
+        void onPlaceLost();
+
+        /** The connection to an address of the invitation has closed. */
+        void onDisconnected(int place);
+
+        /** This machine can never take part. */
+        void onRefused(String sentence);
+
+        /** The port or a dialler has ended, so the command must end. */
+        void onFailure(String sentence);
+    }
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+    private static final long RETRY_MILLIS = 500;
+
+    /** The wait after a refusal. At a proxy, frequent wrong passwords may lock an account. */
+    private static final long REFUSED_RETRY_MILLIS = 10_000;
+
+    private static final long SIGN_OF_LIFE_NANOS = 2_000_000L * ElectionChannel.HEARTBEAT_MILLIS;
+    private static final long POLL_MILLIS = 50;
+
+    /**
+     * A process that has dialled this machine.
+     *
+     * @param started by this machine's clock
+     */
+    private record Caller(ElectionChannel channel, byte[] fingerprint, String host, long started) {}
+
+    private final Access access;
+    private final String id;
+    private final Receiver receiver;
+    private final Consumer<String> notices;
+    private final long started = System.nanoTime();
+    private final Map<String, Caller> callers = new ConcurrentHashMap<>();
+    private final Map<String, ElectionChannel> dialled = new ConcurrentHashMap<>();
+    /** By place, since when that machine refuses this one. */
+    private final Map<Integer, Long> refusing = new ConcurrentHashMap<>();
+
+    private final AtomicInteger ownPlace;
+
+    private volatile boolean hasMetAnother;
+
+    /** @param ownPlace is set here, and {@code access} tells it */
+    ElectionLinks(Access access, AtomicInteger ownPlace, String id, Receiver receiver, Consumer<String> notices) {
+        this.access = access;
+        this.ownPlace = ownPlace;
+        this.id = id;
+        this.receiver = receiver;
+        this.notices = notices;
+    }
+
+    void start(Threads threads) {
+        IntStream.range(0, addresses().size()).forEach(place -> threads.start(() -> stayConnected(place)));
+        threads.onEnd(this::disconnect);
+    }
+
+    private List<String> addresses() {
+        return access.token().addresses();
+    }
+
+    /** Closes all connections. The machines dial each other again. */
+    public void disconnect() {
+        Stream.concat(dialled.values().stream(), callers.values().stream().map(Caller::channel))
+                .forEach(each -> each.threads().end("this machine disconnects"));
+    }
+
+    /** Sends a request to all machines that have dialled this one. Sending never waits, and a message may be lost. */
+    public void broadcast(byte[] request) {
+        callers.values().forEach(each -> each.channel.send(request));
+    }
+
+    public void sendRequest(String machine, byte[] request) {
+        Optional.ofNullable(callers.get(machine)).ifPresent(each -> each.channel.send(request));
+    }
+
+    public void sendAnswer(String machine, byte[] answer) {
+        Optional.ofNullable(dialled.get(machine)).ifPresent(each -> each.send(answer));
+    }
+
+    /** The machines that have dialled this one and are alive, each with the fingerprint of its process. */
+    Map<String, byte[]> liveCallers() {
+        long since = System.nanoTime() - SIGN_OF_LIFE_NANOS;
+        return callers.entrySet().stream()
+                .filter(each -> each.getValue().channel.wasHeardSince(since))
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().fingerprint));
+    }
+
+    private void stayConnected(int place) throws InterruptedException {
+        String address = addresses().get(place);
+        Dialer dialer = access.dialer(address);
+        while (place != ownPlace.get()) {
+            long pause = RETRY_MILLIS;
+            try {
+                if (!access.outage().isOn()) {
+                    use(place, dialer);
+                }
+            } catch (Connection.Refused | Proxy.Denied e) {
+                onRefusal(
+                        place,
+                        e instanceof Proxy.Denied
+                                ? e.getMessage()
+                                : "the machine at " + address
+                                        + " has another secret, list of leaders, --run or release of Laconic");
+                pause = REFUSED_RETRY_MILLIS;
+            } catch (IOException e) {
+                refusing.remove(place);
+                LOG.debug("{} does not answer: {}", address, e.toString());
+            }
+            Thread.sleep(pause);
+        }
+    }
+
+    /** One machine with a wrong secret must not end the others. Nor must an earlier run that is still ending on their ports. */
+    private void onRefusal(int place, String sentence) {
+        long now = System.nanoTime();
+        boolean isNews = refusing.putIfAbsent(place, now) == null;
+        long lasting = refusing.values().stream()
+                .filter(since -> now - since >= Timeouts.current().lateMember().toNanos())
+                .count();
+        if (!hasMetAnother && 2 * lasting > addresses().size()) {
+            receiver.onRefused(sentence + "; all machines need the same invitation");
+        } else if (isNews) {
+            notices.accept("warning: " + sentence + "; retrying");
+        }
+    }
+
+    /** The greeting has this process's age in place of a link's number. The welcome has the other's identity, and any refusal. */
+    private void use(int place, Dialer dialer) throws IOException {
+        try (Connection connection = dialer.dial(addresses().get(place))) {
+            Connection.Route route = new Connection.Route(access.token().address(), place);
+            Welcome welcome = connection.greet(
+                    new Hello(access.token().secret(), id, Purpose.ELECTION, System.nanoTime() - started, 0, route));
+            refusing.remove(place);
+            if (!welcome.terms().isEmpty()) {
+                receiver.onRefused(welcome.terms());
+            } else if (!welcome.name().equals(id)) {
+                hasMetAnother = true;
+                ElectionChannel channel = new ElectionChannel(connection, access.outage());
+                dialled.put(welcome.name(), channel);
+                channel.start(message -> receiver.onRequest(welcome.name(), message));
+                channel.threads().ended().join();
+                dialled.remove(welcome.name(), channel);
+                receiver.onDisconnected(place);
+            }
+        }
+    }
+
+    void accept(Connection connection, Hello hello) throws IOException, InterruptedException {
+        String machine = hello.name();
+        Caller caller = new Caller(
+                new ElectionChannel(connection, access.outage()),
+                connection.peerFingerprint(),
+                connection.host(),
+                System.nanoTime() - hello.link());
+        int place = hello.route().place();
+        if (!hello.route().peer().equals(access.token().address())
+                || place < 0
+                || place >= addresses().size()) {
+            connection.refuseSecret();
+            throw new IOException("the caller has other leaders");
+        }
+        takePlace(place);
+        String refusal = refusalOfCopy(machine, caller);
+        connection.welcome(new Welcome(id, refusal));
+        if (!refusal.isEmpty() || machine.equals(id)) {
+            connection.close();
+            return;
+        }
+        Optional.ofNullable(callers.put(machine, caller))
+                .ifPresent(each -> each.channel.threads().end("it has dialled again"));
+        caller.channel.threads().ended().thenRun(() -> callers.remove(machine, caller));
+        caller.channel.start(message -> receiver.onAnswer(machine, message));
+    }
+
+    private synchronized void takePlace(int place) throws IOException {
+        if (ownPlace.compareAndSet(Token.NO_PLACE, place)) {
+            receiver.onPlace(place);
+        } else if (ownPlace.get() != place) { // A name server may still list an address that this pod has inherited.
+            throw new IOException("the caller means another machine");
+        }
+    }
+
+    /** Of two live processes with one identity, the younger is refused. The result is empty for no refusal. */
+    private String refusalOfCopy(String machine, Caller caller) throws InterruptedException {
+        Caller known = callers.get(machine);
+        boolean isCopy = machine.equals(id)
+                ? !Arrays.equals(caller.fingerprint, access.identity().fingerprint()) && caller.started - started > 0
+                : known != null
+                        && !Arrays.equals(caller.fingerprint, known.fingerprint)
+                        && caller.started - known.started > 0
+                        && isAlive(known);
+        if (!isCopy) {
+            return "";
+        }
+        notices.accept("warning: a second process of the machine " + machine + " is refused, at " + caller.host);
+        return "the machine " + machine + " is in the run already" + (known == null ? "" : ", at " + known.host)
+                + ", so this state folder is a copy; give this machine an empty LACONIC_STATE, or its own --name";
+    }
+
+    /** After a power cut the old connection is still open. So only a new heartbeat shows that its process lives. */
+    private static boolean isAlive(Caller known) throws InterruptedException {
+        long asked = System.nanoTime();
+        while (System.nanoTime() - asked < SIGN_OF_LIFE_NANOS
+                && !known.channel.threads().ended().isDone()) {
+            if (known.channel.wasHeardSince(asked)) {
+                return true;
+            }
+            Thread.sleep(POLL_MILLIS);
+        }
+        return false;
+    }
+}

@@ -1,0 +1,200 @@
+package laconic.network.election;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import laconic.network.ClusterException;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.auth.TlsIdentity;
+import laconic.network.auth.Token;
+import laconic.network.call.KeeperCall;
+import laconic.network.call.OwnerCall;
+import laconic.network.connection.Access;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Listener;
+import laconic.network.connection.Outage;
+import laconic.network.routing.ServerEndpoint;
+import laconic.network.routing.WorkerEndpoint;
+import laconic.network.socket.HostPort;
+import laconic.network.socket.ProxySettings;
+import laconic.network.socket.Threads;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One process's network in a run with an election. Its {@link WorkerEndpoint} lasts as long as the process, and follows the leader. While the
+ * machine leads, it also has the {@link ServerEndpoint}. That endpoint has the same name on every machine, so to the workers a takeover
+ * looks like a restart of the server. One port serves both endpoints and the election.
+ */
+public final class ElectionNetwork implements AutoCloseable {
+
+    private record Serving(ServerEndpoint endpoint, OwnerCall.Service service) {}
+
+    /** A machine that has just started gets this time to learn its place, which it tells the server endpoint. */
+    private static final long PLACE_NANOS = 2_000_000_000L;
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+
+    private final Access access;
+    private final ElectionLinks links;
+    private final Optional<Listener> listener;
+    private final WorkerEndpoint workers;
+    private final Threads threads = new Threads("election");
+    private final long started = System.nanoTime();
+    /** 0 for none. */
+    private final int port;
+
+    private final int announcedPort;
+    private volatile Optional<Serving> serving = Optional.empty();
+    private volatile Optional<KeeperCall> files = Optional.empty();
+    private String followed = "";
+
+    /**
+     * Binds the port. The receiver is called from {@link #start} on.
+     *
+     * @param invitation empty on a machine with only the token
+     * @param listen as {@code --listen} gives it; null if the invitation decides
+     * @param id this machine's name in the election
+     */
+    public ElectionNetwork(
+            Token token,
+            Optional<SharedInvitation> invitation,
+            Integer listen,
+            String id,
+            ElectionLinks.Receiver receiver,
+            Consumer<String> notices)
+            throws ClusterException {
+        AtomicInteger place = new AtomicInteger(Token.NO_PLACE);
+        access = new Access(TlsIdentity.create(), token, new ProxySettings(System.getenv()), new Outage(), place::get);
+        links = new ElectionLinks(access, place, id, receiver, notices);
+        workers = new WorkerEndpoint(access, notices);
+        Access shown = invitation.map(each -> access.as(each.identity())).orElse(access);
+        listener = listen != null
+                ? Optional.of(shown.listener(listen, invitation.isPresent() ? this::accept : workers::accept))
+                : invitation.flatMap(each -> onListedPort(shown, notices));
+        port = listener.map(Listener::port).orElse(0);
+        announcedPort = listen == null ? 0 : port;
+    }
+
+    public void start() {
+        listener.ifPresent(each -> each.start(threads));
+        links.start(threads);
+    }
+
+    /**
+     * Binds the port of an address that this machine owns. Behind a router, or before its name is known, a machine owns none. It then
+     * binds the port that all addresses share, and learns its place if somebody dials it.
+     */
+    private Optional<Listener> onListedPort(Access shown, Consumer<String> notices) {
+        List<HostPort> listed =
+                access.token().addresses().stream().map(HostPort::parse).toList();
+        List<Integer> ports = listed.stream().map(HostPort::port).distinct().toList();
+        if (ports.size() > 1) {
+            ports = listed.stream()
+                    .filter(HostPort::isOfThisMachine)
+                    .map(HostPort::port)
+                    .toList();
+        }
+        for (int each : ports) {
+            try {
+                return Optional.of(shown.listener(each, this::accept));
+            } catch (ClusterException e) {
+                LOG.debug("a listed port is taken", e);
+            }
+        }
+        if (!ports.isEmpty()) {
+            notices.accept("this machine cannot lead, because it can open none of the ports " + ports);
+        }
+        return Optional.empty();
+    }
+
+    private void accept(Connection connection, Connection.Hello hello) throws IOException, InterruptedException {
+        switch (hello.purpose()) {
+            case ELECTION -> links.accept(connection, hello);
+            case MIRROR -> OwnerCall.MIRROR.serve(connection, access.token(), serving().service);
+            case STOP -> OwnerCall.STOP.serve(connection, access.token(), serving().service);
+            case FILES ->
+                KeeperCall.serve(
+                        connection,
+                        access.token(),
+                        files.orElseThrow(() -> new IOException("this machine is starting")));
+            case KEEPER -> throw new IOException("this machine is no keeper");
+            default ->
+                (hello.route().peer().equals(workers.serverName()) ? serving().endpoint : workers)
+                        .accept(connection, hello);
+        }
+    }
+
+    private Serving serving() throws IOException {
+        return serving.filter(each -> !each.endpoint.threads().ended().isDone())
+                .orElseThrow(() -> new IOException("this machine does not lead"));
+    }
+
+    /** @param answer for the requests of {@link KeeperCall#makeToMachine} */
+    public void serveFiles(KeeperCall answer) {
+        files = Optional.of(answer);
+    }
+
+    public ElectionLinks links() {
+        return links;
+    }
+
+    public WorkerEndpoint workers() {
+        return workers;
+    }
+
+    /**
+     * Connects the workers' endpoint to this term's leader, and to no earlier one. One thread calls it again and again.
+     *
+     * @param own this machine's place, or {@link Token#NO_PLACE}
+     * @param leader the leader's place, or {@link Token#NO_PLACE}
+     */
+    public void follow(long term, int own, int leader) {
+        boolean awaitsPlace = port != 0 && own == Token.NO_PLACE && System.nanoTime() - started < PLACE_NANOS;
+        String next = term + " at " + leader;
+        if (awaitsPlace || next.equals(followed)) {
+            return;
+        }
+        followed = next;
+        if (leader == Token.NO_PLACE) {
+            workers.leaveServer();
+        } else if (leader == own) {
+            workers.follow(
+                    new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), port).toString(), announcedPort);
+        } else {
+            workers.follow(access.token().addresses().get(leader), announcedPort);
+        }
+    }
+
+    /** For the leader. The service answers until the endpoint is closed. */
+    public ServerEndpoint openServer(SharedInvitation invitation, String terms, OwnerCall.Service service) {
+        byte[] own = access.identity().fingerprint();
+        ServerEndpoint endpoint = new ServerEndpoint(
+                access.as(invitation.identity()), port, terms, name -> TlsIdentity.proves(own, name));
+        serving = Optional.of(new Serving(endpoint, service));
+        return endpoint;
+    }
+
+    /** The other machines that have dialled this one and are alive. */
+    public Set<String> liveMachines() {
+        return links.liveCallers().keySet();
+    }
+
+    /** Whether each of these other machines has reached the server endpoint, or is no longer alive. */
+    public boolean haveReached(ServerEndpoint server, Set<String> machines) {
+        Set<String> endpoints = server.endpoints();
+        return links.liveCallers().entrySet().stream()
+                .filter(each -> machines.contains(each.getKey()))
+                .allMatch(each -> endpoints.stream().anyMatch(name -> TlsIdentity.proves(each.getValue(), name)));
+    }
+
+    @Override
+    public void close() {
+        threads.end("this machine has ended");
+        workers.close();
+    }
+}

@@ -1,0 +1,290 @@
+package laconic.network.routing;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import laconic.compress.coding.Sha256;
+import laconic.network.ClusterException;
+import laconic.network.auth.TlsIdentity;
+import laconic.network.auth.Token;
+import laconic.network.connection.Access;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Connection.Hello;
+import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Dialer;
+import laconic.network.connection.Listener;
+import laconic.network.connection.Outage;
+import laconic.network.frame.CompositeBuffer;
+import laconic.network.link.Link;
+import laconic.network.link.LinkBudget;
+import laconic.network.link.Packet;
+import laconic.network.socket.HostPort;
+import laconic.network.socket.Threads;
+import laconic.node.event.MeasuredLinks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One process's end of the network of a run with a token. Akka's members have an endpoint's name as their host, so no member needs an address.
+ *
+ * <p>Every endpoint has a {@link Link} to the {@link ServerEndpoint}. An endpoint that opens a port also gets links from the others. A packet takes the
+ * link to its endpoint if there is one, and else the server endpoint relays it. Akka's packets always pass the server endpoint.
+ */
+public abstract sealed class Endpoint implements AutoCloseable permits ServerEndpoint, WorkerEndpoint {
+
+    /** A member or client in this process. It is called on any thread, and must not wait. */
+    public interface Receiver {
+
+        void onAkka(String from, byte[] bytes);
+
+        /** @param taken to be run when the node has the frame */
+        void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken);
+    }
+
+    static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
+
+    /** The port in the server's host:port name. It is never opened: such ports only tell the members of an endpoint apart. */
+    public static final int SERVER_PORT = 1;
+
+    private static final int PORTS_FROM = 1000;
+    private static final int PORTS = 60_000;
+
+    private final Access access;
+    private final Threads threads = new Threads("endpoint");
+
+    private final Map<String, Link> links = new ConcurrentHashMap<>();
+    private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
+    private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
+
+    Endpoint(Access access) {
+        this.access = access;
+    }
+
+    /** The endpoint's name, which is the host name of this process's members. */
+    public abstract String name();
+
+    /** The rates that the server endpoint has measured. */
+    public abstract MeasuredLinks measuredLinks();
+
+    abstract EndpointDirectory directory();
+
+    /** Handles a packet that is about the endpoints themselves. */
+    abstract void onOwnPacket(Packet packet);
+
+    /** Handles a new control connection. {@code link} is not started yet. */
+    abstract Welcome onLinkAccepted(Link link, Connection control, Hello hello);
+
+    final Token token() {
+        return access.token();
+    }
+
+    final Outage outage() {
+        return access.outage();
+    }
+
+    public final Threads threads() {
+        return threads;
+    }
+
+    final Map<String, Link> links() {
+        return links;
+    }
+
+    public final int linkCount() {
+        return links.size();
+    }
+
+    final LinkBudget budget() {
+        return new LinkBudget(links::size, () -> directory().endpoints().size());
+    }
+
+    public final String serverName() {
+        return token().serverName();
+    }
+
+    /** Whether the server may move to another machine. */
+    public final boolean hasElection() {
+        return token().hasElection();
+    }
+
+    /** The server, as host:port. */
+    public final String server() {
+        return serverName() + ":" + SERVER_PORT;
+    }
+
+    /** A port number for a member's name. A restarted server endpoint has its old name, so the numbers begin at random. */
+    public final int newPort() {
+        return PORTS_FROM + ports.getAndIncrement() % PORTS;
+    }
+
+    /** Whether the endpoint of a member, host:port, is connected. */
+    public final boolean isConnected(String member) {
+        String endpoint = member.substring(0, member.lastIndexOf(':'));
+        if (endpoint.equals(name())) {
+            return receivers.containsKey(member);
+        }
+        return links.containsKey(endpoint)
+                || links.containsKey(serverName()) && directory().endpoints().containsKey(endpoint);
+    }
+
+    /** Whether the server endpoint has {@linkplain ServerEndpoint#announce announced} this experiment. Any member can send a request, in any name. */
+    public final boolean isAnnounced(String experiment) {
+        return directory().experiments().contains(hash(experiment));
+    }
+
+    static String hash(String experiment) {
+        return HexFormat.of().formatHex(Sha256.of(experiment.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** @param member as host:port; running the returned task detaches its receiver */
+    public final Runnable attach(String member, Receiver receiver) {
+        receivers.put(member, receiver);
+        return () -> receivers.remove(member, receiver);
+    }
+
+    /** @param member as host:port */
+    public final void sendAkka(String member, byte[] bytes) {
+        route(new Packet(Packet.Kind.AKKA, name(), member, bytes), sent -> {});
+    }
+
+    /** Sends a frame without blocking. {@code done} is told, on any thread, whether the frame has left. */
+    public final void sendFrame(String member, String actor, CompositeBuffer frame, Consumer<Boolean> done) {
+        CompositeBuffer sealed = receivers.containsKey(member) ? CompositeBuffer.of(frame.toBytes()) : frame;
+        route(new Packet(Packet.Kind.FRAME, name(), member + " " + actor, sealed), done);
+    }
+
+    final void route(Packet packet, Consumer<Boolean> done) {
+        String[] to = packet.to().split(" ", 2);
+        Receiver receiver = receivers.get(to[0]);
+        boolean direct = packet.kind() != Packet.Kind.AKKA && links.containsKey(packet.endpoint())
+                || name().equals(serverName());
+        Link link = packet.endpoint().equals(name()) ? null : links.get(direct ? packet.endpoint() : serverName());
+        if (receiver != null && packet.kind() == Packet.Kind.AKKA) {
+            receiver.onAkka(packet.from(), packet.content().toBytes());
+            done.accept(true);
+        } else if (receiver != null && to.length == 2) {
+            receiver.onFrame(packet.from(), to[1], packet.content(), () -> done.accept(true));
+        } else if (link != null) {
+            link.send(packet, done);
+        } else {
+            done.accept(false);
+        }
+    }
+
+    /** Only the server endpoint relays, and only it may name another sender. */
+    final void onPacket(Link link, Packet sent, Runnable taken) {
+        Packet packet = link.peer().equals(serverName()) ? sent : sent.withFrom(link.peer());
+        boolean isMembers = packet.kind() == Packet.Kind.AKKA || packet.kind() == Packet.Kind.FRAME;
+        if (isMembers && (name().equals(serverName()) || packet.endpoint().equals(name()))) {
+            route(packet, done -> taken.run());
+            return;
+        }
+        if (packet.kind() == Packet.Kind.FILLER) {
+            link.filler().onFiller(packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.HEARTBEAT) {
+            link.filler().onHeartbeat(packet.content().toBytes());
+        } else if (!isMembers) {
+            onOwnPacket(packet);
+        }
+        taken.run();
+    }
+
+    /** Sends filler over these links, and then reports for each how much has arrived. */
+    final CompletableFuture<Void> measure(Stream<Link> which, Consumer<byte[]> reports) {
+        return CompletableFuture.allOf(which.map(link ->
+                        link.filler().measure().thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
+                .toArray(CompletableFuture[]::new));
+    }
+
+    /** Registers a link to an endpoint, in place of any earlier link to that endpoint. */
+    final void add(Link link) {
+        Link earlier = links.put(link.peer(), link);
+        if (earlier != null) {
+            earlier.threads().end("the endpoint has connected again");
+        }
+        link.threads().ended().thenRun(() -> links.remove(link.peer(), link));
+        if (threads.ended().isDone()) {
+            link.threads().end("this endpoint has ended");
+        }
+    }
+
+    final Dialer dialer(String peer) {
+        return access.dialer(peer);
+    }
+
+    /** Binds a port on all of this machine's addresses; 0 for any. */
+    final Listener listener(int port) throws ClusterException {
+        return access.listener(port, this::accept);
+    }
+
+    /** The dialling machine's address in the invitation, if it has one. */
+    final Optional<String> listedAddress(Hello hello) {
+        return Optional.ofNullable(hello.route())
+                .map(Connection.Route::place)
+                .filter(place -> place >= 0 && place < token().addresses().size())
+                .map(token().addresses()::get);
+    }
+
+    /** A leader's own worker comes over the loopback, by which nobody would know it. */
+    private String hostOf(Connection connection, Hello hello) {
+        Optional<String> listed = listedAddress(hello)
+                .filter(address -> connection.loopbackPorts().isPresent());
+        try {
+            return listed.isEmpty()
+                    ? connection.host()
+                    : InetAddress.getByName(HostPort.parse(listed.get()).host()).getHostAddress();
+        } catch (UnknownHostException e) {
+            return connection.host();
+        }
+    }
+
+    public final void accept(Connection connection, Hello hello) throws IOException {
+        if (hello.route() != null && !hello.route().peer().equals(name())
+                || threads.ended().isDone()) {
+            throw new IOException("the endpoint that is meant has ended");
+        }
+        byte[] fingerprint = connection.peerFingerprint();
+        // Members take their workers in the order of their names. The address in front keeps that order in a restart.
+        String label = "at-" + hostOf(connection, hello).replaceAll("%.*", "").replaceAll("[.:]", "-");
+        String peer = hello.name().isEmpty() ? TlsIdentity.name(label, fingerprint) : hello.name();
+        if (!TlsIdentity.proves(fingerprint, peer) || peer.equals(name())) {
+            throw new IOException("the certificate is not that of " + peer);
+        }
+        if (hello.purpose() == Connection.Purpose.CONTROL) {
+            Link link = new Link(peer, hello.link(), connection, budget(), this::onPacket);
+            add(link);
+            try {
+                connection.welcome(onLinkAccepted(link, connection, hello));
+            } finally {
+                link.start(outage()); // The link ends at once if the connection has failed.
+            }
+            return;
+        }
+        Link link = links.get(peer);
+        if (hello.purpose() == Connection.Purpose.BULK && (link == null || link.number() != hello.link())) {
+            throw new IOException("the link has ended");
+        }
+        connection.welcome(new Welcome(peer, ""));
+        if (hello.purpose() == Connection.Purpose.BULK) {
+            link.addBulk(connection);
+        } else {
+            connection.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        threads.end("this endpoint has ended");
+        links.values().forEach(link -> link.threads().end("this endpoint has ended"));
+    }
+}

@@ -1,0 +1,383 @@
+package laconic.network.routing;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import laconic.compress.coding.Records;
+import laconic.network.ClusterException;
+import laconic.network.auth.Invitation;
+import laconic.network.auth.Token;
+import laconic.network.connection.Access;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Connection.Hello;
+import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Listener;
+import laconic.network.link.Link;
+import laconic.network.link.Packet;
+import laconic.network.link.Pump;
+import laconic.network.socket.HostPort;
+import laconic.network.socket.Proxy;
+import laconic.network.socket.ProxySettings;
+import laconic.node.event.Fault;
+import laconic.node.event.MeasuredLinks;
+
+/** The endpoint of {@code laconic join --invite}, or of an elected leader. It has the server, admits the other endpoints, and relays between them. */
+public final class ServerEndpoint extends Endpoint {
+
+    /** How long the reports on links between other endpoints may take. While an endpoint has no rate, the wait goes on to the second limit. */
+    private static final long REPORTS_MILLIS = 700;
+
+    private static final long REPORTS_MILLIS_MAX = 8400;
+    private static final long POLL_MILLIS = 50;
+    private static final long PUBLICATION_MILLIS = 100;
+
+    /** How long the other endpoints get to leave the cluster, for which they need the relay. */
+    private static final long LINGER_SECONDS = 5;
+
+    /** The content of a {@code MEASURE} packet that means one link. Any other content names an endpoint to leave out. */
+    static final byte[] ONLY_TO_FIRST = {1};
+
+    private final String terms;
+    private final int port;
+    /** Tells an elected leader's own worker endpoint by its name. Its links are this endpoint's, so they are not measured twice. */
+    private final Predicate<String> isBeside;
+
+    private final String client = "client-" + HexFormat.of().formatHex(Token.newSecret());
+    /** For each endpoint, its host:port, or empty if it cannot be dialled. Completes when the probe has ended. */
+    private final Map<String, CompletableFuture<String>> addresses = new TreeMap<>();
+
+    /** For each endpoint with a port, the host:port that is being probed, or has answered. */
+    private final Map<String, String> ports = new ConcurrentHashMap<>();
+
+    private final Set<String> experiments = new HashSet<>();
+    private volatile EndpointDirectory directory = EndpointDirectory.EMPTY;
+    private volatile boolean onlyRelays;
+    private boolean hasEnded;
+    /** Null until the links are measured. */
+    private CompletableFuture<Void> measurement;
+
+    private final LinkRates rates = new LinkRates();
+
+    /** With open ports each pair of endpoints reports. So the reports of a moment share one publication. */
+    private final Pump publisher = new Pump(threads(), () -> {
+        publishRates();
+        Thread.sleep(PUBLICATION_MILLIS);
+    });
+
+    /**
+     * Opens the port.
+     *
+     * @param port 0 for any
+     * @param terms what every endpoint learns of the run when it connects
+     */
+    public ServerEndpoint(Invitation invitation, int port, String terms) throws ClusterException {
+        super(new Access(invitation.identity(), invitation.token(""), new ProxySettings(System.getenv())));
+        isBeside = endpoint -> false;
+        this.terms = terms;
+        Listener listener = listener(port);
+        this.port = listener.port();
+        publisher.start();
+        listener.start(threads());
+    }
+
+    /** For an elected leader, whose machine has the port. */
+    public ServerEndpoint(Access access, int port, String terms, Predicate<String> isBeside) {
+        super(access);
+        this.terms = terms;
+        this.port = port;
+        this.isBeside = isBeside;
+        publisher.start();
+    }
+
+    /** The endpoints that are connected. */
+    public Set<String> endpoints() {
+        return Set.copyOf(links().keySet());
+    }
+
+    /** The endpoint of this machine's workers, if that is connected. */
+    public Optional<String> ofOwnWorkers() {
+        return hasElection() ? endpoints().stream().filter(isBeside).findFirst() : Optional.of(name());
+    }
+
+    /** Has the connected endpoints give up all others, without waiting for missing heartbeats. */
+    public synchronized void announceTakeover() {
+        publish();
+        sendAll(Packet.Kind.TAKEOVER, new byte[0]);
+    }
+
+    /** For the endpoints whose members have missed their dismissal. Those that connect later hear it, too. */
+    public synchronized void announceEnd() {
+        hasEnded = true;
+        publish();
+    }
+
+    /** The connected endpoints keep the rates of an earlier server. A measurement beside their rounds would be wrong, and would delay those. */
+    public synchronized void measureOnlyNewcomers() {
+        measurement = CompletableFuture.completedFuture(null);
+    }
+
+    private List<Link> linksToOthers() {
+        return links().values().stream()
+                .filter(link -> !isBeside.test(link.peer()))
+                .toList();
+    }
+
+    private String measuredAs(String endpoint) {
+        return isBeside.test(endpoint) ? name() : endpoint;
+    }
+
+    /** This endpoint will serve no slice. So the others do, also without an open port. Call it before the links are measured. */
+    public void onlyRelay() {
+        onlyRelays = true;
+    }
+
+    public int port() {
+        return port;
+    }
+
+    @Override
+    public String name() {
+        return serverName();
+    }
+
+    /** The host name of this process's client. No other endpoint learns the name, so the server recognizes its client by it. */
+    public String client() {
+        return client;
+    }
+
+    @Override
+    EndpointDirectory directory() {
+        return directory;
+    }
+
+    /** Where a member's endpoint can be dialled; empty if it has no open port. This endpoint has the word "first". */
+    public String addressOf(String member) {
+        String endpoint = member.substring(0, member.lastIndexOf(':'));
+        return endpoint.equals(name()) ? "first" : ports.getOrDefault(endpoint, "");
+    }
+
+    /** Allows the members to run an experiment. The endpoints learn it before any later message of Akka. */
+    public synchronized void announce(String experiment) {
+        if (experiments.add(hash(experiment))) {
+            publish();
+        }
+    }
+
+    /** Makes a fault hit another endpoint now. Returns false if that endpoint is not connected. */
+    public boolean inject(String endpoint, Fault fault) {
+        Link link = links().get(endpoint);
+        if (link != null) {
+            send(link, Packet.Kind.FAULT, Records.encode(Fault.class, fault));
+        }
+        return link != null;
+    }
+
+    /**
+     * Tells an endpoint that the cluster has removed its member. Returns false if that endpoint is not connected.
+     *
+     * @param member a name that no other incarnation of the member has
+     */
+    public boolean tellRemoved(String endpoint, String member) {
+        Link link = links().get(endpoint);
+        if (link != null) {
+            send(link, Packet.Kind.REMOVED, member.getBytes(StandardCharsets.UTF_8));
+        }
+        return link != null;
+    }
+
+    private synchronized void publish() {
+        addresses.keySet().retainAll(links().keySet());
+        Map<String, String> endpoints = new TreeMap<>();
+        addresses.forEach((endpoint, address) -> endpoints.put(endpoint, address.getNow("")));
+        directory = new EndpointDirectory(endpoints, Set.copyOf(experiments));
+        sendAll(Packet.Kind.DIRECTORY, directory.bytes());
+        publishRates();
+        if (hasEnded) {
+            sendAll(Packet.Kind.END, new byte[0]);
+        }
+    }
+
+    private void sendAll(Packet.Kind kind, byte[] bytes) {
+        links().values().forEach(link -> send(link, kind, bytes));
+    }
+
+    private void send(Link link, Packet.Kind kind, byte[] bytes) {
+        link.send(new Packet(kind, name(), link.peer(), bytes), sent -> {});
+    }
+
+    @Override
+    synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+        CompletableFuture<String> address = new CompletableFuture<>();
+        addresses.put(link.peer(), address);
+        listedAddress(hello).ifPresent(address::complete);
+        if (address.isDone()) {
+            ports.put(link.peer(), address.join());
+        } else if (hello.port() != 0) {
+            ports.put(link.peer(), new HostPort(control.host(), hello.port()).toString());
+        }
+        publish();
+        measureNewcomer(link);
+        link.threads().ended().thenAcceptAsync(reason -> {
+            LOG.debug("the link to {} has ended: {}", link.peer(), reason);
+            links().remove(link.peer(), link);
+            publish();
+        });
+        threads().start(() -> {
+            address.complete(
+                    hello.port() == 0 || address.isDone()
+                            ? ""
+                            : probed(link, new HostPort(control.host(), hello.port()).toString()));
+            publish();
+        });
+        return new Welcome(link.peer(), terms);
+    }
+
+    private String probed(Link link, String address) {
+        try {
+            dialer(link.peer()).probe(address, name());
+            return address;
+        } catch (IOException e) {
+            ports.remove(link.peer());
+            String text = "the first machine cannot connect to this one at " + address
+                    + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
+                    + ", so --listen has no effect";
+            send(link, Packet.Kind.NOTICE, text.getBytes(StandardCharsets.UTF_8));
+            return "";
+        }
+    }
+
+    @Override
+    void onOwnPacket(Packet packet) {
+        if (packet.kind() == Packet.Kind.RATE) {
+            onReport(packet.from(), packet.content().toBytes());
+        } else if (packet.kind() == Packet.Kind.NOTICE) {
+            String why = new String(packet.content().toBytes(), StandardCharsets.UTF_8);
+            String line = "%.500s".formatted(why).replaceAll("\\p{Cc}", " ");
+            LOG.warn("{} is refused, and reads: {}", MemberNames.readable(packet.from() + ":0"), line);
+            Link link = links().get(packet.from());
+            if (link != null) {
+                link.threads().end("the endpoint is refused");
+            }
+        }
+    }
+
+    private void onReport(String endpoint, byte[] report) {
+        rates.onReport(endpoint, report);
+        publisher.wake();
+    }
+
+    /** A new leader does not replace what an endpoint knows by unknown rates. */
+    private synchronized void publishRates() {
+        boolean tellsAll = !hasElection() || measuredLinks().slowest() > 0;
+        links().values().stream()
+                .filter(link -> tellsAll || rates.rate(link.peer()) > 0)
+                .forEach(link -> send(link, Packet.Kind.RATE, LinkRates.bytes(measuredLinks(measuredAs(link.peer())))));
+    }
+
+    /**
+     * Measures the links to the endpoints that have joined, once and at the same time. The result completes when their reports are here. From
+     * now on, each new link is measured when it is opened.
+     */
+    public synchronized CompletableFuture<Void> measureLinks() {
+        if (measurement == null) {
+            byte[] leftOut =
+                    endpoints().stream().filter(isBeside).findFirst().orElse("").getBytes(StandardCharsets.UTF_8);
+            linksToOthers().forEach(link -> send(link, Packet.Kind.MEASURE, leftOut));
+            measurement = linksToOthers().isEmpty()
+                    ? CompletableFuture.completedFuture(null)
+                    : measure(linksToOthers().stream(), report -> onReport(name(), report))
+                            .thenCompose(measured -> awaitReports(0))
+                            .thenRun(this::publishRates);
+        }
+        return measurement;
+    }
+
+    /** On a slow link a report waits behind the filler. */
+    private CompletableFuture<Void> awaitReports(long waitedMillis) {
+        boolean allLinksEndHere = ports.isEmpty();
+        boolean mayBeComplete = allLinksEndHere || waitedMillis >= REPORTS_MILLIS;
+        if (waitedMillis >= REPORTS_MILLIS_MAX
+                || mayBeComplete && measuredLinks().slowest() > 0) {
+            return CompletableFuture.completedFuture(null);
+        }
+        Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        return CompletableFuture.supplyAsync(() -> waitedMillis + POLL_MILLIS, later)
+                .thenCompose(this::awaitReports);
+    }
+
+    /** Measures only the endpoint's link to this endpoint, because the other endpoints do not take part. */
+    private synchronized void measureNewcomer(Link link) {
+        if (measurement != null && !isBeside.test(link.peer())) {
+            send(link, Packet.Kind.MEASURE, ONLY_TO_FIRST);
+            measure(Stream.of(link), report -> onReport(name(), report));
+        }
+    }
+
+    @Override
+    public MeasuredLinks measuredLinks() {
+        return measuredLinks(name());
+    }
+
+    private MeasuredLinks measuredLinks(String endpoint) {
+        double roundTrip = linksToOthers().stream()
+                .mapToDouble(link -> link.filler().roundTrip())
+                .max()
+                .orElse(Double.POSITIVE_INFINITY);
+        Set<String> joined = linksToOthers().stream().map(Link::peer).collect(Collectors.toSet());
+        return onlyRelays ? rates.relayed(endpoint, joined, roundTrip) : rates.of(endpoint, name(), joined, roundTrip);
+    }
+
+    /**
+     * The bits a second of these members' links. A member that cannot be dialled has 0. If only this endpoint can be dialled, the call does
+     * not wait for a measurement, and may give 0 for all. If this endpoint only relays, every member has its rate.
+     *
+     * @param members as host:port
+     */
+    public List<Double> linkRates(List<String> members) {
+        Map<String, CompletableFuture<String>> known;
+        synchronized (this) {
+            known = new TreeMap<>(addresses);
+        }
+        if (onlyRelays
+                || known.values().stream().anyMatch(address -> !address.join().isEmpty())) {
+            measureLinks().join();
+        }
+        return members.stream()
+                .map(member -> measuredAs(member.substring(0, member.lastIndexOf(':'))))
+                .map(endpoint -> onlyRelays
+                                || endpoint.equals(name())
+                                || known.containsKey(endpoint)
+                                        && !known.get(endpoint).join().isEmpty()
+                        ? rates.rate(endpoint)
+                        : 0)
+                .toList();
+    }
+
+    /** Ends all links at once, because another machine leads. */
+    public void cutOff() {
+        super.close();
+    }
+
+    @Override
+    public void close() {
+        CompletableFuture.allOf(linksToOthers().stream()
+                        .map(link -> link.threads().ended())
+                        .toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LINGER_SECONDS, TimeUnit.SECONDS)
+                .join();
+        super.close();
+    }
+}
