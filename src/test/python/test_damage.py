@@ -154,7 +154,7 @@ def test_a_damaged_model_file_is_refused_by_name(tmp_path):
 def best_checkpoint():
     """Worker 1's, of step 4. Worker 0 has a sound one."""
     owner = Mock(was_restarted=False)
-    owner.loop.gate, owner.loop.sharing.worker, owner.loop.local = None, 1, Mock(at_best={}, patterns=())
+    owner.loop.gate, owner.loop.sharing.worker, owner.loop.tensors.local = None, 1, Mock(at_best={}, patterns=())
     owner.meeting_at_end = lambda _, own: [(0, 4, 4, False, False), own]
     owner.loop.peers.fetch = lambda *_: {"weight": torch.full([100], 4.0)}
     best = BestCheckpoint(owner, "best")

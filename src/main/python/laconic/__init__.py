@@ -27,7 +27,6 @@ if TYPE_CHECKING:
     from torch.utils.data import DataLoader
 
     from laconic._serve.function import Arrays
-    from laconic._trainers.trainer_loop import TrainerLoop
 
 __all__ = ["Run", "Runs", "log", "pooled_statistics", "prepare", "read", "run", "serve", "steps", "sync"]
 
@@ -89,13 +88,15 @@ def sync(
     own_pace = _is_own(pace) or options is not None
     if _is_worker():
         from laconic._loop import loop
+        from laconic._loop.settings import LoopSettings
         from laconic._loop.worker_block import WorkerBlock
 
         if loop.current and loop.current.channel.is_child:  # A notebook may attach to one run after the other.
             raise UsageError(
                 "a script has one block of laconic.sync, and no laconic.steps: put all of its training into that block"
             )
-        connected = loop.connect(model, state, evaluate, "laconic.sync", own_pace, scale_lr, options, screen)
+        settings = LoopSettings("laconic.sync", evaluate, own_pace, options, scale_lr, screen)
+        connected = loop.connect(model, state, settings)
         if connected:
             block = WorkerBlock(connected, optimizer, own_pace)
             if not own_pace:
@@ -196,6 +197,7 @@ def prepare(
             f"put its loop into laconic.sync(model, optimizer, {keyword})"
         )
     if _is_worker():
+        from laconic._loop.settings import LoopSettings
         from laconic._trainers import versions
         from laconic._trainers.accelerate_loop import AccelerateLoop
         from laconic._trainers.hugging_face import HuggingFaceLoop
@@ -205,17 +207,15 @@ def prepare(
         from laconic._trainers.lightning_pace import LightningPaceLoop
 
         versions.require(min(lightning or kinds & {"transformers.trainer", "accelerate.accelerator"}))
-        adapter: TrainerLoop
         is_dealt = own_pace and os.environ.get("LACONIC_WORKERS") != "1"
-        if lightning:
-            adapter = (LightningPaceLoop if is_dealt else LightningLoop)(
-                trainer, lightning.pop().removesuffix(".trainer.trainer")
-            )
+        settings = LoopSettings("laconic.prepare", None, is_dealt, options, scale_lr, screen)
+        if lightning:  # Each adapter attaches itself to the trainer.
+            package = lightning.pop().removesuffix(".trainer.trainer")
+            (LightningPaceLoop if is_dealt else LightningLoop)(trainer, settings, package)
         elif "transformers.trainer" in kinds:
-            adapter = (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer)
+            (HuggingFaceLoop if not is_dealt else SiteLoop if options else OwnPaceLoop)(trainer, settings)
         else:
-            adapter = AccelerateLoop(trainer)
-        adapter.scales_rate, adapter.screens, adapter.site = scale_lr, screen, options
+            AccelerateLoop(trainer, settings)
     return trainer
 
 

@@ -230,7 +230,7 @@ class Passes:
         """Counts a batch for the step check. `laconic.steps` needs no check, because it counts each batch as a step."""
         if self._loop.interface == "laconic.sync" and self._loop.peers.others:
             with self._loop.reporting_errors():
-                self._loop.step_check.count_batch()
+                self._loop.parts.step_check.count_batch()
 
     def _note_progress(self, index: int, done: int, count: int | None, size: int | None) -> None:
         """Without `run.epochs` each pass is an epoch. With it only an epoch's first pass counts."""
@@ -268,9 +268,9 @@ class Passes:
         if not shard and not self.has_common_seed:  # With a common seed, the script has a run.shard still to come.
             with loop.reporting_errors():
                 check_unshared(loop.sharing)
-        exchanged, total = len(loop.trained.parameters), len(list(loop.model.parameters()))
+        exchanged, total = len(loop.tensors.trained.parameters), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
-        averages = ", ".join(each.kind for each in loop.averages.all if loop.pace)
+        averages = ", ".join(each.kind for each in loop.tensors.averages.all if loop.pace)
         parts = [
             (f"{loop.connection.workers_min} to " if loop.connection.workers_min < loop.sharing.workers else "")
             + f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
@@ -286,9 +286,9 @@ class Passes:
             if loop.rounds.delay == AUTO
             else "steps are dealt in turn, as the settings are fixed",
             f"{exchanged} of {total} tensors are exchanged, {loop.rounds.describe(steps)}",
-            "the learning rate follows the workers" if loop.scales_rate else "",
+            "the learning rate follows the workers" if loop.settings.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
-            f"averaged as an EMA if it changes: {', '.join(loop.mirrors)}" if loop.mirrors else "",
+            f"averaged as an EMA if it changes: {', '.join(loop.tensors.mirrors)}" if loop.tensors.mirrors else "",
             averages and f"decays as an EMA for all workers' steps if it changes: {averages}",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
             end,

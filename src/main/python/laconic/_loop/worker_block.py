@@ -173,7 +173,7 @@ class WorkerBlock(Block):
         loop = self._loop
         if loop.ended or not loop.position.step:
             return []
-        if self._watches_weights() and group.current.from_leader(loop.step_check.are_replaced):
+        if self._watches_weights() and group.current.from_leader(loop.parts.step_check.are_replaced):
             loop.rounds.drop_steps()
         elif loop.rounds.taken or not loop.rounds.is_changed():
             return []
@@ -181,7 +181,7 @@ class WorkerBlock(Block):
             "The script has changed the model after its last step. It keeps these weights behind the block, and"
             " model.safetensors has those of the last exchange."
         )
-        loop.trained.reshard()
+        loop.tensors.trained.reshard()
         return [
             (tensor, _device.to_host(sharded.local(tensor), copy=True))
             for tensor in [*loop.model.parameters(), *loop.model.buffers()]
@@ -192,11 +192,11 @@ class WorkerBlock(Block):
 
         Without merges they are averaged, and an optimizer with copies may switch them itself.
         """
-        return self._loop.exchange.merges and not self._loop.exchange.copies
+        return self._loop.tensors.exchange.merges and not self._loop.tensors.exchange.copies
 
     @contextmanager
     def _in_pass(self) -> Iterator[None]:
-        check, watches = self._loop.step_check, self._watches_weights() and self._passes.is_between_passes
+        check, watches = self._loop.parts.step_check, self._watches_weights() and self._passes.is_between_passes
         if watches:
             check.begin_pass()
         try:
@@ -225,7 +225,7 @@ class WorkerBlock(Block):
         return self._loop.started and not self._inside
 
     def _is_outside_training(self) -> bool:
-        return self._loop.started and (not self._inside or self._loop.common.evaluating)
+        return self._loop.started and (not self._inside or self._loop.parts.common.evaluating)
 
     def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
         self._check()
@@ -235,7 +235,7 @@ class WorkerBlock(Block):
         if self._loop.pace and optimizer is self._counted_optimizer:
             self._loop.pace.before_step()
             self._loop.first_steps.before_step(optimizer, self._loop.pace.timeline.optimizer_steps)
-        self._loop.scale_rate(optimizer)
+        self._loop.hooks.scale_rate(optimizer)
         super()._pre_hook(optimizer)
 
     def _on_step(self) -> None:
@@ -276,7 +276,7 @@ class WorkerBlock(Block):
         if self._loop.pace and place not in self._places:
             self._places.add(place)
             self._multiples.begin_pass()
-            self._loop.averages.find(value for _, value in variables(caller, {}))
+            self._loop.tensors.averages.find(value for _, value in variables(caller, {}))
         return place
 
     def _dealt_numbers(self, pace: OwnPace, stop: int, place: str) -> Generator[int, None, None]:

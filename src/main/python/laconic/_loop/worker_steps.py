@@ -15,6 +15,7 @@ from laconic._data.sized_iterable import SizedIterable
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes, in_closing_generator
+from laconic._loop.settings import LoopSettings
 from laconic._rounds.common_model import Evaluate
 from laconic._rounds.worker_state import Phase
 from laconic._script import object_states, source
@@ -35,7 +36,7 @@ def steps(
             raise UsageError(
                 "the script has both laconic.sync and laconic.steps: inside the block take run.shard(loader)"
             )
-        loop = loops.connect(model, state, evaluate, "laconic.steps")
+        loop = loops.connect(model, state, LoopSettings("laconic.steps", evaluate))
         if loop is None:
             return loader
         _steps = Steps(loop)

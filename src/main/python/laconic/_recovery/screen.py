@@ -82,10 +82,11 @@ class Screen:
         yardsticks: dict[str, Yardstick],
         position: Position,
         is_site: bool,
+        is_wanted: bool,
     ) -> None:
         self._connection, self._peers, self._rounds, self._exchange = connection, peers, rounds, exchange
         self._gauge, self._position = gauge, position
-        self.is_wanted = False  # by the script
+        self._is_wanted = is_wanted  # by the script
         self.channel: DealChannel | None = None  # None in a group's followers
         self._yardsticks = yardsticks
         self._faults = [name for name in NAMES if is_site or name not in ONLY_AT_SITES]
@@ -101,7 +102,7 @@ class Screen:
 
     @property
     def is_on(self) -> bool:
-        return self.is_wanted and self._rounds.screens
+        return self._is_wanted and self._rounds.screens
 
     def before_step(self) -> None:
         if self.is_on:

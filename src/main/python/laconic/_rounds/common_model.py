@@ -36,12 +36,14 @@ class CommonModel:
         model: torch.nn.Module,
         buffers: Buffers,
         evaluate: Evaluate | None,
+        site: Callable[[], str],
+        final_weights: Weights,
     ) -> None:
+        """site: gives this site's name. final_weights: may replace the common weights at the end, as an EMA does."""
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
         self._model, self._buffers, self._evaluate = model, buffers, evaluate
         self.evaluating = False
-        self.site: Callable[[], str] = str  # gives this site's name
-        self.final_weights: Weights | None = None  # replaces the common weights at the end, as a trainer's EMA does
+        self._site, self._final_weights = site, final_weights
         self._final: tuple[list[torch.Tensor], Request] | None = None
 
     def evaluation(self, request: Request) -> dict[str, Any]:
@@ -77,7 +79,7 @@ class CommonModel:
     def _export(self, request: Request, path: str, with_local: bool) -> None:
         with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
-            weights = {**common, **(self.final_weights and self.final_weights() or {})}
+            weights = {**common, **(self._final_weights() or {})}
             arrays, types, metadata = model_file.arrays(self._model, trained, weights)
             if not with_local:
                 arrays = self._connection.channel.gate.part("model file", arrays)
@@ -86,12 +88,12 @@ class CommonModel:
 
     def _export_for_site(self, request: Request) -> None:
         try:
-            path = local_tensors.site_file(self.site())
+            path = local_tensors.site_file(self._site())
             self._export(request, path, with_local=True)
             print(f"This site's model, with its local tensors, is in {path}")
         except OSError as error:
             self._connection.warn(
-                f"The model file of {self.site()} cannot be written: {error.strerror}. "
+                f"The model file of {self._site()} cannot be written: {error.strerror}. "
                 "LACONIC_SITE_MODELS can name another folder."
             )
 
@@ -135,7 +137,7 @@ class CommonModel:
         entries = _entries(request)
         self._buffers.load_entries(entries)
         self._exchange.copies.set_offsets({name: entry.values for name, entry in entries.items()})
-        weights = self.final_weights and self.final_weights()
+        weights = self._final_weights()
         if weights:
             sharded.load_state(model_file.unwrapped(self._model), weights, strict=False)
 

@@ -11,7 +11,7 @@ import os
 import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager
-from typing import Any, Callable, NoReturn
+from typing import Any, Callable, NoReturn, Union
 
 from laconic._channel import group, sigterm
 from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
@@ -24,6 +24,9 @@ LEFT = {"left": 1}
 
 Request = dict[str, Any]
 
+Handler = Callable[[Request], Union[dict[str, Any], bytes, None]]
+"""Returns the reply's fields or bytes."""
+
 
 class Connection:
     """Tracks this worker's round and state in the run. It knows nothing of the model."""
@@ -31,8 +34,7 @@ class Connection:
     def __init__(self, channel: Channel) -> None:
         """Waits for the request `begin`."""
         self.channel = channel
-        self.handlers: dict[str, Callable[[Request], dict[str, Any] | bytes | None]] = {}
-        """The handlers by request name. A handler returns the reply's fields or bytes."""
+        self.handlers: dict[str, Handler] = {}  # by the name of a request
         self.round = 0  # the open round; between rounds the next one
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.state = WorkerState()

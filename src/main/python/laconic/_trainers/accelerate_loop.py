@@ -19,6 +19,7 @@ import torch
 from torch.utils.data import DataLoader
 
 from laconic._channel import group
+from laconic._loop.settings import LoopSettings
 from laconic._script import source
 from laconic._script.script_model import SHARDED
 from laconic._trainers.accelerate_collectives import Collectives
@@ -37,8 +38,8 @@ class AccelerateLoop(AccelerateMeetings):
     The run begins at the first batch, and ends at `end_training` or after the script's last line.
     """
 
-    def __init__(self, accelerator: Any) -> None:
-        super().__init__(accelerator)
+    def __init__(self, accelerator: Any, settings: LoopSettings) -> None:
+        super().__init__(accelerator, settings)
         _check(accelerator)
         self._loaded = self._in_turn = self._has_warned = False
         self._in_training_mode: list[torch.nn.Module] = []  # the modules that were in training mode at the last step

@@ -7,6 +7,7 @@ import ast
 import linecache
 import sys
 from contextlib import ExitStack
+from dataclasses import replace
 from functools import cache
 from types import FrameType, ModuleType
 from typing import Any
@@ -16,6 +17,7 @@ import torch
 from laconic._channel import group
 from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.model_file import unwrapped
+from laconic._loop.settings import LoopSettings
 from laconic._script.optimizers import parameters, variables
 from laconic._trainers.trainer_loop import INTERFACE, TrainerLoop
 from laconic.errors import UsageError
@@ -35,8 +37,8 @@ class AccelerateMeetings(TrainerLoop):
 
     resumes = False
 
-    def __init__(self, accelerator: Any) -> None:
-        super().__init__(accelerator)
+    def __init__(self, accelerator: Any, settings: LoopSettings) -> None:
+        super().__init__(accelerator, replace(settings, why_no_return=NO_RETURN))
         self.in_step = False  # whether the script has a training batch, and has not called the optimizer yet
         self.steps = 0  # all steps, including those that the loop has not counted yet
         self._uncounted = False
@@ -77,7 +79,6 @@ class AccelerateMeetings(TrainerLoop):
                 "give accelerator.prepare all models and optimizers before the script takes the length of a loader"
             )
         self._add_mirrors()
-        loop.why_no_return = NO_RETURN
         self.enter_run(None, {})
         if loop.ended:
             self.refuse(f"worker {loop.sharing.worker} has come after the run's end: {NO_RETURN}")
@@ -108,7 +109,7 @@ class AccelerateMeetings(TrainerLoop):
         for name, mirror in (
             Mirrors(self._models, held).among(objects).items() if self.loop.sharing.split != "own" else ()
         ):
-            self.loop.mirrors[name] = mirror
+            self.mirrors[name] = mirror
 
     def count_step(self) -> None:
         """Exchanges if that is due.

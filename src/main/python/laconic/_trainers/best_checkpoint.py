@@ -48,7 +48,7 @@ class BestCheckpoint:
         if loop.gate and not group.current.process:
             whole = content()
             staying = _tensors_outside(whole, loop.gate.part(f"answer {self._topic}", whole))
-            loop.local.at_best = {**loop.local.at_best, self._topic: {"step": step, "tensors": staying}}
+            loop.tensors.local.at_best = {**loop.tensors.local.at_best, self._topic: {"step": step, "tensors": staying}}
 
     def _write(self, step: int, content: Callable[[], Any]) -> None:
         if group.current.from_leader(lambda: self._save(step, content())):  # The other processes wait for the file.
@@ -121,12 +121,12 @@ class BestCheckpoint:
     def _local_tensors(self, step: int) -> Any:
         """A peer's copy lacks them."""
         loop = self._owner.loop
-        at_best = loop.local.at_best
+        at_best = loop.tensors.local.at_best
         if self._topic in at_best and at_best[self._topic]["step"] == step:
             return at_best[self._topic]["tensors"]
         if str(step) in at_best:  # as release 6ea7c4b2 has saved them
             return at_best[str(step)]
-        if loop.local.patterns:
+        if loop.tensors.local.patterns:
             loop.warn(
                 f"Worker {loop.sharing.worker} has no local tensors of step {step}, "
                 "so the best checkpoint gets its last ones."

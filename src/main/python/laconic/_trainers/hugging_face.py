@@ -18,6 +18,7 @@ from laconic._channel import group
 from laconic._data.shard import length
 from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
+from laconic._loop.settings import LoopSettings
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._script.script_model import SHARDED
 from laconic._trainers import versions
@@ -34,8 +35,8 @@ class HuggingFaceLoop(TrainerLoop):
     After a restart the trainer resumes from a temporary folder with only its `TrainerState`.
     """
 
-    def __init__(self, trainer: Any) -> None:
-        super().__init__(trainer)
+    def __init__(self, trainer: Any, settings: LoopSettings) -> None:
+        super().__init__(trainer, settings)
         self._loss: torch.Tensor | None = None
         self._epoch = self._steps_per_epoch = self._first_step = 0
         self._epoch_began = 0  # the step; only a stream's epochs need it
@@ -335,7 +336,9 @@ class HuggingFaceLoop(TrainerLoop):
             state.best_model_checkpoint = (
                 state.best_model_checkpoint if self.writes_files else self._folder_of(state.global_step)
             )
-            weights = weights_of(self.model()) if self.loop.trained.is_sharded or not group.current.process else None
+            weights = (
+                weights_of(self.model()) if self.loop.tensors.trained.is_sharded or not group.current.process else None
+            )
             self._best.keep(state.global_step, lambda: weights)
 
     def _folder_of(self, step: int | None) -> str:

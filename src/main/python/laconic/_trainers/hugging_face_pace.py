@@ -11,6 +11,7 @@ import torch
 
 from laconic._data.deal import END
 from laconic._data.sized_iterable import SizedIterable
+from laconic._loop.settings import LoopSettings
 from laconic._pace.own_pace import Pass
 from laconic._script.source import awaits_global_step
 from laconic._trainers.hugging_face import HuggingFaceLoop
@@ -26,10 +27,8 @@ class OwnPaceLoop(HuggingFaceLoop):
     It stops at each multiple at which the trainer has something to do.
     """
 
-    has_own_pace = True
-
-    def __init__(self, trainer: Any) -> None:
-        super().__init__(trainer)
+    def __init__(self, trainer: Any, settings: LoopSettings) -> None:
+        super().__init__(trainer, settings)
         self._pass: Pass | None = None
         self._at = self._goal = 0  # `global_step`, and where it is moving to
         self._has_moved = self._is_epoch_over = False
@@ -91,7 +90,7 @@ class OwnPaceLoop(HuggingFaceLoop):
         self._periodic = [each for each in callbacks if awaits_global_step(type(each).on_step_end)]
         for callback in self._periodic:  # A repeated step does not move `global_step`.
             wrap(callback, "on_step_end", lambda end, *more, **named: end(*more, **named) if self._has_moved else None)
-        self.loop.averages.find(each for each in callbacks if each not in self._periodic)
+        self.loop.tensors.averages.find(each for each in callbacks if each not in self._periodic)
 
     def _meet_again(self) -> None:
         self._averaged_at, self.loop.meetings.restored_step = -1, None

@@ -10,6 +10,7 @@ from numbers import Real
 from typing import Any
 
 from laconic._channel import group
+from laconic._loop.settings import LoopSettings
 from laconic._script import plateaus
 from laconic._script.object_states import merged
 from laconic._trainers.hugging_face_pace import OwnPaceLoop
@@ -33,8 +34,8 @@ class SiteLoop(OwnPaceLoop):
     So all sites choose one best checkpoint, and stop together. A mean that is NaN takes no part in these decisions.
     """
 
-    def __init__(self, trainer: Any) -> None:
-        super().__init__(trainer)
+    def __init__(self, trainer: Any, settings: LoopSettings) -> None:
+        super().__init__(trainer, settings)
         self._own: dict[str, float] = {}  # this site's figures of the last evaluation
         self._rows, self._evaluations = 1, 0  # that evaluation's rows; the open calls of `evaluate`
         self._seen = 0  # the evaluations in which this process has taken part

@@ -30,7 +30,7 @@ class LightningAverages:
                 parameters = list(module.parameters()) if isinstance(module, torch.nn.Module) else []
                 if [p.shape for p in parameters] == shapes and own.isdisjoint(map(id, parameters)):
                     self.modules.append(module)
-                    owner.loop.mirrors[f"{type(callback).__name__} {name}"] = module
+                    owner.mirrors[f"{type(callback).__name__} {name}"] = module
             self._ema = callback if isinstance(callback, getattr(callbacks, "WeightAveraging", ())) else self._ema
             self._swa = callback if isinstance(callback, callbacks.StochasticWeightAveraging) else self._swa
         if self.modules:

@@ -11,6 +11,7 @@ from typing import Any
 import torch
 
 from laconic._channel import group, sigterm
+from laconic._loop.settings import LoopSettings
 from laconic._script.script_model import SHARDED
 from laconic._trainers.lightning_averages import LightningAverages
 from laconic._trainers.lightning_callbacks import LightningCallbacks
@@ -28,9 +29,9 @@ class LightningLoop(TrainerLoop):
     A step is a batch in which an optimizer has stepped. A restart sets the trainer's counters.
     """
 
-    def __init__(self, trainer: Any, package: str) -> None:
+    def __init__(self, trainer: Any, settings: LoopSettings, package: str) -> None:
         """package: `lightning.pytorch` or `pytorch_lightning`."""
-        super().__init__(trainer)
+        super().__init__(trainer, settings)
         self._package = import_module(package)
         self._checkpoint: Any = None
         self._first: tuple[int, int] | None = None
@@ -163,7 +164,7 @@ class LightningLoop(TrainerLoop):
         self._global_step = trainer.global_step
         self._checkpoints.steps = list(state.get("best", self._checkpoints.steps))
         # A site's own state of a callback may have an older average than the one that the site has just copied.
-        with self.loop.buffers.preserving_mirrors() if self.site else nullcontext():
+        with self.loop.tensors.buffers.preserving_mirrors() if self.site else nullcontext():
             self._restore_callbacks(self._callbacks.completed(state.get("callbacks", {}), state.get("decisions", {})))
 
     def _restore_callbacks(self, states: Mapping[str, Any]) -> None:

@@ -15,6 +15,7 @@ from functools import partial
 from typing import Any
 
 from laconic._data.sized_iterable import SizedIterable
+from laconic._loop.settings import LoopSettings
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import Pass
 from laconic._script import plateaus, schedulers
@@ -44,10 +45,8 @@ class Passed:
 
 
 class LightningPaceLoop(LightningLoop):
-    has_own_pace = True
-
-    def __init__(self, trainer: Any, package: str) -> None:
-        super().__init__(trainer, package)
+    def __init__(self, trainer: Any, settings: LoopSettings, package: str) -> None:
+        super().__init__(trainer, settings, package)
         self._passed = Passed()
         self._in_hand: list[Any] = []  # the batch that Lightning is about to fetch
         self._last: tuple[Any, Any] | None = None  # the outputs of this worker's last batch, and that batch

@@ -22,13 +22,14 @@ from torch.nn import Parameter
 from laconic import _device
 from laconic._channel import duty, group
 from laconic._data.deal import END
-from laconic._data.site_options import SiteOptions
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded, transfer
+from laconic._exchange.mirrors import Mirror
 from laconic._exchange.model_file import unwrapped
 from laconic._loop import loop as loops
 from laconic._loop.loop import Loop
 from laconic._loop.passes import Passes
+from laconic._loop.settings import LoopSettings, TrainerSettings
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import OwnPace, Pass
 from laconic._rounds.worker_state import Phase
@@ -49,16 +50,14 @@ class TrainerLoop:
     resumes = True
     """Whether a new process of the script can go on from a saved position."""
 
-    has_own_pace = scales_rate = screens = False
-    site: SiteOptions | None = None
-
-    def __init__(self, trainer: Any) -> None:
+    def __init__(self, trainer: Any, settings: LoopSettings) -> None:
         if "LACONIC_RANK" not in os.environ:
             raise UsageError(f"{INTERFACE} needs a script that Laconic starts: name the script in place of the socket")
         if "_laconic" in vars(trainer):
             raise UsageError(f"{INTERFACE} has had this trainer already")
         trainer._laconic = self
-        self.trainer = trainer
+        self.trainer, self._settings, self.site = trainer, settings, settings.site
+        self.mirrors: dict[str, Mirror] = {}  # those that the trainer has when it enters the run
         self.writes_files = _has_duty()
         self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
         self.training = self.was_restarted = False
@@ -121,16 +120,7 @@ class TrainerLoop:
                 raise UsageError(
                     f"a script trains once: with one trainer of {INTERFACE}, or in one block of laconic.sync"
                 )
-            self._loop = loops.connect(
-                self.model(),
-                {"trainer": self},
-                None,
-                INTERFACE,
-                self.has_own_pace,
-                self.scales_rate,
-                self.site,
-                self.screens,
-            )
+            self._loop = loops.connect(self.model(), {"trainer": self}, self._settings)
             assert self._loop
         return self._loop
 
@@ -156,8 +146,7 @@ class TrainerLoop:
         if loop.started:
             raise UsageError(f"a script trains once: a trainer of {INTERFACE} cannot train again")
         loop.objects.named.update(objects)
-        loop.has_fixed_steps, loop.on_longer_epochs = self.has_fixed_steps(), self.follow_longer_epochs
-        loop.start(True, None)
+        loop.start(True, None, TrainerSettings(self.mirrors, self.has_fixed_steps(), self.follow_longer_epochs))
         loop.recovery.needs_restart = self.resumes
         if checkpoint and not self.restored and not loop.ended:
             self.refuse(

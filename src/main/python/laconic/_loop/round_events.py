@@ -1,0 +1,127 @@
+"""Passes the events of the rounds on to a loop's parts. `Events` says when each event occurs."""
+
+from __future__ import annotations
+
+import sys
+from contextlib import AbstractContextManager, nullcontext
+from typing import Callable
+
+from laconic import _device
+from laconic._loop.connected_script import ConnectedScript
+from laconic._loop.parts import Parts
+from laconic._loop.tally import Tally
+from laconic._loop.tensors import Tensors
+from laconic._rounds.connection import Request
+from laconic._rounds.rounds import Events, Numbers
+from laconic._rounds.worker_state import Phase
+
+SET_ASIDE = (
+    "laconic: {} is set aside after repeated accidents, and is tried again later. "
+    "The first machine's warnings say what was measured."
+)
+
+
+class RoundEvents:
+    def __init__(
+        self,
+        script: ConnectedScript,
+        tensors: Tensors,
+        parts: Parts,
+        tally: Tally,
+        depart: Callable[[], None],
+        leave: Callable[[str], None],
+    ) -> None:
+        """depart, leave: as those of `Loop`."""
+        self._script, self._tensors, self._parts, self._tally = script, tensors, parts, tally
+        self._depart, self._leave = depart, leave
+
+    def callbacks(self) -> Events:
+        return Events(
+            is_left_behind=self._script.peers.have_finished_first,
+            collect=self._collect,
+            heals=self._heals,
+            reported=self._reported,
+            unanswered=self._unanswered,
+            merging=self._merging,
+            merged=self._merged,
+            exchanged=self._exchanged,
+        )
+
+    def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
+        script, parts = self._script, self._parts
+        parts.screen.collect(downloads)
+        if parts.moments and parts.moments.take():
+            parts.screen.on_common_moments(downloads)
+        parts.start_comparison.publish_update(self._tensors.exchange)
+        parts.soundness.look_at_moments(downloads)
+        numbers = script.status.collect(script.logged, script.position.step, self._tensors.trained, downloads)
+        publish_buffers = parts.buffer_rounds.collect(parts.meetings.occasion, downloads)
+
+        def collected() -> tuple[Numbers, Numbers]:
+            means, progress, values = numbers(script.sharing.worker)
+            script.tell_logged(values)
+            publish_buffers()
+            parts.script_checks.check_buffers()
+            parts.meetings.publish(script.connection.round + 1)
+            return means, progress
+
+        return collected
+
+    def _heals(self) -> bool:
+        parts, logged = self._parts, self._script.logged
+        heals = parts.accidents.heals()
+        parts.sound_rates.on_report(is_sound=not heals)
+        if not heals:
+            return False
+        parts.merge_check.cancel()
+        if parts.moments:
+            parts.moments.on_healed()
+        logged.take()
+        logged.last_losses.clear()
+        self._tally.tell(parts.pace, parts.accidents)
+        return True
+
+    def _reported(self) -> None:
+        if self._parts.pace:
+            self._parts.pace.lanes.on_report()
+        self._parts.recovery.saves.save_periodically()
+
+    def _unanswered(self, waits: bool) -> None:
+        self._parts.screen.publish_if_late(waits)
+
+    def _merging(self) -> AbstractContextManager[None]:
+        parts, meetings = self._parts, self._parts.meetings
+        parts.step_check.reset()
+        checks = self._script.peers.others and meetings.occasion == "round" and not meetings.is_averaging
+        return parts.merge_check.merging(parts.rounds.steps, parts.rounds.fragments) if checks else nullcontext()
+
+    def _merged(self, request: Request) -> None:
+        script, parts, position = self._script, self._parts, self._script.position
+        if parts.pace:
+            parts.pace.lanes.on_merge()
+        parts.recovery.snapshots.merged_step = position.step
+        parts.start_comparison.compare_update()
+        script.first_steps.compare()
+        parts.buffer_rounds.load_for_round()
+        if script.sites and not script.sites.absent:
+            parts.recovery.snapshots.norms.on_merge(position.step)
+        if parts.pace:
+            parts.rate_comparison.compare(position.step)
+        if parts.moments:
+            parts.moments.post(parts.screen.looks_sound)
+        if request.get("keep"):
+            parts.recovery.saves.keep()
+        if request.get("depart") and not script.state.is_in(Phase.DEPARTING):
+            self._depart()
+
+    def _exchanged(self) -> None:
+        script, buffers, accidents = self._script, self._tensors.buffers, self._parts.accidents
+        if self._parts.equal_steps:
+            self._parts.equal_steps.wait()
+        buffers.withholds_statistics &= accidents.is_retired
+        if accidents.needs_rest and not script.ended:
+            buffers.withholds_statistics = self._parts.screen.withdraw()
+            if not accidents.has_rested:
+                print(SET_ASIDE.format(script.sites.own_name() if script.sites else "this machine"), file=sys.stderr)
+            if not accidents.rest():
+                self._leave(f"it was set aside, and had another accident at step {script.position.step}")
