@@ -9,7 +9,8 @@ from torch.utils.data import DataLoader
 from laconic import _device
 from laconic._data import generators
 from laconic._data.comparison import DataComparison
-from laconic._data.shard import Sharing, shard_of
+from laconic._data.shard import shard_of
+from laconic._data.sharing import Sharing
 
 
 @pytest.fixture

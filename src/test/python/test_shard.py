@@ -14,7 +14,8 @@ from torch.utils.data import (
 )
 
 from laconic._data.comparison import DataComparison
-from laconic._data.shard import Sharing, shard_of
+from laconic._data.shard import shard_of
+from laconic._data.sharing import Sharing
 from laconic.errors import UsageError
 
 ROWS = TensorDataset(torch.arange(100), torch.arange(100) % 4)

@@ -13,7 +13,8 @@ from forks import COLD
 from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
 
-from laconic._data.shard import Sharing, shard_of
+from laconic._data.shard import shard_of
+from laconic._data.sharing import Sharing
 from laconic._trainers.trainer_loop import in_turn
 
 HUGGING_FACE = """

@@ -14,8 +14,9 @@ import torch
 
 from laconic import _device
 from laconic._data.generators import RandomStream
+from laconic._data.loaders import length
 from laconic._data.rows import generator
-from laconic._data.shard import Consecutive, FixedRows, Sampled, Shard, Stream, Whole, length
+from laconic._data.shard import Consecutive, FixedRows, Sampled, Shard, Stream, Whole
 from laconic.errors import UsageError
 
 ROWS = 16

@@ -9,26 +9,36 @@ from __future__ import annotations
 import copy
 from collections import UserDict
 from collections.abc import Iterable, Iterator, Mapping
-from contextlib import contextmanager
 from itertools import chain, count, cycle, islice
-from typing import Any, Callable, NamedTuple
+from typing import Any, Callable
 from weakref import WeakKeyDictionary
 
 import numpy as np
 import torch
 from torch.utils.data import (
-    BatchSampler,
     DataLoader,
     DistributedSampler,
     IterableDataset,
     RandomSampler,
-    SequentialSampler,
 )
 
 from laconic import _device
 from laconic._data.generators import RandomStream, Secret, generators_of, seed_each, seed_of
 from laconic._data.labels import labels
+from laconic._data.loaders import (
+    SamplerProxy,
+    batch_sampler_of,
+    is_plain,
+    is_seedable,
+    is_shared_among_workers,
+    is_shared_in_group,
+    length,
+    loaders_in,
+    row_sampler_of,
+    sampler_name,
+)
 from laconic._data.rows import Rows, generator
+from laconic._data.sharing import Sharing
 from laconic.errors import UsageError
 
 Address = tuple[object, ...]
@@ -41,71 +51,23 @@ FIXED = ("contiguous", *BY_CLASS)
 WRAPPERS_DEEP = 3
 
 
-class Sharing(NamedTuple):
-    """How the workers share the data, and which of them this process is."""
-
-    worker: int
-    workers: int
-    split: str
-    alpha: float | None
-    seed: int
-    process: int = 0
-    processes: int = 1  # of this worker
-    dealt_to: int = 0  # with `pace="own"`, among how many processes a worker's batches are split; else 0
-    usual_processes: int = 0  # those of the experiment, if this worker has another number
-
-    @property
-    def ways(self) -> tuple[int, int]:
-        """This process's place in the fixed split, and the number of its parts.
-
-        Dealt batches are split only within a worker.
-        """
-        return (self.worker % self.dealt_to, self.dealt_to) if self.dealt_to else (self.worker, self.workers)
-
-    @property
-    def rank(self) -> int:
-        """This process's number among the processes of all workers. Groups of different sizes leave gaps."""
-        usual = self.usual_processes or self.processes
-        return self.worker * usual + self.process if self.process < usual else self.process * self.workers + self.worker
-
-    def among_processes(self) -> Sharing:
-        """This sharing with each process counted as a worker."""
-        workers, dealt_to = self.workers * self.processes, self.dealt_to * self.processes
-        return self._replace(
-            worker=self.worker * self.processes + self.process,
-            workers=workers,
-            process=0,
-            processes=1,
-            dealt_to=dealt_to,
-            usual_processes=0,
-        )
-
-
-def length(items: Any) -> int | None:
-    """`len`, or None where that is not known."""
-    try:
-        return len(items)
-    except (TypeError, NotImplementedError):
-        return None
-
-
 def shard_of(loader: Any, sharing: Sharing) -> Shard:
     """Chooses the strategy for this kind of loader."""
-    loaders = {id(each): each for each in _loaders_in(loader, WRAPPERS_DEEP)}
+    loaders = {id(each): each for each in loaders_in(loader, WRAPPERS_DEEP)}
     inner = next(iter(loaders.values())) if len(loaders) == 1 else None  # the one DataLoader that does the loading
-    if not _is_shared_in_group(loader, inner, sharing.processes):
+    if not is_shared_in_group(loader, inner, sharing.processes):
         sharing = sharing.among_processes()
     if sharing.split == "own" and not sharing.dealt_to or sharing.workers == 1:
         return Whole(loader, inner, sharing)
     if inner is not None and not isinstance(inner.dataset, IterableDataset):
-        if _is_shared_among_workers(_row_sampler(inner), sharing) and sharing.split not in FIXED:
+        if is_shared_among_workers(row_sampler_of(inner), sharing) and sharing.split not in FIXED:
             return Whole(loader, inner, sharing)
         # A wrapper of another length does not pass batches on one by one. One without a length may read its loader
         # several times.
         if length(loader) == length(inner) or length(loader) is None and not sharing.dealt_to:
             if sharing.split not in FIXED:
                 return Sampled(loader, inner, sharing)
-            if not _is_plain(inner):
+            if not is_plain(inner):
                 raise UsageError(
                     f"split = {sharing.split} contradicts the DataLoader's own sampler: give it shuffle=True instead, "
                     "or leave problem.split out"
@@ -146,7 +108,7 @@ class Shard:
     def __init__(self, loader: Any, inner: DataLoader[Any] | None, sharing: Sharing) -> None:
         """inner: the DataLoader that `loader` is or wraps."""
         self.loader, self.inner, self.sharing = loader, inner, sharing
-        owners: list[Any] = [inner, inner.batch_sampler, _row_sampler(inner)] if inner is not None else []
+        owners: list[Any] = [inner, inner.batch_sampler, row_sampler_of(inner)] if inner is not None else []
         if (
             isinstance(sharing.seed, Secret)
             and owners
@@ -301,21 +263,21 @@ class Sampled(Shard):
 
     def sampler(self) -> Any:
         """The sampler that gives the loader the row numbers of each batch."""
-        return getattr(self.inner, _sampler_name(self.inner))
+        return getattr(self.inner, sampler_name(self.inner))
 
     def _together(self) -> int:
         """Hugging Face's `batch_rebalance` sorts the batches of a step by their cost, so they stay together."""
-        accumulation = getattr(_batch_sampler(self.inner), "grad_accum", None)
+        accumulation = getattr(batch_sampler_of(self.inner), "grad_accum", None)
         return accumulation if isinstance(accumulation, int) and (self.repeats or 1) == 1 else super()._together()
 
     def _drops(self) -> bool:
         """As under torchrun. TRL's `RepeatSampler` drops the prompts that do not fill a batch in every process."""
-        by_sampler = getattr(self.sampler(), "drop_last", False) or hasattr(_row_sampler(self.inner), "repeat_count")
+        by_sampler = getattr(self.sampler(), "drop_last", False) or hasattr(row_sampler_of(self.inner), "repeat_count")
         return super()._drops() or bool(self.repeats and by_sampler)
 
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
-        rows = _row_sampler(self.inner)
-        if self.repeats and _is_seedable(rows):  # The sampler's epoch count restarts in a new process.
+        rows = row_sampler_of(self.inner)
+        if self.repeats and is_seedable(rows):  # The sampler's epoch count restarts in a new process.
             rows.initial_seed = seed_of(*address) - rows.epoch
         elif isinstance(self.sharing.seed, Secret) and isinstance(rows, DistributedSampler):
             rows.seed = seed_of(self.sharing.seed)
@@ -327,7 +289,7 @@ class Sampled(Shard):
         return surely_sampled and self.count() is not None and not (exactly and self.inner.num_workers)
 
     def _batches(self, address: Address, unloaded: int) -> Iterator[Any]:
-        proxy = _proxies.setdefault(self.inner, _SamplerProxy(self.sampler()))
+        proxy = _proxies.setdefault(self.inner, SamplerProxy(self.sampler()))
         # A wrapper may go through the loader several times.
         orders = (islice(self._order((*address, k), proxy.original), 0 if k else unloaded, None) for k in count())
         size = length(self.inner) and (self.count() or -(-len(self.inner) // self.sharing.ways[1]))
@@ -377,7 +339,7 @@ class FixedRows(Sampled):
 
     def _order(self, address: Address, sampler: Any) -> Iterator[Any]:
         rows, size = self._rows()
-        row_sampler = _row_sampler(self.inner)
+        row_sampler = row_sampler_of(self.inner)
         if isinstance(row_sampler, RandomSampler) or getattr(row_sampler, "shuffle", False):
             rows = generator(seed_of(*address, self.sharing.worker)).permutation(rows)
         rows = np.resize(rows, size)
@@ -385,44 +347,7 @@ class FixedRows(Sampled):
             yield rows[at : at + sampler.batch_size].tolist()
 
 
-class _SamplerProxy:
-    """Replaces a DataLoader's sampler while Laconic fetches a batch. At other times it delegates to the original."""
-
-    def __init__(self, original: Any) -> None:
-        self.original = original
-        self.used = False
-        self._orders: Iterator[Iterator[Any]] | None = None
-        self._size: int | None = None
-
-    @contextmanager
-    def installed(self, loader: DataLoader[Any], orders: Iterator[Iterator[Any]], size: int | None) -> Iterator[None]:
-        name = _sampler_name(loader)
-        self._orders, self._size = orders, size
-        vars(loader)[name] = self  # A DataLoader refuses the assignment.
-        if getattr(loader, "_iterator", None) is not None:  # the iterator of persistent workers has its own reference
-            vars(loader._iterator)["_index_sampler"] = self
-        try:
-            yield
-        finally:
-            vars(loader)[name] = self.original
-            self._orders = None
-
-    def __iter__(self) -> Iterator[Any]:
-        # A generator: a DataLoader with processes asks for two iterators, and uses the second.
-        if self._orders is None:
-            yield from self.original
-        else:
-            self.used = True
-            yield from next(self._orders)
-
-    def __len__(self) -> int:
-        return len(self.original) if self._orders is None or self._size is None else self._size
-
-    def __getattr__(self, name: str) -> Any:
-        return getattr(object.__getattribute__(self, "original"), name)
-
-
-_proxies: WeakKeyDictionary[DataLoader[Any], _SamplerProxy] = WeakKeyDictionary()
+_proxies: WeakKeyDictionary[DataLoader[Any], SamplerProxy] = WeakKeyDictionary()
 _shares: dict[int, tuple[Any, list[np.ndarray]]] = {}
 """The labels by the data set's id. Reading them may take long, and a script may make a new loader for each epoch."""
 
@@ -440,83 +365,3 @@ def _copied(item: Any) -> Any:
         for key in list(item):
             item[key] = _copied(item[key])
     return item
-
-
-def _sampler_name(loader: DataLoader[Any]) -> str:
-    return "sampler" if loader.batch_sampler is None else "batch_sampler"
-
-
-def _row_sampler(loader: DataLoader[Any]) -> Any:
-    """With a batch sampler of the script's, `loader.sampler` is not used."""
-    return loader.sampler if loader.batch_sampler is None else getattr(_batch_sampler(loader), "sampler", None)
-
-
-def _batch_sampler(loader: DataLoader[Any]) -> Any:
-    """The batch sampler without the wrappers of Laconic, and of Accelerate in a group of processes."""
-    sampler: Any = loader.batch_sampler
-    sampler = sampler.original if isinstance(sampler, _SamplerProxy) else sampler
-    return sampler.batch_sampler if type(sampler).__name__ == "BatchSamplerShard" else sampler
-
-
-def _is_seedable(sampler: Any) -> bool:
-    """Whether this is Accelerate's shuffle, which Hugging Face's trainers use."""
-    return type(sampler).__name__ == "SeedableRandomSampler"
-
-
-def _is_shared_among_workers(sampler: Any, sharing: Sharing) -> bool:
-    """Whether a DistributedSampler or its like, such as timm's `RepeatAugSampler`, gives only this worker's rows."""
-    name, rank, ranks = type(sampler).__name__, getattr(sampler, "rank", None), getattr(sampler, "num_replicas", None)
-    if rank is None or ranks is None:
-        return False
-    if ranks == sharing.processes:
-        if rank != sharing.process:
-            raise UsageError(f"the {name} is not that of the worker's process group: make it without rank=")
-        return False
-    if ranks > 1 and (rank, ranks) != (sharing.worker, sharing.workers):
-        raise UsageError(
-            f"the {name} is that of rank {rank} of {ranks}, this is worker {sharing.worker} of {sharing.workers}: "
-            "leave it out, because Laconic shares the rows"
-        )
-    return bool(ranks > 1)
-
-
-def _is_shared_in_group(loader: Any, inner: DataLoader[Any] | None, processes: int) -> bool:
-    """Whether a DistributedSampler or Accelerate gives each process of a worker other rows."""
-    if inner is None:
-        return False
-    parts = (
-        _row_sampler(inner),
-        inner.batch_sampler,
-        _batch_sampler(inner),
-        inner.dataset,
-        getattr(loader, "state", None),
-    )
-    return any(
-        getattr(part, name, None) == processes
-        for part in parts
-        for name in ("num_replicas", "num_processes", "dp_size")
-    )
-
-
-def _is_plain(loader: DataLoader[Any]) -> bool:
-    """Whether a pass has every row once, in batches of one size. The pass may be shared among processes."""
-    sampler = _row_sampler(loader)
-    rows = sampler.dataset if type(sampler) is DistributedSampler else sampler
-    return (
-        type(_batch_sampler(loader)) is BatchSampler
-        and not getattr(loader.batch_sampler, "split_batches", False)
-        and (type(sampler) in (SequentialSampler, RandomSampler, DistributedSampler) or _is_seedable(sampler))
-        and not getattr(sampler, "replacement", False)
-        and length(rows) == length(loader.dataset)
-    )
-
-
-def _loaders_in(owner: Any, depth: int) -> list[DataLoader[Any]]:
-    found: list[DataLoader[Any]] = []
-    for name, value in getattr(owner, "__dict__", {}).items() if depth else ():
-        parts = [*value.values()] if type(value) is dict else value if type(value) in (list, tuple) else [value]
-        if name not in ("dataset", "_iterator") and len(parts) <= 8:
-            found += [
-                each for part in parts if hasattr(type(part), "__iter__") for each in _loaders_in(part, depth - 1)
-            ]
-    return found or ([owner] if issubclass(type(owner), DataLoader) else [])

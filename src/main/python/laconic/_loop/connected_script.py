@@ -13,7 +13,7 @@ from laconic._channel.protocol import check
 from laconic._checks.first_steps import FirstSteps
 from laconic._checks.plan_comparison import PlanComparison
 from laconic._data.admission import Admission
-from laconic._data.shard import Sharing
+from laconic._data.sharing import Sharing
 from laconic._data.site_options import SiteOptions
 from laconic._gate.shared import Shared
 from laconic._gate.site_gate import SiteGate

@@ -19,7 +19,8 @@ from laconic._checks import own_counts
 from laconic._checks.plan_comparison import Length
 from laconic._checks.step_check import REMEDY
 from laconic._checks.unseen_steps import UnseenSteps
-from laconic._data.shard import length, shard_of
+from laconic._data.loaders import length
+from laconic._data.shard import shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
 from laconic._loop.block import Block, Range

@@ -4,8 +4,9 @@ from __future__ import annotations
 
 from typing import Callable
 
+from laconic._data.loaders import length
 from laconic._data.pooled import Pooled, Shares
-from laconic._data.shard import Shard, length
+from laconic._data.shard import Shard
 from laconic._data.site_options import SiteOptions
 from laconic._pace import roster
 from laconic._pace.roster import Arrival, Entry, Roster

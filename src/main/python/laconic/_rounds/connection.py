@@ -15,7 +15,7 @@ from typing import Any, Callable, NoReturn, Union
 
 from laconic._channel import group, sigterm
 from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
-from laconic._data.shard import Sharing
+from laconic._data.sharing import Sharing
 from laconic._rounds.worker_state import Phase, WorkerState
 from laconic.errors import UsageError
 

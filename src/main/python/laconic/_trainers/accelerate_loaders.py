@@ -19,7 +19,8 @@ from torch.utils.data import DataLoader, IterableDataset
 
 from laconic._channel import group
 from laconic._data.deal import END
-from laconic._data.shard import Shard, Whole, length, shard_of
+from laconic._data.loaders import length
+from laconic._data.shard import Shard, Whole, shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop.passes import in_closing_generator
 from laconic._trainers.accelerate_meetings import AccelerateMeetings

@@ -15,7 +15,7 @@ import torch
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 
 from laconic._channel import group
-from laconic._data.shard import length
+from laconic._data.loaders import length
 from laconic._exchange import sharded
 from laconic._exchange.model_file import unwrapped
 from laconic._loop.settings import LoopSettings
