@@ -152,7 +152,7 @@ def test_a_damaged_model_file_is_refused_by_name(tmp_path):
 
 
 def best_checkpoint():
-    """Worker 1's, of step 4. Worker 0 has a sound one."""
+    """Worker 1's, of step 4. Worker 0 has an intact one."""
     owner = Mock(was_restarted=False)
     owner.loop.gate, owner.loop.sharing.worker, owner.loop.tensors.local = None, 1, Mock(at_best={}, patterns=())
     owner.meeting_at_end = lambda _, own: [(0, 4, 4, False, False), own]
@@ -191,7 +191,7 @@ def test_a_worker_with_a_damaged_state_goes_on_with_a_peers(new_run):
     paths = cut_states(run, 0)
     run.start().train().finish()
     assert run.codes == {0: 0, 1: 0} and sorted(run.damaged) == paths and len(run.rounds) == 8
-    assert run.warnings[-1] == f"Worker 0 has found damaged files in {run.folder}, and has taken a sound state."
+    assert run.warnings[-1] == f"Worker 0 has found damaged files in {run.folder}, and has taken an intact state."
 
 
 SITES = """

@@ -52,7 +52,7 @@ def test_only_zero_becomes_zero_and_a_tiny_moment_is_rounded_up():
 
 
 @pytest.mark.parametrize("bad", ["nan", "inf", "-1"])
-def test_unsound_moments_are_not_given(bad):
+def test_unhealthy_moments_are_not_given(bad):
     with pytest.raises(ValueError, match="negative or not finite"):
         moment_codes.encode("logarithm", torch.tensor([1, float(bad)]))
 

@@ -22,7 +22,7 @@ ACCIDENT = """
             (toy.loss(model, torch.randint(64, [4])) * ({factor} if {when} else 1)).backward()
             toy.step(optimizer)
             toy.follow(ema, model)
-            toy.record(**{{"sound" if model[1].bias.isfinite().all() else "spoiled": step}})
+            toy.record(**{{"healthy" if model[1].bias.isfinite().all() else "spoiled": step}})
     moments = [each for state in optimizer.state.values() for each in state.values()]
     toy.record(finite=all(each.isfinite().all() for each in [*toy.state(model, ema).values(), *moments]))
 """
@@ -43,16 +43,16 @@ def accident(
         {"optimizer": "toy.MasterWeights(model.parameters(), 0.1, 0.9)"},
     ],
 )
-def test_a_worker_gets_a_sound_state_again_and_its_steps_are_dealt_again(finished, changes):
+def test_a_worker_gets_a_healthy_state_again_and_its_steps_are_dealt_again(finished, changes):
     run = finished(accident(**changes), **AUTO)
-    assert run.values("finite") == [[True]] * 2 and set(chain(*run.values("sound"))) == {*range(80)}
+    assert run.values("finite") == [[True]] * 2 and set(chain(*run.values("healthy"))) == {*range(80)}
     assert sorted(run.dealer.done) == [*range(80)]
     assert [each.endswith("are dealt again.") for each in run.warnings] == [True]
 
 
 def test_a_worker_whose_accidents_recur_is_named_and_set_aside(finished):
     run = finished(accident(when="run.rank"), **AUTO)
-    assert sorted(run.values("sound")[0]) == [*range(80)] and run.values("finite") == [[True]] * 2
+    assert sorted(run.values("healthy")[0]) == [*range(80)] and run.values("finite") == [[True]] * 2
     assert run.warnings[-1].startswith("Worker 1 ") and "It is set aside" in run.warnings[-1]
     assert [run.tallies[rank]["isRetired"] for rank in (0, 1)] == [False, True]
 

@@ -103,7 +103,7 @@ def test_sites_that_do_not_fit_are_refused(new_run, changes, why):
     assert why in sites(new_run, **changes).train().errors[0]["error"]
 
 
-def test_a_sound_site_blames_the_site_that_is_refused(new_run):
+def test_a_healthy_site_blames_the_site_that_is_refused(new_run):
     run = sites(new_run, size="8, drop_last=True").train()
     assert "the loader has no batch" in run.errors[2]["error"]
     assert run.errors[0]["error"].endswith("but the script of worker 2 has not come that far")

@@ -8,7 +8,7 @@ import pytest
 from nets import torch
 
 from laconic import doctor
-from laconic._recovery.soundness import Soundness
+from laconic._recovery.health import Health
 from laconic._script import object_states
 
 
@@ -117,5 +117,5 @@ def test_spoiled_moments_of_bitsandbytes_return_to_the_saved_ones():
     optimizer.state[weight]["absmax2"].fill_(torch.inf)
 
     objects = MagicMock(optimizers={"optimizer": optimizer})
-    Soundness(MagicMock(), objects, MagicMock(), MagicMock()).heal({"states": {"optimizer": saved}})
+    Health(MagicMock(), objects, MagicMock(), MagicMock()).heal({"states": {"optimizer": saved}})
     assert scales.all() and torch.equal(optimizer.state[weight]["absmax2"], scales)

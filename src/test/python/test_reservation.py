@@ -55,7 +55,7 @@ def test_a_machine_that_comes_late_is_named(new_run):
     ],
     ids=["on the gpu", "offloaded", "meant", "no pod", "none reserved"],
 )
-def test_a_sound_run_hears_nothing(finished, before):
+def test_a_healthy_run_hears_nothing(finished, before):
     run = finished(script(before), workers=1)
     assert (run.warnings, run.errors) == ([], {})
 

@@ -206,7 +206,7 @@ def test_a_batch_that_spoils_two_workers_is_left_out(trained):
     assert loss(run) < GOOD_LOSS
 
 
-def test_an_explosion_in_all_workers_leaves_the_model_sound(trained):
+def test_an_explosion_in_all_workers_leaves_the_model_healthy(trained):
     run = trained(f"if step > 80: {RATE} = 10", ADAM)
     assert retired(run) == [0, 1] and sum("It is set aside" in each for each in alarms(run)) == 2
     # A series has one more alarm at its beginning, unless it begins with the other worker's suspect batch.

@@ -1,4 +1,4 @@
-"""Tests that screening stops accidents in the README's job, and harms no sound loop."""
+"""Tests that screening stops accidents in the README's job, and harms no healthy loop."""
 
 import json
 import os
@@ -49,7 +49,7 @@ def test_a_machine_that_is_set_aside_trains_again_when_its_fault_is_over(tmp_pat
 
 
 @pytest.mark.slow
-def test_weights_that_explode_in_all_machines_end_the_run_with_a_sound_model(tmp_path):
+def test_weights_that_explode_in_all_machines_end_the_run_with_a_healthy_model(tmp_path):
     with Job(tmp_path, 2, [SCRIPTS / "faulty_loop.py", SCRIPTS / "task.py"], ["common"], padding=0.02) as job:
         job.inject([again(0, 1), steps(400)])
         for machine in job.machines:
@@ -80,11 +80,11 @@ def test_a_run_that_goes_bad_keeps_its_earlier_model_beside_the_last_one(tmp_pat
 
 @pytest.mark.slow
 @pytest.mark.parametrize("kind", ["Gan", "PolicyGradients", "SecondTerm", "Curriculum", "SkippedSteps"])
-def test_a_sound_loop_raises_no_alarm_and_trains_about_as_well_as_alone(tmp_path, kind):
+def test_a_healthy_loop_raises_no_alarm_and_trains_about_as_well_as_alone(tmp_path, kind):
     (tmp_path / "kind").write_text(kind)
     environment = {**os.environ, "PYTHONPATH": str(PACKAGE), "OMP_NUM_THREADS": "1"}
-    subprocess.run([sys.executable, SCRIPTS / "sound_loops.py"], cwd=tmp_path, env=environment, check=True)
-    with Job(tmp_path, 2, [SCRIPTS / "sound_loops.py", tmp_path / "kind"]) as job:
+    subprocess.run([sys.executable, SCRIPTS / "healthy_loops.py"], cwd=tmp_path, env=environment, check=True)
+    with Job(tmp_path, 2, [SCRIPTS / "healthy_loops.py", tmp_path / "kind"]) as job:
         result = job.run([])
 
     untrained, alone = map(float, (tmp_path / "errors").read_text().split())

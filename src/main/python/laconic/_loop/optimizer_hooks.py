@@ -60,4 +60,4 @@ class OptimizerHooks:
         if not self._script.ended:
             self._tensors.exchange.copies.after_step(optimizer)
             self._parts.merge_check.after_step(optimizer)
-            self._parts.sound_rates.after_step(optimizer)
+            self._parts.healthy_rates.after_step(optimizer)

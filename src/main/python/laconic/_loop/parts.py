@@ -23,12 +23,12 @@ from laconic._pace.site_schedules import SiteSchedules
 from laconic._pace.timeline import Timeline
 from laconic._recovery import site_state
 from laconic._recovery.accidents import Accidents
+from laconic._recovery.health import Health
+from laconic._recovery.healthy_rates import HealthyRates
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.recovery import Recovery
 from laconic._recovery.screen import Screen
 from laconic._recovery.sizes import NAMES, Gauge, Yardstick
-from laconic._recovery.sound_rates import SoundRates
-from laconic._recovery.soundness import Soundness
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.common_model import CommonModel, Weights
 from laconic._rounds.meetings import Meetings
@@ -50,7 +50,7 @@ class Parts:
         self.events = events_of(self)
         self._make_rounds(final_weights)
         yardsticks = {name: Yardstick() for name in NAMES}
-        self.sound_rates = SoundRates()
+        self.healthy_rates = HealthyRates()
         self.recovery = self._make_recovery(yardsticks)
         second = SecondMoments(tensors.trained, tensors.exchange.copies.masters)
         self.exchanged_ids = second.places
@@ -91,7 +91,7 @@ class Parts:
                 script.admission,
                 script.multiples,
                 yardsticks,
-                self.sound_rates,
+                self.healthy_rates,
                 script.figures,
                 script.statistics,
                 script.sites,
@@ -111,7 +111,7 @@ class Parts:
 
     def _make_screen(self, yardsticks: dict[str, Yardstick]) -> None:
         script, exchange, buffers = self._script, self._tensors.exchange, self._tensors.buffers
-        self.soundness = Soundness(exchange, script.objects, buffers, self._tensors.averages)
+        self.health = Health(exchange, script.objects, buffers, self._tensors.averages)
         self.gauge = Gauge(exchange.motion, script.objects, buffers, script.logged, self.exchanged_ids)
         self.screen = Screen(
             script.connection,
@@ -125,7 +125,7 @@ class Parts:
             is_wanted=script.settings.screens,
         )
         self.accidents = Accidents(
-            script.connection, self.rounds, self.soundness, self.screen, self.recovery.saves.last_saved, script.position
+            script.connection, self.rounds, self.health, self.screen, self.recovery.saves.last_saved, script.position
         )
 
     def _make_checks(self) -> None:

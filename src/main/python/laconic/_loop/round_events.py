@@ -53,7 +53,7 @@ class RoundEvents:
         if parts.moments and parts.moments.take():
             parts.screen.on_common_moments(downloads)
         parts.start_comparison.publish_update(self._tensors.exchange)
-        parts.soundness.look_at_moments(downloads)
+        parts.health.look_at_moments(downloads)
         numbers = script.status.collect(script.logged, script.position.step, self._tensors.trained, downloads)
         publish_buffers = parts.buffer_rounds.collect(parts.meetings.occasion, downloads)
 
@@ -70,7 +70,7 @@ class RoundEvents:
     def _heals(self) -> bool:
         parts, logged = self._parts, self._script.logged
         heals = parts.accidents.heals()
-        parts.sound_rates.on_report(is_sound=not heals)
+        parts.healthy_rates.on_report(is_healthy=not heals)
         if not heals:
             return False
         parts.merge_check.cancel()
@@ -108,7 +108,7 @@ class RoundEvents:
         if parts.pace:
             parts.rate_comparison.compare(position.step)
         if parts.moments:
-            parts.moments.post(parts.screen.looks_sound)
+            parts.moments.post(parts.screen.looks_healthy)
         if request.get("keep"):
             parts.recovery.saves.keep()
         if request.get("depart") and not script.state.is_in(Phase.DEPARTING):

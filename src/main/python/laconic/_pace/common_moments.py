@@ -71,8 +71,8 @@ class CommonMoments:
             for remark in dict.fromkeys(map(_remark, self._optimizers())):
                 self._connection.tell({"remark": remark})
 
-    def post(self, are_sound: Callable[[], bool]) -> None:
-        """are_sound: whether the steps since the last report may be shared."""
+    def post(self, are_healthy: Callable[[], bool]) -> None:
+        """are_healthy: whether the steps since the last report may be shared."""
         shares, round, steps = self._sites.shares, self._connection.round, self._steps - self._posted_step
         if (
             not shares
@@ -83,7 +83,7 @@ class CommonMoments:
             return
         adams = list(filter(is_adam, self._optimizers()))
         memories = [1 / (1 - float(settings["betas"][1])) for each in adams for settings in each.param_groups]
-        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)) or not are_sound():
+        if not adams or steps < min(OF_STEPS * self._steps, OF_MEMORY * min(memories)) or not are_healthy():
             return
         self._posted_step, self._posted_round = self._steps, round
         factors = np.sum(group.current.all_gather(self._moments.own(adams).numpy()), axis=0)

@@ -14,22 +14,22 @@ from collections import deque
 from typing import Callable
 
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
+from laconic._recovery.health import Health
 from laconic._recovery.rest import Rest
 from laconic._recovery.saved_state import SavedState
 from laconic._recovery.screen import Screen
-from laconic._recovery.soundness import Soundness
 from laconic._rounds.connection import Connection
 from laconic._rounds.rounds import AUTO, Rounds
 from laconic._script.position import Position
 
 ACCIDENTS_MAX, FORGOTTEN_AFTER = 3, 1000
-"""A worker is set aside at its third accident, unless it has taken so many sound steps between two of them."""
+"""A worker is set aside at its third accident, unless it has taken so many healthy steps between two of them."""
 
 READMITTED_AFTER = 100
-"""A worker is no longer set aside after so many sound steps in a row."""
+"""A worker is no longer set aside after so many healthy steps in a row."""
 
 BLAMES_MAX, STEPS_FOR_BLAME = 8, 10
-"""A worker may blame so many accidents on batches, and one more for so many sound steps.
+"""A worker may blame so many accidents on batches, and one more for so many healthy steps.
 
 In a diverged run every batch looks bad.
 """
@@ -40,19 +40,19 @@ class Accidents:
         self,
         connection: Connection,
         rounds: Rounds,
-        soundness: Soundness,
+        health: Health,
         screen: Screen,
         last_saved: Callable[[], SavedState],
         position: Position,
     ) -> None:
-        self._connection, self._rounds, self._soundness, self._screen = connection, rounds, soundness, screen
+        self._connection, self._rounds, self._health, self._screen = connection, rounds, health, screen
         self._last_saved, self._position = last_saved, position
         self.lanes: Lanes | None = None  # with `pace="own"`
         self.lost_steps = 0  # those that nobody takes again
         self._turn: deque[int] = deque()  # the steps of each round in the last turn
         self._accidents: list[set[Dealt]] = []  # the suspects of each recent one
         self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
-        self._sound_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
+        self._healthy_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
         self._was_spoiled = False  # before the open step
         self._is_finite = True  # as of the last look at the whole state
         self._is_set_aside, self._step = False, 0
@@ -65,11 +65,11 @@ class Accidents:
 
     @property
     def is_retired(self) -> bool:
-        """Whether this worker is set aside, and has taken no sound step since its last accident.
+        """Whether this worker is set aside, and has taken no healthy step since its last accident.
 
         Without a dealer, the server leaves out its reports instead.
         """
-        return self._dealer is not None and self._is_set_aside and not self._sound_steps
+        return self._dealer is not None and self._is_set_aside and not self._healthy_steps
 
     @property
     def has_rested(self) -> bool:
@@ -83,11 +83,11 @@ class Accidents:
 
     def before_suspect(self) -> None:
         """A suspect is not to blame for a state that an earlier step has spoiled."""
-        self._was_spoiled = not self._looks_sound()
+        self._was_spoiled = not self._looks_healthy()
 
-    def _looks_sound(self) -> bool:
-        self._is_finite = self._soundness.is_all_sound()
-        return self._is_finite and self._screen.looks_sound()
+    def _looks_healthy(self) -> bool:
+        self._is_finite = self._health.is_all_healthy()
+        return self._is_finite and self._screen.looks_healthy()
 
     def has_step_spoiled(self) -> bool:
         """Call it after each step.
@@ -96,9 +96,9 @@ class Accidents:
         """
         if lanes := self._dealer:
             batches, was_spoiled, self._was_spoiled = lanes.take_step(), self._was_spoiled, False
-            if (self._sound_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._looks_sound():
+            if (self._healthy_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._looks_healthy():
                 self._culprits = set() if was_spoiled else batches
-            elif self._position.step > self._step:  # Each accident has the same sound steps dealt again.
+            elif self._position.step > self._step:  # Each accident has the same healthy steps dealt again.
                 self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
         self._step = self._position.step
         return self._culprits is not None
@@ -109,17 +109,17 @@ class Accidents:
         self._turn.append(taken)
         while len(self._turn) > self._rounds.fragments:
             self._turn.popleft()
-        is_finite, self._is_finite = self._is_finite and self._soundness.is_report_sound(), True
+        is_finite, self._is_finite = self._is_finite and self._health.is_report_healthy(), True
         is_repeated = self._screen.is_in_accident
         excess = self._screen.judge() if is_finite else None
         if is_finite and not excess:
-            self._count_sound(taken)
+            self._count_healthy(taken)
             if self._screen.is_on and self._connection.round % self._rounds.fragments == 0:
-                self._soundness.keep_statistics()
+                self._health.keep_statistics()
             return False
-        if self._sound_steps >= FORGOTTEN_AFTER:
+        if self._healthy_steps >= FORGOTTEN_AFTER:
             self._accidents.clear()
-        steps, self._sound_steps, worker = sum(self._turn), 0, self._connection.sharing.worker
+        steps, self._healthy_steps, worker = sum(self._turn), 0, self._connection.sharing.worker
         self._turn.clear()
         if not lanes:
             self.lost_steps += steps
@@ -140,16 +140,16 @@ class Accidents:
         if lanes:
             lanes.tell_set_aside(self._is_set_aside)
         if excess:  # A save between two reports may have spoiled moments, too.
-            self._soundness.heal(self._last_saved(), is_finite=True, trusts_saved=not is_repeated)
+            self._health.heal(self._last_saved(), is_finite=True, trusts_saved=not is_repeated)
         elif lanes is not None or not self._is_set_aside:
-            self._soundness.heal(self._last_saved())
+            self._health.heal(self._last_saved())
         else:
             return False
         return True
 
-    def _count_sound(self, steps: int) -> None:
-        self._sound_steps += steps
-        if self._is_set_aside and self._sound_steps >= READMITTED_AFTER:
+    def _count_healthy(self, steps: int) -> None:
+        self._healthy_steps += steps
+        if self._is_set_aside and self._healthy_steps >= READMITTED_AFTER:
             self._is_set_aside = False
             if lanes := self._dealer:
                 lanes.tell_set_aside(False)
@@ -157,7 +157,7 @@ class Accidents:
                 # As a warning, it stands in the summary beside the one that has set this worker aside.
                 self._connection.warn(
                     f"Worker {worker} is no longer set aside at step {self._position.step}: "
-                    f"its last {READMITTED_AFTER} steps were sound."
+                    f"its last {READMITTED_AFTER} steps were healthy."
                 )
 
     def _count(self, suspects: set[Dealt], excess: str | None, fate: str, is_repeated: bool) -> None:
@@ -176,7 +176,7 @@ class Accidents:
         what = excess or "a NaN or an infinity in its weights or moments"
         found = f"Worker {self._connection.sharing.worker} has {what} at step {self._position.step}"
         if not self._is_set_aside and not is_repeated:
-            self._connection.warn(f"{found}. It has returned to the common model and to sound moments, and {fate}.")
+            self._connection.warn(f"{found}. It has returned to the common model and to healthy moments, and {fate}.")
         elif self._is_set_aside:
             left_out = "Such updates are" if excess else "Its updates are"
             fate = "It is set aside, and is tried again later" if self._dealer else f"{left_out} left out from now on"

@@ -91,7 +91,7 @@ class StateFiles:
         self.is_private = False  # whether a state has objects of this worker alone, and an error may quote them
 
     def newest(self, round: int, devices: Sequence[torch.device]) -> SavedState | None:
-        """The folder's newest sound state up to a round, else a periodic state of a later round. Deletes this worker's
+        """The folder's newest intact state up to a round, else a periodic state of a later round. Deletes this worker's
         states of lost rounds.
 
         A machine may have had another rank before. So any worker's state serves, but this worker's own is preferred.
@@ -114,19 +114,19 @@ class StateFiles:
 
     def _newest_of(self, path: str, round: int, devices: Sequence[torch.device]) -> SavedState | None:
         beside = {each: file for each, file in _beside_checkpoints(path).items() if each <= round}
-        if round in beside and self._is_sound(beside[round]):
+        if round in beside and self._is_intact(beside[round]):
             return _read(beside[round], devices, self._is_sharded)
-        found = _read(path, devices, self._is_sharded) if os.path.exists(path) and self._is_sound(path) else None
+        found = _read(path, devices, self._is_sharded) if os.path.exists(path) and self._is_intact(path) else None
         # At its own pace a loop saves which steps are in the model. So its state from the report of a round still fits
         # that round's model.
         for earlier in sorted(beside.keys() - {round}, reverse=True):
             if found and earlier < found["round"] <= round + bool(found.get("pace")):
                 break
-            if self._is_sound(beside[earlier]):
+            if self._is_intact(beside[earlier]):
                 return _read(beside[earlier], devices, self._is_sharded)
         return found
 
-    def _is_sound(self, path: str) -> bool:
+    def _is_intact(self, path: str) -> bool:
         if is_damaged := _checksums.is_damaged(path):
             self._on_damaged(path)
         return not is_damaged

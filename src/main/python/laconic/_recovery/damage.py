@@ -27,7 +27,7 @@ class Damage:
     def tell_cost(self, own: SavedState | None, has_place: bool) -> None:
         """Call it when the worker has chosen its state. `StoredText.java` knows a loss by its first words.
 
-        own: the worker's best state that is sound. has_place: whether the worker goes on at the run's step.
+        own: the worker's best state that is intact. has_place: whether the worker goes on at the run's step.
         """
         if not self._paths:
             return
@@ -40,4 +40,4 @@ class Damage:
             fate = f"are those of step {position_of(own).step}" if own else "begin anew"
             connection.warn(f"Damaged files in {folder} have cost worker {worker} {', '.join(lost)}: these {fate}.")
         else:
-            connection.warn(f"Worker {worker} has found damaged files in {folder}, and has taken a sound state.")
+            connection.warn(f"Worker {worker} has found damaged files in {folder}, and has taken an intact state.")

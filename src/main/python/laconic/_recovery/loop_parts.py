@@ -13,8 +13,8 @@ from laconic._pace.figures import Figures
 from laconic._pace.multiples import Multiples
 from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.sites import Sites
+from laconic._recovery.healthy_rates import HealthyRates
 from laconic._recovery.sizes import Yardstick
-from laconic._recovery.sound_rates import SoundRates
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
@@ -38,7 +38,7 @@ class LoopParts:
     admitted: admission.Admission
     multiples: Multiples
     yardsticks: dict[str, Yardstick]
-    sound_rates: SoundRates
+    healthy_rates: HealthyRates
     figures: Figures
     statistics: PooledStatistics
     sites: Sites | None  # with `data="own"`

@@ -40,7 +40,7 @@ ONLY_AT_SITES = MOMENTS, LOSS
 """With common data, a larger loss and its gradients are news, such as a first reward. A site's data may be wrong."""
 
 PROBATION_REPORTS = 20
-"""After an accident, so many sound reports are compared with the witnesses' recent sizes, and with no peak.
+"""After an accident, so many healthy reports are compared with the witnesses' recent sizes, and with no peak.
 
 A falling rate would soon bring a wrong update below the peak.
 """
@@ -98,7 +98,7 @@ class Screen:
         self._published_at = 0.0
         self._has_asked = self._is_compared = self._has_saved_peak = False
         self._last_heard: list[Witness] = []
-        self.is_in_accident = False  # from an accident until the next sound report
+        self.is_in_accident = False  # from an accident until the next healthy report
 
     @property
     def is_on(self) -> bool:
@@ -123,7 +123,7 @@ class Screen:
         if self.is_on:
             self._read_shared = self._gauge.read_moments(downloads)
 
-    def looks_sound(self) -> bool:
+    def looks_healthy(self) -> bool:
         """Whether the steps since the last report raise no suspicion. It waits for a GPU."""
         return not (self.is_on and self._steps and self._is_doubtful(self._of_worker(self._look)))
 
@@ -134,7 +134,7 @@ class Screen:
             self._publish(self._look())
 
     def judge(self) -> str | None:
-        """Call it after the report's downloads. Returns the words for an accident; None for a sound report."""
+        """Call it after the report's downloads. Returns the words for an accident; None for a healthy report."""
         read, self._read = self._read, None
         excess = self._judge(self._of_worker(read)) if read else None
         if self._read_shared and not excess:
@@ -200,9 +200,9 @@ class Screen:
             self._connection.tell({"jump": self._connection.round + 1})
         for name, size in sizes.by_name.items():
             if name in jumps or name in asked:
-                self._yardsticks[name].vouch(size.sound)
+                self._yardsticks[name].vouch(size.healthy)
             else:
-                self._yardsticks[name].add(size.sound)
+                self._yardsticks[name].add(size.healthy)
         return None
 
     def _is_news(self, sizes: Sizes) -> bool:
@@ -238,7 +238,7 @@ class Screen:
         return self._is_compared and self._yardsticks[name].is_established
 
     def _explosion(self, sizes: Sizes) -> str | None:
-        """No witness can excuse an explosion, so a mistake in all scripts leaves the common model sound, too."""
+        """No witness can excuse an explosion, so a mistake in all scripts leaves the common model healthy, too."""
         yardstick, size = self._yardsticks[UPDATE], sizes.by_name[UPDATE]
         if yardstick.is_established:
             usual, limit = yardstick.recent, self._limit(UPDATE, yardstick.recent, yardstick.peak)

@@ -58,7 +58,7 @@ TURNS, TURNS_MIN = 8, 4
 
 
 class Size(NamedTuple):
-    """A root mean square over a sample; zero for values that are not finite. `Soundness` finds those."""
+    """A root mean square over a sample; zero for values that are not finite. `Health` finds those."""
 
     whole: float
     """Of losses, their maximum."""
@@ -69,7 +69,7 @@ class Size(NamedTuple):
     """What the history takes in place of a smaller size."""
 
     @property
-    def sound(self) -> float:
+    def healthy(self) -> float:
         """What the history takes. The highest loss may be an accident's first."""
         return self.median if self.squares is None else max(self.whole, self.least)
 
@@ -92,7 +92,7 @@ class Sizes(NamedTuple):
 
     @property
     def is_violent(self) -> bool:
-        """Whether each single step is an explosion. The many steps of a sound first round may add up to one."""
+        """Whether each single step is an explosion. The many steps of a healthy first round may add up to one."""
         return self.has_exploded and self.by_name[UPDATE].exceeds(SMALL_WEIGHT)
 
 

@@ -26,7 +26,7 @@ class Snapshots:
         self._rounds, self._meetings, self._buffer_rounds = parts.rounds, parts.meetings, parts.buffer_rounds
         self._objects, self._buffers, self._copies = parts.objects, parts.buffers, parts.copies
         self._admitted, self._multiples = parts.admitted, parts.multiples
-        self._yardsticks, self._sound_rates = parts.yardsticks, parts.sound_rates
+        self._yardsticks, self._healthy_rates = parts.yardsticks, parts.healthy_rates
         self._sites, self._kept = parts.sites, parts.kept
         self._pass_ends, self._plan = PassEnds(), parts.plan
         self.resumption = Resumption(parts.connection, parts.position, parts.objects, parts.buffers, parts.copies)
@@ -56,7 +56,7 @@ class Snapshots:
         """The part of the state that belongs to the script's position."""
         pace = self.pace and self.pace.saved()  # It moves the position, and so comes first.
         states = {**object_states.states_of(self._objects.all), **self._objects.places.before_batch}
-        if mended := self._sound_rates.mend(states, self._objects.optimizers):
+        if mended := self._healthy_rates.mend(states, self._objects.optimizers):
             worker = self._connection.sharing.worker
             self._connection.tell({"remark": f"Worker {worker} saves {mended}, as before its accidents."})
         return {

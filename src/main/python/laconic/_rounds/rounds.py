@@ -53,7 +53,7 @@ class Events(NamedTuple):
     After the downloads, the returned function gives the logged numbers and the progress.
     """
     heals: Callable[[], bool]
-    """Returns whether the last report was not finite or far too large, and the worker has a sound state again."""
+    """Returns whether the last report was not finite or far too large, and the worker has a healthy state again."""
     reported: Callable[[], None]
     unanswered: Callable[[bool], None]
     """The loop has steps, and looks for the last report's answer. Gets whether the loop will wait for that answer."""

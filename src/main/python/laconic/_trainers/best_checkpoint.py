@@ -72,7 +72,7 @@ class BestCheckpoint:
         return True
 
     def is_kept(self) -> bool:
-        """Whether this worker has a sound copy. A damaged one is named, and forgotten."""
+        """Whether this worker has an intact copy. A damaged one is named, and forgotten."""
         if self.step is not None and (not os.path.exists(self.path) or _checksums.is_damaged(self.path)):
             self._owner.loop.connection.tell({"damaged": self.path})
             self.step = None

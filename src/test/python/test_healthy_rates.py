@@ -4,7 +4,7 @@ import pytest
 
 torch = pytest.importorskip("torch", reason="there is no torch here")
 
-from laconic._recovery.sound_rates import SoundRates
+from laconic._recovery.healthy_rates import HealthyRates
 
 
 def set_rate(group, rate):
@@ -18,12 +18,12 @@ def set_rate(group, rate):
 @pytest.mark.parametrize("kind", [float, torch.tensor])
 @pytest.mark.parametrize(("later", "saved"), [(8.0, 0.25), (0.5, 0.5)])
 def test_only_a_far_higher_rate_is_kept_from_the_state(kind, later, saved):
-    optimizer, rates = torch.optim.SGD([torch.zeros(1, requires_grad=True)], lr=kind(0.25)), SoundRates()
+    optimizer, rates = torch.optim.SGD([torch.zeros(1, requires_grad=True)], lr=kind(0.25)), HealthyRates()
     rates.after_step(optimizer)
-    rates.on_report(is_sound=True)
+    rates.on_report(is_healthy=True)
     set_rate(optimizer.param_groups[0], later)
     rates.after_step(optimizer)
-    rates.on_report(is_sound=False)
+    rates.on_report(is_healthy=False)
     states = {"sgd": optimizer.state_dict()}
 
     rates.mend(states, {"sgd": optimizer})

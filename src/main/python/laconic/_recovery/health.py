@@ -1,4 +1,4 @@
-"""Finds a NaN or an infinity in a worker's weights and moments, and gives a worker a sound state after an accident."""
+"""Finds a NaN or an infinity in a worker's weights and moments, and heals the worker's state after an accident."""
 
 from __future__ import annotations
 
@@ -25,7 +25,7 @@ AVERAGE_OVER_WEIGHTS = 2
 """An entry of an EMA is spoiled if it exceeds its parameter's largest entry by this factor."""
 
 
-class Soundness:
+class Health:
     def __init__(self, exchange: Exchange, objects: SavedObjects, buffers: Buffers, averages: Averages) -> None:
         """Create this object before any training."""
         self._exchange, self._objects, self._buffers, self._averages = exchange, objects, buffers, averages
@@ -46,7 +46,7 @@ class Soundness:
             if not _device.is_paged(tensor):
                 downloads.add(tensor.detach().amax(), lambda each: self._maxima.append(float(each)))
 
-    def is_report_sound(self) -> bool:
+    def is_report_healthy(self) -> bool:
         """Call it after the report's downloads."""
         return all(
             self._exchange.trained.on_holders(
@@ -55,11 +55,11 @@ class Soundness:
         )
 
     def keep_statistics(self) -> None:
-        """Copies batch norm's statistics, which the screen has just found sound."""
+        """Copies batch norm's statistics, which the screen has just found healthy."""
         names = [name for name in self._buffers.changed if name.endswith(STATISTICS)]
         self._statistics = {name: each.clone() for name, each in self._buffers.values(names).items()}
 
-    def is_all_sound(self) -> bool:
+    def is_all_healthy(self) -> bool:
         """Looks at all weights and moments."""
         trained = self._exchange.trained
         moments = [
@@ -89,10 +89,10 @@ class Soundness:
         self._exchange.copies.reset()
         self._buffers.local.heal(saved.get("local", {}), is_finite)
         for mean, p in [pair for each in self._averages.all for pair in each.pairs()]:
-            is_sound = (
+            is_healthy = (
                 mean.abs() <= AVERAGE_OVER_WEIGHTS * p.abs().max().to(mean.device) if is_finite else mean.isfinite()
             )
-            mean.copy_(torch.where(is_sound, mean, p.to(mean)))
+            mean.copy_(torch.where(is_healthy, mean, p.to(mean)))
         self._heal_buffers({**saved.get("buffers", {}), **self._statistics}, is_finite)
 
     def _heal_buffers(self, saved: Mapping[str, torch.Tensor], is_finite: bool) -> None:
@@ -111,7 +111,7 @@ class Soundness:
     ) -> None:
         """A parameter gets its saved moments.
 
-        Without sound ones it begins anew, so that Adam corrects their bias again.
+        Without healthy ones it begins anew, so that Adam corrects their bias again.
         """
         inner = _inner(optimizer)
         for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
@@ -119,8 +119,8 @@ class Soundness:
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
             earlier.update(earlier.pop(NESTED_MOMENTS, {}))
-            is_sound = not state or not are_all_spoiled and _are_finite(_moments(state))
-            if all(group.current.all_gather(is_sound)) if sharded.is_sharded(p) else is_sound:
+            is_healthy = not state or not are_all_spoiled and _are_finite(_moments(state))
+            if all(group.current.all_gather(is_healthy)) if sharded.is_sharded(p) else is_healthy:
                 continue
             if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
                 state.update(

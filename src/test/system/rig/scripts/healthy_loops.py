@@ -1,4 +1,4 @@
-"""Sound loops whose losses or gradients change abruptly. The file `kind` chooses one.
+"""Healthy loops whose losses or gradients change abruptly. The file `kind` chooses one.
 
 Each writes its first and its last error into the file `errors`. Plain Python runs the same loop alone.
 """

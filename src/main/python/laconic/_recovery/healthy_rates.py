@@ -13,15 +13,15 @@ import torch
 from torch.optim import Optimizer
 
 RISE = 4
-"""A rate is to blame for an accident if it is over so many times that of the last sound report."""
+"""A rate is to blame for an accident if it is over so many times that of the last healthy report."""
 
 
-class SoundRates:
+class HealthyRates:
     def __init__(self) -> None:
-        # by the id of an optimizer, its groups' rates: of its last step, and of its last step in a sound report
+        # by the id of an optimizer, its groups' rates: of its last step, and of its last step in a healthy report
         self._used: dict[int, list[Any]] = {}
-        self._sound: dict[int, list[Any]] = {}
-        self._is_in_accident = False  # until a report has a sound step
+        self._healthy: dict[int, list[Any]] = {}
+        self._is_in_accident = False  # until a report has a healthy step
         self._has_told = False
 
     def after_step(self, optimizer: Optimizer) -> None:
@@ -31,12 +31,12 @@ class SoundRates:
             each.detach().clone() if isinstance(each, torch.Tensor) else each for each in rates
         ]
 
-    def on_report(self, is_sound: bool) -> None:
-        if not is_sound:
+    def on_report(self, is_healthy: bool) -> None:
+        if not is_healthy:
             self._is_in_accident = True
         elif self._used:
             self._is_in_accident = False
-            self._sound.update(self._used)
+            self._healthy.update(self._used)
         self._used = {}
 
     def mend(self, states: Mapping[str, Any], optimizers: Mapping[str, Optimizer]) -> str | None:
@@ -46,11 +46,11 @@ class SoundRates:
         """
         phrase = None
         for name, optimizer in optimizers.items() if self._is_in_accident else ():
-            for group, sound in zip(states[name].get("param_groups", ()), self._sound.get(id(optimizer), ())):
-                if _number(group.get("lr")) > RISE * _number(sound) > 0:
+            for group, healthy in zip(states[name].get("param_groups", ()), self._healthy.get(id(optimizer), ())):
+                if _number(group.get("lr")) > RISE * _number(healthy) > 0:
                     if not self._has_told:
-                        phrase = f"the learning rate {_number(sound):.3g} in place of {_number(group['lr']):.3g}"
-                    group["lr"], self._has_told = sound, True
+                        phrase = f"the learning rate {_number(healthy):.3g} in place of {_number(group['lr']):.3g}"
+                    group["lr"], self._has_told = healthy, True
         return phrase
 
 
