@@ -1,5 +1,7 @@
 package laconic.network;
 
+import laconic.node.Report.Finished.Cause;
+
 /** A failure that ends a cluster member or client, with a one-sentence message for the user and an exit code. */
 public final class ClusterException extends Exception {
 
@@ -11,6 +13,7 @@ public final class ClusterException extends Exception {
 
     private final int exitCode;
     private final boolean over;
+    private final Cause runCause;
 
     public ClusterException(int exitCode, String message) {
         this(exitCode, message, null);
@@ -20,13 +23,19 @@ public final class ClusterException extends Exception {
         super(message, cause);
         this.exitCode = exitCode;
         over = exitCode == BAD_INPUT;
+        runCause = Cause.OTHER;
     }
 
     /** @param isOver whether no run is left to resume */
     public ClusterException(int exitCode, String message, boolean isOver) {
+        this(exitCode, message, isOver, Cause.OTHER);
+    }
+
+    public ClusterException(int exitCode, String message, boolean isOver, Cause runCause) {
         super(message);
         this.exitCode = exitCode;
         over = isOver;
+        this.runCause = runCause;
     }
 
     public static ClusterException badInput(String message) {
@@ -44,6 +53,11 @@ public final class ClusterException extends Exception {
     /** Whether no run is left to resume. */
     public boolean isOver() {
         return over;
+    }
+
+    /** Why a server has rejected the run. */
+    public Cause runCause() {
+        return runCause;
     }
 
     /** {@link #BAD_INPUT} or {@link #NOT_FINISHED}. */

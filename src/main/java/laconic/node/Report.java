@@ -190,6 +190,10 @@ public sealed interface Report {
             DESERTED,
             CANCELLED,
             NO_CHECKPOINT,
+            /** A script has failed when the training was over and its model was saved. */
+            AFTER_TRAINING,
+            /** A machine has refused the first machine, because the run has gone on under another one. */
+            FORMER_FIRST,
             OTHER;
 
             public boolean isByLeaving() {
@@ -231,6 +235,12 @@ public sealed interface Report {
         /** This end with the outcome {@link Outcome#FAILED}. */
         public Finished failed(String why) {
             return with(Outcome.FAILED, why);
+        }
+
+        /** This end with the outcome {@link Outcome#FAILED}, although the final model is saved. */
+        public Finished failedAfterTraining(String error) {
+            String why = StoredText.TRAINING_OVER + ", but a script failed on " + error;
+            return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest, Cause.AFTER_TRAINING);
         }
 
         public Finished with(Outcome other, String why) {

@@ -28,6 +28,9 @@ public final class StoredText {
     public static final String FIRST_STOPPED = "the first machine was stopped";
     public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
 
+    /** The end of the sentence with which a machine refuses a former first machine. */
+    public static final String FORMER_FIRST = "; --new on the first machine begins another run";
+
     static final String EARLY = "ended early";
 
     private static final String NUMBER = "(\\d{1,9})";
@@ -100,6 +103,12 @@ public final class StoredText {
 
     /** The cause in a run's {@code stop_reason}. */
     public static Cause cause(String reason) {
+        if (reason.startsWith(TRAINING_OVER)) {
+            return Cause.AFTER_TRAINING;
+        }
+        if (reason.contains(FORMER_FIRST)) {
+            return Cause.FORMER_FIRST;
+        }
         if (reason.contains(LEFT) && !reason.startsWith(EARLY)) {
             return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER)
                     ? Cause.TRAINED
@@ -117,26 +126,19 @@ public final class StoredText {
         return reason.endsWith(LOOP_OVER);
     }
 
-    /** Whether a member is dismissed because a signal has stopped the first machine. */
-    public static boolean isStopOfFirst(String reason) {
-        return reason.startsWith(FIRST_STOPPED) || reason.startsWith("the server's member was stopped");
+    /** The cause of a dismissal that has only its sentence. */
+    public static DismissalCause dismissal(int exitCode, String reason) {
+        if (reason.startsWith(FIRST_STOPPED) || reason.startsWith("the server's member was stopped")) {
+            return DismissalCause.ofStop(namesCheckpoint(reason));
+        }
+        return exitCode == 0 || reason.startsWith("the run has ended with exit code ")
+                ? DismissalCause.ofEnd(exitCode)
+                : DismissalCause.OTHER;
     }
 
-    /** Whether a member is dismissed because the run has failed or diverged. */
-    public static boolean isFailedEnd(String reason) {
-        return reason.startsWith("the run has ended with exit code ");
-    }
-
-    /** The first machine's words on its stop, for another machine. That machine has named the step of its own checkpoint. */
-    public static String withoutStepOfFirst(String said) {
-        return said.replaceFirst("(on that machine the checkpoint) of step \\d+ (is written)", "$1 $2");
-    }
-
-    /** What the first machine's words say of its stop. */
-    public static WentBack.After stop(String said) {
-        return said.matches("(?s).*the checkpoint of step \\d+ is written.*")
-                ? WentBack.After.ORDERLY_STOP
-                : WentBack.After.HASTY_STOP;
+    /** Whether the first machine's words on a stop say that its checkpoint is written. */
+    public static boolean namesCheckpoint(String said) {
+        return said.matches("(?s).*the checkpoint (of step \\d+ )?is written.*");
     }
 
     /** Whether a member has refused the automatic settings for a served model. */

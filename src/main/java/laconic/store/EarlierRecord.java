@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import laconic.node.StoredText;
 import laconic.store.RunRecord.State;
 
 /** Reads the fields of a {@link RunRecord} from the comments and marker files of the releases up to d744de27. */
@@ -36,7 +37,10 @@ final class EarlierRecord {
                 || text(folder, "stopped").equals("ended")) {
             fields.put("state", State.FINISHED.name());
         } else if (Files.exists(folder.resolve("stopped"))) {
-            fields.put("state", State.ofStop(text(folder, "stopped")).name());
+            fields.put(
+                    "state",
+                    State.ofStop(StoredText.namesCheckpoint(text(folder, "stopped")))
+                            .name());
         }
         return fields;
     }

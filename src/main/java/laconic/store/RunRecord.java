@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
-import laconic.node.StoredText;
 import laconic.node.event.RunEvent.WentBack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,9 +40,8 @@ public record RunRecord(Path folder) {
         /** The checkpoints are deleted. */
         REMOVED;
 
-        /** @param said the first machine's words on a stop */
-        public static State ofStop(String said) {
-            return StoredText.stop(said) == WentBack.After.ORDERLY_STOP ? STOPPED : INTERRUPTED;
+        public static State ofStop(boolean hasCheckpoint) {
+            return hasCheckpoint ? STOPPED : INTERRUPTED;
         }
 
         public boolean isOver() {

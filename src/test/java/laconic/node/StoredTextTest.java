@@ -60,9 +60,15 @@ class StoredTextTest {
     }
 
     @Test
-    void anotherMachineDoesNotRepeatTheStepOfTheFirstMachinesCheckpoint() {
-        assertThat(StoredText.withoutStepOfFirst(
-                        "stopped; on that machine the checkpoint of step 668 is written; go on"))
-                .isEqualTo("stopped; on that machine the checkpoint is written; go on");
+    void theSentenceOfADismissalSaysItsCause() {
+        String stop = "the first machine was stopped, and the run with it";
+
+        assertThat(StoredText.dismissal(3, stop + "; on that machine the checkpoint of step 668 is written; go on"))
+                .isEqualTo(DismissalCause.STOPPED);
+        assertThat(StoredText.dismissal(3, stop)).isEqualTo(DismissalCause.INTERRUPTED);
+        assertThat(StoredText.dismissal(0, "the run has ended")).isEqualTo(DismissalCause.FINISHED);
+        assertThat(StoredText.dismissal(1, "the run has ended with exit code 1: x"))
+                .isEqualTo(DismissalCause.FAILED);
+        assertThat(StoredText.dismissal(2, "the script has a mistake")).isEqualTo(DismissalCause.OTHER);
     }
 }

@@ -410,12 +410,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
-    public CompletableFuture<String> checkpointAll() {
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
         if (!hasTrained()) {
             return completedFuture(null);
         }
         job.wantedCheckpoint = round + 2;
-        return peers.all(new LoopRequest.Checkpoint(job.wantedCheckpoint)).thenApply(Object::toString);
+        return peers.all(new LoopRequest.Checkpoint(job.wantedCheckpoint))
+                .thenApply(rounds -> new LoopRequest.Stopped(null));
     }
 
     @Override

@@ -1,16 +1,21 @@
 package laconic.actor.protocol;
 
 import akka.actor.typed.ActorRef;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import laconic.actor.rules.Hosting;
 import laconic.actor.rules.Placement;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
+import laconic.node.DismissalCause;
+import laconic.node.StoredText;
 
 /**
  * The control messages that clients, servers and members of a cluster exchange to submit, place and end runs. They are sent as CBOR. The
@@ -127,7 +132,7 @@ public sealed interface Control {
     /** Server to client: the last message about this run. {@code over} is true if no run is left to resume. */
     record Rejected(int exitCode, String reason, boolean over) implements Control, Commands.Submit {
         public ClusterException exception() {
-            return new ClusterException(exitCode, reason, over);
+            return new ClusterException(exitCode, reason, over, StoredText.cause(reason));
         }
     }
 
@@ -233,7 +238,28 @@ public sealed interface Control {
     record End(long session, boolean over) implements Control, Commands.Member {}
 
     /** Server to member: this single-run cluster ends. Only members of {@code laconic join} obey, and show the reason to their user. */
-    record Dismiss(int exitCode, String reason) implements Control, Commands.Member {}
+    record Dismiss(int exitCode, String reason, DismissalCause cause) implements Control, Commands.Member {
+
+        /** The run has finished, or nothing is known of its end. */
+        public Dismiss(int exitCode, String reason) {
+            this(exitCode, reason, exitCode == 0 ? DismissalCause.FINISHED : DismissalCause.OTHER);
+        }
+
+        /** An earlier release sends no cause, and a later release may send an unknown one. */
+        @JsonCreator
+        static Dismiss decoded(
+                @JsonProperty("exitCode") int exitCode,
+                @JsonProperty("reason") String reason,
+                @JsonProperty("cause") @JsonSetter(nulls = Nulls.AS_EMPTY) String cause) {
+            return new Dismiss(
+                    exitCode,
+                    reason,
+                    Stream.of(DismissalCause.values())
+                            .filter(known -> known.name().equals(cause))
+                            .findFirst()
+                            .orElseGet(() -> StoredText.dismissal(exitCode, reason)));
+        }
+    }
 
     /** Client to member: complete this experiment with the member's description of the model. */
     record Resolve(String experiment, ActorRef<Resolved> client) implements Control, Commands.Member {}

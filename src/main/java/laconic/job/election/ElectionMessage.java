@@ -1,5 +1,7 @@
 package laconic.job.election;
 
+import laconic.node.DismissalCause;
+
 /** What machines say in an election. Only a machine with an open port asks, so the others need not reach each other. */
 public sealed interface ElectionMessage {
 
@@ -35,5 +37,5 @@ public sealed interface ElectionMessage {
     record Resignation(long term) implements Request {}
 
     /** The leader of this term ends all commands. */
-    record Dismissal(long term, int exitCode, String reason) implements Request {}
+    record Dismissal(long term, int exitCode, String reason, DismissalCause cause) implements Request {}
 }

@@ -119,7 +119,7 @@ public final class ElectionHost implements AutoCloseable {
 
     /** For the leader of a term: ends the other machines' commands, also those without a member in the cluster. */
     public void dismissAll(long term, Control.Dismiss why) {
-        links.broadcast(bytes(new ElectionMessage.Dismissal(term, why.exitCode(), why.reason())));
+        links.broadcast(bytes(new ElectionMessage.Dismissal(term, why.exitCode(), why.reason(), why.cause())));
         dismissal.complete(why);
     }
 
@@ -208,7 +208,7 @@ public final class ElectionHost implements AutoCloseable {
         public void onRequest(String from, byte[] bytes) throws DecodeException {
             if (Records.decode(ElectionMessage.class, bytes) instanceof ElectionMessage.Request request) {
                 if (request instanceof ElectionMessage.Dismissal end && end.term() == standing.term()) {
-                    dismissal.complete(new Control.Dismiss(end.exitCode(), end.reason()));
+                    dismissal.complete(new Control.Dismiss(end.exitCode(), end.reason(), end.cause()));
                 }
                 on(now -> election.onMessage(from, request, now));
             }

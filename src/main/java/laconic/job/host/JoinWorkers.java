@@ -22,6 +22,7 @@ import laconic.node.Report;
 import laconic.node.StoredText;
 import laconic.process.Timeouts;
 import laconic.report.FaultSummary;
+import laconic.script.message.KeptAtStop;
 import laconic.script.message.RemoteCalls;
 import laconic.script.process.ModelProcesses;
 import laconic.script.process.TrainingLoop;
@@ -156,10 +157,10 @@ final class JoinWorkers extends ClusterProgram {
         CompletableFuture.delayedExecutor(NOTICE_SECONDS, TimeUnit.SECONDS).execute(this::reportFetches);
     }
 
-    /** As {@link TrainingLoop#checkpoint}, for all loops here. The result is the first loop's sentence. */
-    CompletableFuture<Optional<String>> checkpoint() {
+    /** As {@link TrainingLoop#checkpoint}, for all loops here. The result is the first loop's. */
+    CompletableFuture<Optional<KeptAtStop>> checkpoint() {
         return loops().map(loop -> loop.checkpoint().thenApply(Optional::ofNullable))
-                .reduce((first, next) -> first.thenCombine(next, (said, other) -> said.or(() -> other)))
+                .reduce((first, next) -> first.thenCombine(next, (one, other) -> one.or(() -> other)))
                 .orElse(CompletableFuture.completedFuture(Optional.empty()));
     }
 
@@ -194,9 +195,9 @@ final class JoinWorkers extends ClusterProgram {
                         && (continuable().isPresent() || WorkerFolders.hasServer(run.folder()))));
     }
 
-    /** Records a machine's words on its checkpoint at a stop, in case this machine becomes the first. */
-    void recordStop(String said) {
-        kept.ifPresent(each -> each.run.record().enter(RunRecord.State.ofStop(said)));
+    /** Records a stop, in case this machine becomes the first. */
+    void recordStop(boolean hasCheckpoint) {
+        kept.ifPresent(each -> each.run.record().enter(RunRecord.State.ofStop(hasCheckpoint)));
     }
 
     /** Records that the run has ended with an error, in case this machine becomes the first. */

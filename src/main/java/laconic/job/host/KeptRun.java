@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import laconic.experiment.BadInputException;
+import laconic.node.StoredText;
 import laconic.store.RunLocks;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
@@ -18,9 +19,6 @@ import laconic.store.WorkerFolders;
 record KeptRun(Path folder) {
 
     private static final int NAME_DIGITS = 8;
-
-    /** The end of the sentence with which a machine refuses a former first machine. */
-    static final String OF_FORMER_FIRST = "; --new on the first machine begins another run";
 
     /** The newest first. */
     static List<KeptRun> all(WorkerFolders folders) throws IOException {
@@ -50,7 +48,7 @@ record KeptRun(Path folder) {
     /** Records that this machine takes part. Refuses a former first machine, which would mix its checkpoint with a later one. */
     void begin(RunRecord.Command command, String experiment, String first) {
         if (record().hasLeft(first) && WorkerFolders.hasTraining(folder)) {
-            throw new BadInputException(whereItWent() + OF_FORMER_FIRST);
+            throw new BadInputException(whereItWent() + StoredText.FORMER_FIRST);
         }
         record().describe(command, experiment);
         record().begin(first);

@@ -21,10 +21,13 @@ import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
 import laconic.job.training.Training;
 import laconic.network.ClusterException;
+import laconic.node.DismissalCause;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.StoredText;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.report.Version;
+import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
 
@@ -124,7 +127,7 @@ final class Leader {
             training.complete(run);
             ClusterSubmission.Client client = parts.members.client(program.localClient());
             int code = state.isResumed() ? resume(run, client) : submit(run, complete, client);
-            if (run.failure().startsWith(StoredText.TRAINING_OVER)) { // The workers have their last checkpoint.
+            if (run.cause() == Cause.AFTER_TRAINING) { // The workers have their last checkpoint.
                 record.enter(RunRecord.State.STOPPED);
             } else if (code != ExitCodes.DONE && phase.get() == Phase.SERVING) {
                 record.markFailed();
@@ -158,7 +161,9 @@ final class Leader {
     private static Control.Dismiss ended(int code, String failure) {
         String reason = failure.isEmpty() ? "; the first machine says why" : ": " + failure;
         return new Control.Dismiss(
-                code, "the run has ended" + (code == ExitCodes.DONE ? "" : " with exit code " + code + reason));
+                code,
+                "the run has ended" + (code == ExitCodes.DONE ? "" : " with exit code " + code + reason),
+                DismissalCause.ofEnd(code));
     }
 
     private int resume(Training run, ClusterSubmission.Client client) throws Exception {
@@ -231,7 +236,8 @@ final class Leader {
         if (state.canContinue()) {
             boolean mayBeScript = parts.setup.experiment().hasScript() && end.exitCode() != ExitCodes.UNFINISHED;
             String hint = "; " + RunFolder.JOIN_HINT + (mayBeScript ? ", also with a corrected script" : "");
-            notices.accept("the run's state stays" + (end.reason().contains(KeptRun.OF_FORMER_FIRST) ? "" : hint));
+            boolean isFormerFirst = training.isDone() && training.join().cause() == Cause.FORMER_FIRST;
+            notices.accept("the run's state stays" + (isFormerFirst ? "" : hint));
         } else {
             ClusterRun.delete(state.folder());
             parts.scripts.onFinished(new RunLogs(state.server()));
@@ -282,13 +288,16 @@ final class Leader {
     }
 
     private Control.Dismiss checkpoint() {
-        Optional<String> kept = parts.scripts.checkpointAll();
-        kept.ifPresent(notices);
-        String cost = kept.map(each -> "; on that machine " + each).orElse("");
-        record.enter(server.isDone() ? RunRecord.State.ofStop(cost) : before);
+        Optional<KeptAtStop> kept = parts.scripts.checkpointAll();
+        kept.map(KeptAtStop::sentence).ifPresent(notices);
+        boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
+        record.enter(server.isDone() ? RunRecord.State.ofStop(isWritten) : before);
+        String cost = kept.map(each -> "; on that machine " + each.sentenceForOthers())
+                .orElse("");
         String hint =
                 parts.members.isPersistent() ? ", and the run with it" + cost + "; " + parts.mandate.afterStop() : "";
-        return new Control.Dismiss(ExitCodes.UNFINISHED, StoredText.FIRST_STOPPED + hint);
+        return new Control.Dismiss(
+                ExitCodes.UNFINISHED, StoredText.FIRST_STOPPED + hint, DismissalCause.ofStop(isWritten));
     }
 
     /** Records nothing more, and dismisses nobody. Returns false if the run is ending anyway. The caller then interrupts {@link #serve}. */

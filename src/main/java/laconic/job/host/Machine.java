@@ -30,6 +30,7 @@ import laconic.network.auth.Token;
 import laconic.network.election.ElectionNetwork;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.Threads;
+import laconic.node.DismissalCause;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.script.process.TrainingLoop;
@@ -298,8 +299,10 @@ final class Machine {
 
     private Optional<Control.Dismiss> whyToEnd(Standing standing, RunCopy copy, Duration withoutLeader) {
         if (copy.state().isOver()) {
-            return Optional.of(
-                    new Control.Dismiss(copy.exitCode(), "the run has ended with exit code " + copy.exitCode()));
+            return Optional.of(new Control.Dismiss(
+                    copy.exitCode(),
+                    "the run has ended with exit code " + copy.exitCode(),
+                    DismissalCause.ofEnd(copy.exitCode())));
         }
         if (standing.isForeign()) {
             return Optional.of(

@@ -11,6 +11,7 @@ import laconic.network.ClusterException;
 import laconic.node.Report;
 import laconic.process.Notice;
 import laconic.report.Version;
+import laconic.script.message.KeptAtStop;
 import laconic.script.process.TrainingLoop;
 import laconic.store.RunLogs;
 
@@ -45,10 +46,11 @@ final class OwnScripts implements ServerScripts {
     }
 
     @Override
-    public Optional<String> checkpointAll() {
+    public Optional<KeptAtStop> checkpointAll() {
         workers.loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
-        Optional<String> kept = Notice.current().await(Notice.Wait.OWN_WORKER, workers.checkpoint(), Optional.empty());
-        workers.recordStop(kept.map(each -> "; " + each).orElse(""));
+        Optional<KeptAtStop> kept =
+                Notice.current().await(Notice.Wait.OWN_WORKER, workers.checkpoint(), Optional.empty());
+        workers.recordStop(kept.filter(KeptAtStop::isWritten).isPresent());
         return kept;
     }
 
@@ -65,7 +67,7 @@ final class OwnScripts implements ServerScripts {
     /** Scripts still run only if the run has given up, as below the quorum. */
     @Override
     public void beforeDismissal() {
-        workers.checkpoint().join().ifPresent(notices);
+        workers.checkpoint().join().map(KeptAtStop::sentence).ifPresent(notices);
     }
 
     @Override

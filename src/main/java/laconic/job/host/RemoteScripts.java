@@ -18,6 +18,7 @@ import laconic.node.NodeWrapper;
 import laconic.node.Report;
 import laconic.process.Notice;
 import laconic.script.hub.LoopHub;
+import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
 
 /** The scripts that a leader reaches only through its hub: it trains nothing, or its own workers may outlive its term. */
@@ -82,13 +83,9 @@ final class RemoteScripts implements ServerScripts {
     }
 
     @Override
-    public Optional<String> checkpointAll() {
-        Optional<String> common = ask(
-                        LoopHub::checkpointAll,
-                        Notice.Wait.COMMON_CHECKPOINT,
-                        CHECKPOINT_SECONDS,
-                        "the workers' checkpoint")
-                .filter(said -> !said.isEmpty());
+    public Optional<KeptAtStop> checkpointAll() {
+        Optional<KeptAtStop> common = ask(
+                LoopHub::checkpointAll, Notice.Wait.COMMON_CHECKPOINT, CHECKPOINT_SECONDS, "the workers' checkpoint");
         if (!exportsLast()) {
             return common;
         }

@@ -5,6 +5,7 @@ import laconic.actor.member.ClusterMember;
 import laconic.network.ClusterException;
 import laconic.node.Node;
 import laconic.node.Report;
+import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
 
 /** The scripts from which a {@link Leader} gets the model's description, a last checkpoint and the newest model. */
@@ -15,8 +16,8 @@ sealed interface ServerScripts permits OwnScripts, RemoteScripts {
 
     default void onHub(Node hub) {}
 
-    /** Before a stop: has all workers write a checkpoint. Returns a sentence on what is kept. */
-    Optional<String> checkpointAll();
+    /** Before a stop: has all workers write a checkpoint. Returns what is kept. */
+    Optional<KeptAtStop> checkpointAll();
 
     /** It is requested only once; null for none. */
     Report.ModelFile newestModel();

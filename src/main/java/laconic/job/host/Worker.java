@@ -15,13 +15,14 @@ import laconic.actor.protocol.Control;
 import laconic.job.training.ExitCodes;
 import laconic.job.training.RunFolder;
 import laconic.network.ClusterException;
+import laconic.node.DismissalCause;
 import laconic.node.Report;
-import laconic.node.StoredText;
 import laconic.node.event.Fault;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.report.Version;
 import laconic.report.directory.AtomicFile;
+import laconic.script.message.KeptAtStop;
 import laconic.script.process.TrainingLoop;
 
 /** The role of a machine that trains apart from the server: hosts workers, leaves in order, and saves what it has if the server is gone. */
@@ -104,14 +105,14 @@ final class Worker {
         member.leave();
         int code = end.join();
         if (dismissal.isDone() && dismissal.join().exitCode() != ExitCodes.DONE) {
-            String reason = dismissal.join().reason();
-            if (recordIfStopped(reason) && !hasElection()) {
+            Control.Dismiss why = dismissal.join();
+            if (recordIfStopped(why.cause()) && !hasElection()) {
                 advise("if the first machine will not come back");
             }
-            if (StoredText.isFailedEnd(reason)) {
+            if (why.cause() == DismissalCause.FAILED) {
                 workers.recordFailure();
             }
-            throw new ClusterException(dismissal.join().exitCode(), StoredText.withoutStepOfFirst(reason));
+            throw new ClusterException(why.exitCode(), why.reason());
         }
         if (dismissal.isDone()) {
             workers.markEnded().ifPresent(notices);
@@ -133,9 +134,9 @@ final class Worker {
     }
 
     /** Returns whether a dismissal is for a stop of the first machine. */
-    private synchronized boolean recordIfStopped(String reason) {
-        if (!isStopRecorded && StoredText.isStopOfFirst(reason)) {
-            workers.recordStop(reason);
+    private synchronized boolean recordIfStopped(DismissalCause cause) {
+        if (!isStopRecorded && cause.isStop()) {
+            workers.recordStop(cause == DismissalCause.STOPPED);
             isStopRecorded = true;
         }
         return isStopRecorded;
@@ -177,7 +178,7 @@ final class Worker {
     private synchronized void checkpoint() {
         if (!isCheckpointed) {
             isCheckpointed = true;
-            workers.checkpoint().join().ifPresent(notices);
+            workers.checkpoint().join().map(KeptAtStop::sentence).ifPresent(notices);
         }
     }
 
@@ -188,7 +189,8 @@ final class Worker {
         }
         isRescued = true;
         checkpoint();
-        workers.checkpoint().join().ifPresent(workers::recordStop); // No round has followed that checkpoint.
+        // No round has followed that checkpoint.
+        workers.checkpoint().join().map(KeptAtStop::isWritten).ifPresent(workers::recordStop);
         Report.ModelFile model = workers.newestModelAlone();
         if (model != null) {
             try {
@@ -234,8 +236,8 @@ final class Worker {
                         workers.loops().map(TrainingLoop::depart).toArray(CompletableFuture[]::new));
                 // A scheduler signals all machines at once. The run then stops, and nobody takes a handover.
                 if (CompletableFuture.anyOf(handover, dismissal).join() instanceof Control.Dismiss end) {
-                    recordIfStopped(end.reason());
-                    notices.accept("nothing is handed over: " + StoredText.withoutStepOfFirst(end.reason()));
+                    recordIfStopped(end.cause());
+                    notices.accept("nothing is handed over: " + end.reason());
                 } else {
                     checkpoint(); // The last worker has nobody to hand over to.
                     notices.accept(isLast ? LEFT : "this machine has handed over its steps");

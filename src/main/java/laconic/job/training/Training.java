@@ -25,6 +25,7 @@ import laconic.experiment.trial.Trial;
 import laconic.network.ClusterException;
 import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.event.RunEvent;
 import laconic.node.server.Participation;
@@ -66,6 +67,7 @@ public final class Training {
     private volatile Checkpoint activeCheckpoint;
     private volatile boolean interrupted;
     private volatile boolean isAbandoned;
+    private volatile Cause causeOfRejection = Cause.OTHER;
     private volatile Supplier<Report.ModelFile> newestModel = () -> null;
     private Supplier<List<String>> warnings = List::of;
     private Function<Trial, Consumer<Report>> watcher = trial -> report -> {};
@@ -96,7 +98,12 @@ public final class Training {
     /** On a signal, leaves a readable run directory or none, and prints how to resume. */
     private int interruptible(Callable<Integer> training) throws Exception {
         if (isOfMember) {
-            return training.call();
+            try {
+                return training.call();
+            } catch (ClusterException e) {
+                causeOfRejection = e.runCause();
+                throw e;
+            }
         }
         Thread interruption = new Thread(this::interrupt, "laconic-interruption");
         Runtime.getRuntime().addShutdownHook(interruption);
@@ -290,6 +297,12 @@ public final class Training {
             return recorder.refusal();
         }
         return end == null || end.outcome() == Report.Outcome.STOPPED ? "" : end.reason();
+    }
+
+    /** After the run of a member, also after an exception: why the run has ended, or why its server has rejected it. */
+    public Cause cause() {
+        Report.Finished end = recorder == null || wasRefused() ? null : recorder.finished();
+        return end == null || causeOfRejection != Cause.OTHER ? causeOfRejection : end.cause();
     }
 
     /** A sentence with the names of the workers that it has by their numbers. Any thread may call this. */

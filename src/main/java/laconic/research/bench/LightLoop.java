@@ -245,7 +245,7 @@ final class LightLoop implements Loop, Loop.Hands, Gradients {
     public void onLeft() {}
 
     @Override
-    public CompletableFuture<String> checkpointAll() {
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
         return completedFuture(null);
     }
 

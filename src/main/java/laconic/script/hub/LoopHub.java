@@ -20,7 +20,6 @@ import laconic.node.Outbox;
 import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.node.event.Fault;
 import laconic.node.event.RunEvent;
@@ -30,6 +29,7 @@ import laconic.node.gossip.Spread;
 import laconic.node.slice.SlicedHubNode;
 import laconic.script.choice.Calibration;
 import laconic.script.message.Board;
+import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.message.Note;
 import laconic.script.message.RemoteCalls;
@@ -360,17 +360,18 @@ public final class LoopHub extends NodeWrapper {
         board.expectStop();
     }
 
-    /** Before a stop: the first worker's result of {@link LoopRequest.CheckpointAll}; null for none. Any thread may call this. */
-    public CompletableFuture<String> checkpointAll() {
+    /** Before a stop: what the first worker that answers {@link LoopRequest.CheckpointAll} has kept; null for nothing. Any thread may call this. */
+    public CompletableFuture<KeptAtStop> checkpointAll() {
         return checkpointAll(0);
     }
 
-    private CompletableFuture<String> checkpointAll(int worker) {
+    private CompletableFuture<KeptAtStop> checkpointAll(int worker) {
         return worker == plan.n() || !isRunning()
                 ? CompletableFuture.completedFuture(null)
                 : calls.call(worker, new LoopRequest.CheckpointAll())
-                        .thenCompose(said ->
-                                said == null ? checkpointAll(worker + 1) : CompletableFuture.completedFuture(said));
+                        .thenCompose(answer -> answer == null
+                                ? checkpointAll(worker + 1)
+                                : CompletableFuture.completedFuture(answer.kept()));
     }
 
     /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
@@ -446,8 +447,8 @@ public final class LoopHub extends NodeWrapper {
     }
 
     private Report.Finished withError(SortedMap<Integer, String> errors) {
-        String saved = hasFinalModel() ? StoredText.TRAINING_OVER + ", but a script failed on " : "";
-        return end.failed(saved + "worker " + errors.firstKey() + ": " + errors.get(errors.firstKey()));
+        String error = "worker " + errors.firstKey() + ": " + errors.get(errors.firstKey());
+        return hasFinalModel() ? end.failedAfterTraining(error) : end.failed(error);
     }
 
     /** The run has ended early if all its scripts have. If only some have, the others have trained to the end, unless slices end with the first. */

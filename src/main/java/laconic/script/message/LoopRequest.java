@@ -37,7 +37,10 @@ public sealed interface LoopRequest<R> {
     record Abort() implements OfHub<Ended> {}
 
     /** Before a stop: has the worker ask all for a {@link Checkpoint}. The result is that of {@link laconic.script.worker.Loop#checkpointAll}. */
-    record CheckpointAll() implements OfHub<String> {}
+    record CheckpointAll() implements OfHub<Stopped> {}
+
+    /** @param kept null if the workers have kept nothing */
+    record Stopped(KeptAtStop kept) {}
 
     record Ended(ScriptExit exit, Note last) {}
 

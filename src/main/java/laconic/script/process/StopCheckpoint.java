@@ -5,6 +5,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
 import laconic.node.Node;
 import laconic.node.WorkerDisk;
+import laconic.script.message.KeptAtStop;
 import laconic.script.worker.LoopCheckpoints;
 
 /**
@@ -12,14 +13,12 @@ import laconic.script.worker.LoopCheckpoints;
  * the continued run moves no model. Otherwise this worker writes the model that it holds, and needs no other machine.
  */
 final class StopCheckpoint {
-    private static final String PINNED =
-            "the last checkpoint in which all sites took part stays; a stopped run continues from there";
 
     private final LoopCheckpoints checkpoints;
     private final LongFunction<CompletableFuture<Void>> saveState;
     private volatile long requestedNanos;
     private volatile long keptRound;
-    private CompletableFuture<String> result;
+    private CompletableFuture<KeptAtStop> result;
 
     /** @param saveState makes the script save its state beside the model of a round */
     StopCheckpoint(LoopCheckpoints checkpoints, LongFunction<CompletableFuture<Void>> saveState) {
@@ -33,11 +32,11 @@ final class StopCheckpoint {
     }
 
     /**
-     * Only the first call writes. The result is a sentence on what is kept; null if the node has no model to keep.
+     * Only the first call writes. The result is what is kept; null if the node has no model to keep.
      *
      * @param timeoutNanos of the script's save
      */
-    synchronized CompletableFuture<String> write(Node node, long timeoutNanos) {
+    synchronized CompletableFuture<KeptAtStop> write(Node node, long timeoutNanos) {
         if (result == null) {
             result = CompletableFuture.supplyAsync(() -> writeNow(node, timeoutNanos), LoopProcesses.THREADS);
         }
@@ -49,10 +48,10 @@ final class StopCheckpoint {
         return keptRound;
     }
 
-    /** A sentence on what the last request has kept so far; empty for nothing. */
-    String ofRequest() {
+    /** What the last request has kept so far; null for nothing. */
+    KeptAtStop ofRequest() {
         CompletableFuture<?> begun = checkpoints.begun();
-        return begun != null && begun.isDone() ? written() : checkpoints.isPinned() ? PINNED : "";
+        return begun != null && begun.isDone() ? written() : checkpoints.isPinned() ? new KeptAtStop.Pinned() : null;
     }
 
     /** Completes when the script may be ended. Later calls of {@link #write} write nothing. */
@@ -61,7 +60,7 @@ final class StopCheckpoint {
         return result.exceptionally(e -> null);
     }
 
-    private String writeNow(Node node, long timeoutNanos) {
+    private KeptAtStop writeNow(Node node, long timeoutNanos) {
         CompletableFuture<LoopCheckpoints.Kept> begun = checkpoints.begun();
         long age = System.nanoTime() - requestedNanos;
         // An old request is of an earlier stop, during which the first machine was killed.
@@ -69,7 +68,7 @@ final class StopCheckpoint {
             return written();
         }
         if (checkpoints.isPinned()) {
-            return PINNED;
+            return new KeptAtStop.Pinned();
         }
         try {
             long round = node.keepNewestModel();
@@ -80,18 +79,14 @@ final class StopCheckpoint {
             if (checkpoints.newest().round() != round) {
                 within(timeoutNanos, saveState.apply(round));
             }
-            return checkpoints.newest().round() == round
-                    ? written()
-                    : "the model of round " + round + " is kept, with an earlier state of the script,"
-                            + " so the run may repeat the steps since that state";
+            return checkpoints.newest().round() == round ? written() : new KeptAtStop.OnlyModel(round);
         } catch (WorkerDisk.Failure e) {
-            return "this machine cannot write a checkpoint (" + e.getMessage()
-                    + "), so the steps since its last one are lost, unless another machine has them";
+            return new KeptAtStop.Unwritable(e.getMessage());
         }
     }
 
-    private String written() {
-        return "the checkpoint of step " + checkpoints.newest().step() + " is written";
+    private KeptAtStop written() {
+        return new KeptAtStop.Written(checkpoints.newest().step());
     }
 
     /** Null after a failure or the time-out. */

@@ -32,6 +32,7 @@ import laconic.script.choice.EarlierChoice;
 import laconic.script.choice.RoundSettings;
 import laconic.script.choice.SettingsSchedule;
 import laconic.script.message.Board;
+import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.message.LoopRequest.Buffers;
 import laconic.script.message.Note;
@@ -270,15 +271,15 @@ public final class TrainingLoop implements Loop {
     }
 
     @Override
-    public CompletableFuture<String> checkpointAll() {
+    public CompletableFuture<LoopRequest.Stopped> checkpointAll() {
         return hasTrained() && !published.away
                 ? CompletableFuture.runAsync(this::requestCheckpoints, LoopProcesses.THREADS)
-                        .thenApply(done -> stop.ofRequest())
+                        .thenApply(done -> new LoopRequest.Stopped(stop.ofRequest()))
                 : CompletableFuture.completedFuture(null);
     }
 
     /** Keeps this worker's newest model and its script's state, before the worker ends. The result is that of {@link StopCheckpoint#write}. */
-    public CompletableFuture<String> checkpoint() {
+    public CompletableFuture<KeptAtStop> checkpoint() {
         // With fixed settings a departed worker stays in the rounds, so all workers would wait for this write.
         boolean isAwaited = hasDeparted && machine.automatic() == null;
         return writesCheckpoints() && !isAwaited

@@ -78,8 +78,8 @@ public interface Loop {
 
     void onLeft();
 
-    /** Asks all workers for a checkpoint of one round. The result says what is kept. It is empty after a failure, and null outside the rounds. */
-    CompletableFuture<String> checkpointAll();
+    /** Asks all workers for a checkpoint of one round. The result is null outside the rounds. */
+    CompletableFuture<LoopRequest.Stopped> checkpointAll();
 
     /** Makes the loop save its state beside the checkpoint of the final model. */
     void saveLastState(long rounds);

@@ -32,6 +32,7 @@ import laconic.actor.wire.TransportMessage;
 import laconic.actor.wire.TransportSerializer;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
+import laconic.node.DismissalCause;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import scala.util.Try;
@@ -149,6 +150,24 @@ class SerializationTest {
                         .deserialize(cbor.writeValueAsBytes(fields), serializer, "")
                         .get())
                 .isEqualTo(new Control.Submit("x", 1, false, FrameVersions.OURS, submit.client(), ""));
+    }
+
+    @Test
+    void onlyADismissalWithoutAKnownCauseIsReadByItsSentence() throws Exception {
+        Control.Dismiss dismiss = new Control.Dismiss(3, "the first machine was stopped", DismissalCause.STOPPED);
+        int serializer = SERIALIZATION.findSerializerFor(dismiss).identifier();
+        CBORMapper cbor = new CBORMapper();
+        ObjectNode fields =
+                (ObjectNode) cbor.readTree(SERIALIZATION.serialize(dismiss).get());
+        assertThat(throughBytes(dismiss)).isEqualTo(dismiss);
+        assertThat(fields.fieldNames()).toIterable().contains("exitCode", "reason", "cause");
+
+        for (ObjectNode other : List.of(fields.deepCopy().put("cause", "LATER"), fields.<ObjectNode>without("cause"))) {
+            assertThat(SERIALIZATION
+                            .deserialize(cbor.writeValueAsBytes(other), serializer, "")
+                            .get())
+                    .isEqualTo(new Control.Dismiss(3, dismiss.reason(), DismissalCause.INTERRUPTED));
+        }
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import laconic.node.Node;
 import laconic.node.NodeWrapper;
 import laconic.node.WorkerDisk;
+import laconic.script.message.KeptAtStop;
 import laconic.script.worker.LoopCheckpoints;
 import laconic.script.worker.LoopCheckpoints.Kept;
 import org.junit.jupiter.api.Test;
@@ -42,7 +43,7 @@ class StopCheckpointTest {
 
         script.complete(null);
 
-        assertThat(stop.write(node, MINUTE).join()).isEqualTo("the checkpoint of step 90 is written");
+        assertThat(stop.write(node, MINUTE).join()).isEqualTo(new KeptAtStop.Written(90));
         assertThat(writes).isOne();
         assertThat(stop.keptRound()).isEqualTo(30);
     }
@@ -56,20 +57,20 @@ class StopCheckpointTest {
             assertThat(requested).isCompletedWithValue(round);
         }
 
-        assertThat(stop.write(node, MINUTE).join()).isEqualTo("the checkpoint of step 60 is written");
+        assertThat(stop.write(node, MINUTE).join()).isEqualTo(new KeptAtStop.Written(60));
         assertThat(stop.keptRound()).isZero();
         assertThat(writes).isZero();
     }
 
     @Test
     void aBusyScriptDoesNotCostTheModel() {
-        assertThat(stop.write(node, 1).join()).startsWith("the model of round 30 is kept, with an earlier state");
+        assertThat(stop.write(node, 1).join()).isEqualTo(new KeptAtStop.OnlyModel(30));
     }
 
     @Test
     void aFullDiskIsNamed() {
         isDiskFull = true;
-        assertThat(stop.write(node, MINUTE).join()).contains("no space", "are lost");
+        assertThat(stop.write(node, MINUTE).join().sentence()).contains("no space", "are lost");
     }
 
     @Test
