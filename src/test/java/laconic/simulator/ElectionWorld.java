@@ -130,7 +130,7 @@ final class ElectionWorld {
             case 4 -> cut((from, to) -> random.nextInt(3) == 0, length);
             case 5 ->
                 cut(random.nextBoolean() ? (from, to) -> from == host.number : (from, to) -> to == host.number, length);
-            case 6 -> { // Standbys that cannot hear each other bid for the same term.
+            case 6 -> { // Standbys that cannot hear each other ask for votes in the same term.
                 cut((from, to) -> from < rules.places() && to < rules.places(), 25 * SECOND);
                 host.restartAfter(random.nextLong(4 * SECOND));
             }

@@ -356,10 +356,10 @@ enum Mutant {
             "promise = new Promise(term, promise.entry());"),
     ENTRY_NOT_STORED(
             "job/election/Voter.java",
-            "store(new Promise(beat.term(), beat.entry()));",
-            "promise = new Promise(beat.term(), beat.entry());"),
+            "store(new Promise(heartbeat.term(), heartbeat.entry()));",
+            "promise = new Promise(heartbeat.term(), heartbeat.entry());"),
     TWO_VOTES_IN_A_TERM("job/election/Voter.java", "term <= promise.term()", "term < promise.term()"),
-    OLD_LEADER_OBEYED("job/election/Voter.java", "beat.term() < promise.term() || ", ""),
+    OLD_LEADER_OBEYED("job/election/Voter.java", "heartbeat.term() < promise.term() || ", ""),
     OLDEST_ENTRY_ADOPTED("job/election/Support.java", ".max(Entry.OLDEST_FIRST)", ".min(Entry.OLDEST_FIRST)"),
     COMMIT_WITHOUT_MAJORITY("job/election/Leadership.java", "&& entry.voters().isMajority(holders)", ""),
     FORMER_VOTERS_NOT_ASKED("job/election/Voters.java", "(former.isEmpty() || isMajorityOf(former, machines))", "true"),
@@ -420,7 +420,7 @@ enum Mutant {
         if (file.startsWith("node/slice/")) {
             return Target.SLICES;
         }
-        if (file.startsWith("cluster/election/")) {
+        if (file.startsWith("job/election/")) {
             return Target.ELECTION;
         }
         if (file.startsWith("loop/")) {

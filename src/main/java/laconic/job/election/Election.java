@@ -31,13 +31,13 @@ public final class Election {
         void store(Promise promise);
     }
 
-    private static final long POLL_NANOS = Rules.HEARTBEAT_NANOS / 2;
+    private static final long PRE_VOTE_NANOS = Rules.HEARTBEAT_NANOS / 2;
 
-    /** A standby leaves this time to each standby before it. An answer to a poll counts for as long. */
+    /** A standby leaves this time to each standby before it. A pre-vote counts for as long. */
     private static final long TURN_NANOS = 2 * Rules.HEARTBEAT_NANOS;
 
     /** So standbys that have not heard each other yet seldom split the votes. */
-    private static final long STAGGER_NANOS = POLL_NANOS / 4;
+    private static final long STAGGER_NANOS = PRE_VOTE_NANOS / 4;
 
     private final String id;
     private final boolean trains;
@@ -46,13 +46,13 @@ public final class Election {
     private final Voter voter;
     private Role role = Role.FOLLOWER;
     private int place = Participant.NO_PLACE;
-    /** A standby's answers to its polls, or a candidate's votes. */
+    /** A standby's pre-votes, or a candidate's votes. */
     private Support support;
     /** Present for an elected machine and a leader. */
     private Optional<Leadership> leadership = Optional.empty();
 
     private long candidateTerm;
-    /** To found a run, a candidate needs the votes of as many training machines as have answered its poll. */
+    /** To found a run, a candidate needs the votes of as many training machines as have given their pre-votes. */
     private long expectedTrainers;
 
     private long asked;
@@ -65,7 +65,7 @@ public final class Election {
         this.effects = effects;
         voter = new Voter(rules, stored, effects::store, now);
         support = new Support(rules);
-        asked = now - POLL_NANOS;
+        asked = now - PRE_VOTE_NANOS;
     }
 
     public Standing standing(long now) {
@@ -135,7 +135,7 @@ public final class Election {
             return Optional.of(new PreVote(
                     self(), new Promise(promise.term(), promise.entry().withoutContent())));
         }
-        if (request instanceof VoteRequest bid && voter.vote(bid.term(), now)) {
+        if (request instanceof VoteRequest asking && voter.vote(asking.term(), now)) {
             return Optional.of(new Vote(self(), voter.promise()));
         }
         if (request instanceof Heartbeat heartbeat) {
@@ -155,22 +155,22 @@ public final class Election {
     /** Call it several times a second. */
     public void tick(long now) {
         switch (role) {
-            case STANDBY -> poll(now);
+            case STANDBY -> countPreVotes(now);
             case CANDIDATE -> countVotes(now);
             case ELECTED, LEADER -> lead(leadership.orElseThrow(), now);
             case FOLLOWER, LEAVING -> {}
         }
     }
 
-    private void poll(long now) {
+    private void countPreVotes(long now) {
         support.forgetBefore(now - TURN_NANOS);
         if (voter.isLoyal(now) || !support.elects(self())) {
             unelectableAt = now;
         } else if (now - unelectableAt >= waitBeforeCandidacy()) {
-            bid(now);
+            requestVotes(now);
             return;
         }
-        if (!voter.isLoyal(now) && now - asked >= POLL_NANOS) {
+        if (!voter.isLoyal(now) && now - asked >= PRE_VOTE_NANOS) {
             asked = now;
             effects.broadcast(new PreVoteRequest());
         }
@@ -182,7 +182,7 @@ public final class Election {
         return settling + place * STAGGER_NANOS + TURN_NANOS * support.standbysBefore(self());
     }
 
-    private void bid(long now) {
+    private void requestVotes(long now) {
         candidateTerm = Math.max(voter.promise().term(), support.highestTerm()) + 1;
         expectedTrainers = support.isMajority() ? rules.membersMax() : support.trainers();
         become(Role.CANDIDATE, now);

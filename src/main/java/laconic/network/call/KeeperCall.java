@@ -14,6 +14,7 @@ import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
@@ -32,20 +33,19 @@ public interface KeeperCall {
     }
 
     static void make(SharedInvitation invitation, String address, KeeperCall request) throws IOException {
-        make(invitation, address, Connection.Purpose.KEEPER, request);
+        make(invitation, address, Hello.Purpose.KEEPER, request);
     }
 
     /** For {@link laconic.network.election.ElectionNetwork#serveFiles} at one of the invitation's addresses. */
     static void makeToMachine(SharedInvitation invitation, String address, KeeperCall request) throws IOException {
-        make(invitation, address, Connection.Purpose.FILES, request);
+        make(invitation, address, Hello.Purpose.FILES, request);
     }
 
-    private static void make(
-            SharedInvitation invitation, String address, Connection.Purpose purpose, KeeperCall request)
+    private static void make(SharedInvitation invitation, String address, Hello.Purpose purpose, KeeperCall request)
             throws IOException {
         Dialer dialer = Access.of(invitation).dialer(address);
         try (Connection connection = dialer.dial(address)) {
-            connection.greet(dialer.hello("", purpose, 0, 0));
+            connection.greet(dialer.call(purpose));
             run(request, connection);
         } catch (Connection.Refused e) {
             throw new IOException("it has another secret, another --run, or another release", e);
@@ -58,7 +58,7 @@ public interface KeeperCall {
     static Port listen(SharedInvitation invitation, int port, KeeperCall answer) throws ClusterException {
         Listener listener = Access.of(invitation).listener(port, (connection, hello) -> {
             try (connection) {
-                if (hello.purpose() == Connection.Purpose.KEEPER) {
+                if (hello.purpose() == Hello.Purpose.KEEPER) {
                     serve(connection, invitation.token(), answer);
                 }
             }

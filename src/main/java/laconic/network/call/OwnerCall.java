@@ -11,14 +11,15 @@ import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello;
 import laconic.process.Timeouts;
 
 /** A request to the leader that needs the invitation's key. The token is not enough. */
 public enum OwnerCall {
     /** The answer is the stream of a {@link laconic.store.FolderMirror}. */
-    MIRROR(Connection.Purpose.MIRROR),
+    MIRROR(Hello.Purpose.MIRROR),
     /** The answer is a sentence, when the run has stopped, and whether a keeper lacks its checkpoint. */
-    STOP(Connection.Purpose.STOP);
+    STOP(Hello.Purpose.STOP);
 
     @FunctionalInterface
     public interface Service {
@@ -30,9 +31,9 @@ public enum OwnerCall {
         void read(DataInputStream in) throws IOException;
     }
 
-    private final Connection.Purpose purpose;
+    private final Hello.Purpose purpose;
 
-    OwnerCall(Connection.Purpose purpose) {
+    OwnerCall(Hello.Purpose purpose) {
         this.purpose = purpose;
     }
 
@@ -43,7 +44,7 @@ public enum OwnerCall {
     public void make(SharedInvitation invitation, String address, Duration silence, Reader reader) throws IOException {
         Dialer dialer = Access.of(invitation).dialer(address);
         try (Connection connection = dialer.dial(address)) {
-            connection.greet(dialer.hello("", purpose, 0, 0));
+            connection.greet(dialer.call(purpose));
             connection.expectHeartbeats(Timeouts.millis(silence));
             reader.read(connection.in());
         } catch (Connection.Refused e) {

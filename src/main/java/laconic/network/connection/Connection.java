@@ -13,7 +13,6 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import laconic.network.auth.TlsIdentity;
-import laconic.network.auth.Token;
 import laconic.network.socket.HostPort;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.Threads;
@@ -29,49 +28,7 @@ public final class Connection implements AutoCloseable {
     /** The time for a handshake. */
     static final int HANDSHAKE_MILLIS = Timeouts.millis(Timeouts.current().handshake());
 
-    /** The last byte is the version. */
-    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
-
-    /** This version has a {@link Route}. Other runs keep the first one, which earlier releases speak. */
-    private static final int ROUTED_GREETING = GREETING + 1;
-
     private static final int TEXT_MAX = 4 << 20;
-
-    /** What a connection is for. */
-    public enum Purpose {
-        /** The first connection of a link. */
-        CONTROL,
-        /** A further connection of a link. */
-        BULK,
-        /** Checks that the other endpoint can be dialled, and closes. */
-        PROBE,
-        /** Carries an election's messages. See {@link laconic.network.election.ElectionLinks}. */
-        ELECTION,
-        /** A standby copies the leader's run directory. */
-        MIRROR,
-        /** {@code laconic stop}. */
-        STOP,
-        /** A machine calls the run's keeper. See {@link laconic.network.call.KeeperCall}. */
-        KEEPER,
-        /** A standby copies the files that the script has saved. See {@link laconic.network.call.KeeperCall#makeToMachine}. */
-        FILES
-    }
-
-    /**
-     * In a run with an election, one port serves two endpoints and the election.
-     *
-     * @param peer the endpoint that is meant; for the election, the invitation's addresses
-     * @param place of the dialling machine; for the election, the one that was dialled
-     */
-    public record Route(String peer, int place) {}
-
-    /**
-     * @param name of the dialling endpoint; empty until the server endpoint has named it
-     * @param link a random number, equal in all connections of a link
-     * @param port on which the dialling endpoint listens; 0 for none
-     * @param route null without an election
-     */
-    public record Hello(byte[] secret, String name, Purpose purpose, long link, int port, Route route) {}
 
     /**
      * @param name of the dialling endpoint
@@ -139,16 +96,7 @@ public final class Connection implements AutoCloseable {
     /** Closes the connection unless the other end welcomes it. */
     public Welcome greet(Hello hello) throws IOException {
         try {
-            out.writeInt(hello.route == null ? GREETING : ROUTED_GREETING);
-            out.write(hello.secret);
-            out.writeUTF(hello.name);
-            out.write(hello.purpose.ordinal());
-            out.writeLong(hello.link);
-            out.writeShort(hello.port);
-            if (hello.route != null) {
-                out.writeUTF(hello.route.peer);
-                out.writeByte(hello.route.place);
-            }
+            HelloCodec.write(hello, out);
             out.flush();
             int verdict = in.readUnsignedByte();
             if (verdict != Verdict.WELCOME.ordinal()) {
@@ -164,21 +112,13 @@ public final class Connection implements AutoCloseable {
         }
     }
 
-    /** Reads the dialling end's greeting. If that end is of another release, tells it so and returns null. */
-    Hello readHello() throws IOException {
-        int greeting = in.readInt();
-        if (greeting != GREETING && greeting != ROUTED_GREETING) {
+    /** Reads the dialling end's greeting. An end of another release is told so, and the result is empty. */
+    Optional<Hello> readHello() throws IOException {
+        Optional<Hello> hello = HelloCodec.read(in);
+        if (hello.isEmpty()) {
             answer(Verdict.OTHER_RELEASE);
-            return null;
         }
-        byte[] secret = in.readNBytes(Token.SECRET_BYTES);
-        return new Hello(
-                secret,
-                in.readUTF(),
-                readKind(in, Purpose.values()),
-                in.readLong(),
-                in.readUnsignedShort(),
-                greeting == GREETING ? null : new Route(in.readUTF(), in.readByte()));
+        return hello;
     }
 
     public void refuseSecret() throws IOException {

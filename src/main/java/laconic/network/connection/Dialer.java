@@ -4,8 +4,7 @@ import java.io.IOException;
 import java.util.function.IntSupplier;
 import javax.net.ssl.SSLContext;
 import laconic.network.auth.Token;
-import laconic.network.connection.Connection.Hello;
-import laconic.network.connection.Connection.Purpose;
+import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.HostPort;
 import laconic.network.socket.ProxySettings;
 
@@ -29,9 +28,17 @@ public record Dialer(String peer, SSLContext context, Token token, ProxySettings
         return Connection.dial(at, proxies.proxyFor(at), context);
     }
 
-    public Hello hello(String name, Purpose purpose, long link, int port) {
-        Connection.Route route = token.hasElection() ? new Connection.Route(peer, place.getAsInt()) : null;
-        return new Hello(token.secret(), name, purpose, link, port, route);
+    /** The parameters are those of {@link Hello.Link}. */
+    public Hello.Link hello(String name, Purpose purpose, long link, int port) {
+        return new Hello.Link(token.secret(), purpose, name, link, port, route());
+    }
+
+    public Hello.Call call(Purpose purpose) {
+        return new Hello.Call(token.secret(), purpose, route());
+    }
+
+    private Hello.Route route() {
+        return token.hasElection() ? new Hello.Route(peer, place.getAsInt()) : null;
     }
 
     public static HostPort parse(String address) throws IOException {

@@ -28,7 +28,7 @@ public final class Listener {
     /** Takes over a connection that has shown the secret. An exception closes the connection. */
     @FunctionalInterface
     public interface Admitted {
-        void accept(Connection connection, Connection.Hello hello) throws IOException, InterruptedException;
+        void accept(Connection connection, Hello hello) throws IOException, InterruptedException;
     }
 
     public static final int UNVERIFIED_MAX = 256;
@@ -108,8 +108,8 @@ public final class Listener {
     private void verify(Socket socket) throws InterruptedException {
         try {
             Connection connection = new Connection(socket, context, false);
-            Connection.Hello hello = connection.readHello();
-            if (hello != null && !(token.hasSecret(hello.secret()) && token.hasElection() == (hello.route() != null))) {
+            Hello hello = connection.readHello().orElse(null);
+            if (hello != null && !(token.hasSecret(hello.secret()) && token.hasElection() == hello.hasElection())) {
                 Thread.sleep(REFUSAL_MILLIS);
                 connection.refuseSecret();
                 trust(socket);

@@ -15,10 +15,9 @@ import laconic.compress.coding.DecodeException;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Connection.Hello;
-import laconic.network.connection.Connection.Purpose;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
@@ -170,12 +169,12 @@ public final class ElectionLinks {
         }
     }
 
-    /** The greeting has this process's age in place of a link's number. The welcome has the other's identity, and any refusal. */
+    /** Returns when the connection has ended. The welcome has the other machine's identity, and any refusal. */
     private void use(int place, Dialer dialer) throws IOException {
         try (Connection connection = dialer.dial(addresses().get(place))) {
-            Connection.Route route = new Connection.Route(access.token().address(), place);
+            Token token = access.token();
             Welcome welcome = connection.greet(
-                    new Hello(access.token().secret(), id, Purpose.ELECTION, System.nanoTime() - started, 0, route));
+                    new Hello.Election(token.secret(), id, System.nanoTime() - started, token.address(), place));
             refusing.remove(place);
             if (!welcome.terms().isEmpty()) {
                 receiver.onRefused(welcome.terms());
@@ -191,15 +190,15 @@ public final class ElectionLinks {
         }
     }
 
-    void accept(Connection connection, Hello hello) throws IOException, InterruptedException {
-        String machine = hello.name();
+    void accept(Connection connection, Hello.Election hello) throws IOException, InterruptedException {
+        String machine = hello.machine();
         Caller caller = new Caller(
                 new ElectionChannel(connection, access.outage()),
                 connection.peerFingerprint(),
                 connection.host(),
-                System.nanoTime() - hello.link());
-        int place = hello.route().place();
-        if (!hello.route().peer().equals(access.token().address())
+                System.nanoTime() - hello.ageNanos());
+        int place = hello.place();
+        if (!hello.addresses().equals(access.token().address())
                 || place < 0
                 || place >= addresses().size()) {
             connection.refuseSecret();

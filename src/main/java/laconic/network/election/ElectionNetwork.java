@@ -15,6 +15,7 @@ import laconic.network.call.KeeperCall;
 import laconic.network.call.OwnerCall;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
+import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.connection.Outage;
 import laconic.network.routing.ServerEndpoint;
@@ -112,9 +113,9 @@ public final class ElectionNetwork implements AutoCloseable {
         return Optional.empty();
     }
 
-    private void accept(Connection connection, Connection.Hello hello) throws IOException, InterruptedException {
+    private void accept(Connection connection, Hello hello) throws IOException, InterruptedException {
         switch (hello.purpose()) {
-            case ELECTION -> links.accept(connection, hello);
+            case ELECTION -> links.accept(connection, (Hello.Election) hello);
             case MIRROR -> OwnerCall.MIRROR.serve(connection, access.token(), serving().service);
             case STOP -> OwnerCall.STOP.serve(connection, access.token(), serving().service);
             case FILES ->
@@ -123,8 +124,8 @@ public final class ElectionNetwork implements AutoCloseable {
                         access.token(),
                         files.orElseThrow(() -> new IOException("this machine is starting")));
             case KEEPER -> throw new IOException("this machine is no keeper");
-            default ->
-                (hello.route().peer().equals(workers.serverName()) ? serving().endpoint : workers)
+            case CONTROL, BULK, PROBE ->
+                (((Hello.Link) hello).route().peer().equals(workers.serverName()) ? serving().endpoint : workers)
                         .accept(connection, hello);
         }
     }

@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.function.Consumer;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Connection.Purpose;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.HostPort;
 import laconic.network.socket.Proxy;
 

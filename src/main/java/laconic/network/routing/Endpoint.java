@@ -19,9 +19,9 @@ import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Connection.Hello;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.connection.Outage;
 import laconic.network.frame.CompositeBuffer;
@@ -82,7 +82,7 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     abstract void onOwnPacket(Packet packet);
 
     /** Handles a new control connection. {@code link} is not started yet. */
-    abstract Welcome onLinkAccepted(Link link, Connection control, Hello hello);
+    abstract Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello);
 
     final Token token() {
         return access.token();
@@ -228,15 +228,15 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     }
 
     /** The dialling machine's address in the invitation, if it has one. */
-    final Optional<String> listedAddress(Hello hello) {
+    final Optional<String> listedAddress(Hello.Link hello) {
         return Optional.ofNullable(hello.route())
-                .map(Connection.Route::place)
+                .map(Hello.Route::place)
                 .filter(place -> place >= 0 && place < token().addresses().size())
                 .map(token().addresses()::get);
     }
 
     /** A leader's own worker comes over the loopback, by which nobody would know it. */
-    private String hostOf(Connection connection, Hello hello) {
+    private String hostOf(Connection connection, Hello.Link hello) {
         Optional<String> listed = listedAddress(hello)
                 .filter(address -> connection.loopbackPorts().isPresent());
         try {
@@ -248,7 +248,10 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         }
     }
 
-    public final void accept(Connection connection, Hello hello) throws IOException {
+    public final void accept(Connection connection, Hello greeting) throws IOException {
+        if (!(greeting instanceof Hello.Link hello)) {
+            throw new IOException("an endpoint does not serve " + greeting.purpose());
+        }
         if (hello.route() != null && !hello.route().peer().equals(name())
                 || threads.ended().isDone()) {
             throw new IOException("the endpoint that is meant has ended");
@@ -260,7 +263,7 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         if (!TlsIdentity.proves(fingerprint, peer) || peer.equals(name())) {
             throw new IOException("the certificate is not that of " + peer);
         }
-        if (hello.purpose() == Connection.Purpose.CONTROL) {
+        if (hello.purpose() == Hello.Purpose.CONTROL) {
             Link link = new Link(peer, hello.link(), connection, budget(), this::onPacket);
             add(link);
             try {
@@ -271,11 +274,11 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
             return;
         }
         Link link = links.get(peer);
-        if (hello.purpose() == Connection.Purpose.BULK && (link == null || link.number() != hello.link())) {
+        if (hello.purpose() == Hello.Purpose.BULK && (link == null || link.number() != hello.link())) {
             throw new IOException("the link has ended");
         }
         connection.welcome(new Welcome(peer, ""));
-        if (hello.purpose() == Connection.Purpose.BULK) {
+        if (hello.purpose() == Hello.Purpose.BULK) {
             link.addBulk(connection);
         } else {
             connection.close();

@@ -22,8 +22,8 @@ import laconic.network.auth.Invitation;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Connection.Hello;
 import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
@@ -219,7 +219,7 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     @Override
-    synchronized Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+    synchronized Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
         CompletableFuture<String> address = new CompletableFuture<>();
         addresses.put(link.peer(), address);
         listedAddress(hello).ifPresent(address::complete);

@@ -21,8 +21,8 @@ import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Connection.Hello;
 import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.link.Link;
 import laconic.network.link.LinkDialer;
@@ -280,7 +280,7 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     @Override
-    Welcome onLinkAccepted(Link link, Connection control, Hello hello) {
+    Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
         link.filler().assume(measured.uplink());
         return new Welcome(link.peer(), "");
     }

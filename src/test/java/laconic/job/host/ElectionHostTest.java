@@ -21,8 +21,8 @@ import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.call.OwnerCall;
 import laconic.network.connection.Access;
-import laconic.network.connection.Connection;
 import laconic.network.connection.Dialer;
+import laconic.network.connection.Hello;
 import laconic.network.socket.ProxySettings;
 import org.junit.jupiter.api.Test;
 
@@ -60,7 +60,7 @@ class ElectionHostTest {
             }
 
             Dialer holder = new Access(TlsIdentity.create(), token, new ProxySettings(Map.of())).dialer(address);
-            assertThatThrownBy(() -> holder.dial(address).greet(holder.hello("", Connection.Purpose.STOP, 0, 0)))
+            assertThatThrownBy(() -> holder.dial(address).greet(holder.call(Hello.Purpose.STOP)))
                     .isInstanceOf(IOException.class);
             OwnerCall.STOP.make(
                     invitation, address, TIMEOUT, in -> assertThat(in.readUTF()).isEqualTo("stopped"));

@@ -1,0 +1,71 @@
+package laconic.network.connection;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Optional;
+import laconic.network.auth.Token;
+import laconic.network.connection.Hello.Purpose;
+import laconic.network.connection.Hello.Route;
+
+/** The bytes of a {@link Hello}. All kinds have the same fields, which earlier releases read. */
+final class HelloCodec {
+
+    /** The last byte is the version. */
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
+
+    /** This version has a {@link Route}. Runs without an election keep the first one. */
+    private static final int ROUTED_GREETING = GREETING + 1;
+
+    private record Fields(String name, long number, int port, Route route) {}
+
+    private HelloCodec() {}
+
+    static void write(Hello hello, DataOutputStream out) throws IOException {
+        Fields fields = fields(hello);
+        out.writeInt(fields.route == null ? GREETING : ROUTED_GREETING);
+        out.write(hello.secret());
+        out.writeUTF(fields.name);
+        out.write(hello.purpose().ordinal());
+        out.writeLong(fields.number);
+        out.writeShort(fields.port);
+        if (fields.route != null) {
+            out.writeUTF(fields.route.peer());
+            out.writeByte(fields.route.place());
+        }
+    }
+
+    private static Fields fields(Hello hello) {
+        if (hello instanceof Hello.Link link) {
+            return new Fields(link.name(), link.link(), link.port(), link.route());
+        }
+        if (hello instanceof Hello.Election election) {
+            return new Fields(
+                    election.machine(), election.ageNanos(), 0, new Route(election.addresses(), election.place()));
+        }
+        return new Fields("", 0, 0, ((Hello.Call) hello).route());
+    }
+
+    /** The result is empty if the bytes are of another release. */
+    static Optional<Hello> read(DataInputStream in) throws IOException {
+        int greeting = in.readInt();
+        if (greeting != GREETING && greeting != ROUTED_GREETING) {
+            return Optional.empty();
+        }
+        byte[] secret = in.readNBytes(Token.SECRET_BYTES);
+        String name = in.readUTF();
+        Purpose purpose = Connection.readKind(in, Purpose.values());
+        long number = in.readLong();
+        int port = in.readUnsignedShort();
+        Route route = greeting == GREETING ? null : new Route(in.readUTF(), in.readByte());
+        if (purpose == Purpose.ELECTION && route == null) {
+            throw new IOException("an election's greeting has no addresses");
+        }
+        return Optional.of(
+                switch (purpose) {
+                    case CONTROL, BULK, PROBE -> new Hello.Link(secret, purpose, name, number, port, route);
+                    case ELECTION -> new Hello.Election(secret, name, number, route.peer(), route.place());
+                    case MIRROR, STOP, KEEPER, FILES -> new Hello.Call(secret, purpose, route);
+                });
+    }
+}
