@@ -75,8 +75,6 @@ public interface KeeperCall {
                 connection.welcome(new Connection.Welcome("", ""));
                 run(answer, connection);
             }
-        } catch (RuntimeException e) { // It would end all threads of the port.
-            throw new IOException(e);
         }
     }
 

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An endpoint's open port. Anyone may connect, so a connection has a short time to show the secret. If too many connections wait, the oldest one
- * of the address with the most is closed. So silent connections cannot keep a worker out.
+ * of the address with the most is closed. So silent connections cannot keep a worker out. The failure of a connection closes only that connection.
  */
 public final class Listener {
 
@@ -69,15 +69,28 @@ public final class Listener {
         threads.start(() -> {
             while (!port.isClosed()) {
                 try {
-                    Socket socket = port.accept();
-                    add(socket);
-                    threads.start(() -> verify(socket));
+                    take(port.accept(), threads);
                 } catch (IOException e) { // A shortage of file descriptors persists, so pause before the retry.
                     LOG.debug("a connection was not accepted", e);
                     Thread.sleep(PAUSE_MILLIS);
                 }
             }
         });
+    }
+
+    private void take(Socket socket, Threads threads) {
+        try {
+            add(socket);
+            threads.start(() -> verify(socket));
+        } catch (RuntimeException | OutOfMemoryError e) {
+            closeFailed(socket, e);
+        }
+    }
+
+    private void closeFailed(Socket socket, Throwable cause) {
+        Threads.warn("the connection from " + socket.getInetAddress().getHostAddress() + " has failed", cause);
+        drop(socket);
+        Threads.close(socket);
     }
 
     private synchronized void add(Socket socket) {
@@ -105,7 +118,7 @@ public final class Listener {
     }
 
     /** Scanners reach every open port, so only a wrong secret is logged. */
-    private void verify(Socket socket) throws InterruptedException {
+    private void verify(Socket socket) {
         try {
             Connection connection = new Connection(socket, context, false);
             Hello hello = connection.readHello().orElse(null);
@@ -118,8 +131,10 @@ public final class Listener {
                 admitted.accept(connection, hello);
                 return;
             }
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             LOG.debug("a connection has ended in its handshake", e);
+        } catch (RuntimeException | Error e) {
+            closeFailed(socket, e);
         }
         drop(socket);
         Threads.close(socket);

@@ -37,8 +37,8 @@ final class ElectionChannel {
     }
 
     void start(Receiver receiver) {
-        threads.start(this::write);
-        threads.start(() -> read(receiver));
+        threads.startOrEnd(this::write);
+        threads.startOrEnd(() -> read(receiver));
     }
 
     Threads threads() {

@@ -150,6 +150,8 @@ public final class ElectionLinks {
             } catch (IOException e) {
                 refusing.remove(place);
                 LOG.debug("{} does not answer: {}", address, e.toString());
+            } catch (RuntimeException | OutOfMemoryError e) {
+                Threads.warn("the connection to " + address + " has failed", e);
             }
             Thread.sleep(pause);
         }

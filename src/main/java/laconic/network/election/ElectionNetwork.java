@@ -38,10 +38,12 @@ public final class ElectionNetwork implements AutoCloseable {
     /** A machine that has just started gets this time to learn its place, which it tells the server endpoint. */
     private static final long PLACE_NANOS = 2_000_000_000L;
 
+    private static final String CLOSED = "this machine has ended";
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
     private final Access access;
     private final ElectionLinks links;
+    private final ElectionLinks.Receiver receiver;
     private final Optional<Listener> listener;
     private final WorkerEndpoint workers;
     private final Threads threads = new Threads("election");
@@ -69,6 +71,7 @@ public final class ElectionNetwork implements AutoCloseable {
             ElectionLinks.Receiver receiver,
             Consumer<String> notices)
             throws ClusterException {
+        this.receiver = receiver;
         AtomicInteger place = new AtomicInteger(Token.NO_PLACE);
         access = new Access(TlsIdentity.create(), token, new ProxySettings(System.getenv()), new Outage(), place::get);
         links = new ElectionLinks(access, place, id, receiver, notices);
@@ -82,6 +85,11 @@ public final class ElectionNetwork implements AutoCloseable {
     }
 
     public void start() {
+        threads.ended().thenAccept(reason -> {
+            if (!reason.equals(CLOSED)) {
+                receiver.onFailure("this machine can no longer reach the election: " + reason);
+            }
+        });
         listener.ifPresent(each -> each.start(threads));
         links.start(threads);
     }
@@ -195,7 +203,7 @@ public final class ElectionNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.end("this machine has ended");
+        threads.end(CLOSED);
         workers.close();
     }
 }

@@ -108,7 +108,7 @@ public final class Link {
         smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> send(HEARTBEAT, sent -> {}));
         largeWriter.start();
         largeReader.start();
-        threads.start(this::readSmall);
+        threads.startOrEnd(this::readSmall);
     }
 
     private void onBulkReadable() {

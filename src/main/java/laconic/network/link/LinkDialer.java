@@ -47,7 +47,7 @@ public record LinkDialer(Dialer dialer) {
         Welcome welcome = control.greet(dialer.hello(name, Purpose.CONTROL, number, port));
         welcomed.accept(welcome);
         Link link = new Link(dialer.peer(), number, control, budget, receiver);
-        link.threads().start(() -> addBulks(link, at, proxy, welcome.name()));
+        link.threads().startOrEnd(() -> addBulks(link, at, proxy, welcome.name()));
         return link;
     }
 

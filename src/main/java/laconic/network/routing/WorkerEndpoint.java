@@ -195,6 +195,8 @@ public final class WorkerEndpoint extends Endpoint {
                 if (isNews && !hasElection()) { // An elected leader opens its endpoint a moment later.
                     notices.accept(silence() + " yet" + causes() + "; retrying");
                 }
+            } catch (RuntimeException | OutOfMemoryError e) {
+                Threads.warn("the connection to " + address + " has failed", e);
             }
             Thread.sleep(RETRY_MILLIS);
         }

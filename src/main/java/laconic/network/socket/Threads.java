@@ -1,5 +1,6 @@
 package laconic.network.socket;
 
+import java.util.concurrent.Executor;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.Set;
@@ -19,16 +20,27 @@ public final class Threads {
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
     private final String name;
+    private final Executor starter;
     private final Set<Runnable> closers = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<String> ended = new CompletableFuture<>();
 
     public Threads(String name) {
-        this.name = name;
+        this(name, work -> daemon(name, work));
     }
 
-    /** Runs the work on a new thread. If the work throws, all threads end. */
+    /** @param starter runs each task on a new thread */
+    public Threads(String name, Executor starter) {
+        this.name = name;
+        this.starter = starter;
+    }
+
+    /**
+     * Runs the work on a new thread. If the work throws, all threads end.
+     *
+     * @throws OutOfMemoryError if the system allows no further thread
+     */
     public void start(Work work) {
-        daemon(name, () -> {
+        starter.execute(() -> {
             Runnable interrupt = Thread.currentThread()::interrupt;
             try {
                 onEnd(interrupt);
@@ -39,13 +51,30 @@ public final class Threads {
         });
     }
 
+    /** As {@link #start}, but all threads also end if this one cannot start. */
+    public void startOrEnd(Work work) {
+        run(() -> start(work));
+    }
+
     /** Runs the work on the calling thread. If the work throws, all threads end. */
     public void run(Work work) {
         try {
             work.run();
-        } catch (IOException | InterruptedException | RuntimeException | OutOfMemoryError e) {
+        } catch (IOException | InterruptedException e) {
             end(e.getMessage() == null ? "the connection was closed" : e.getMessage());
+        } catch (RuntimeException | Error e) {
+            boolean isCause = !ended.isDone();
+            end(e.toString());
+            if (isCause) {
+                warn("a thread of \"" + name + "\" has failed", e);
+            }
         }
+    }
+
+    /** Logs a failure that the network has not caused: a bug, or a lack of threads or memory. */
+    public static void warn(String what, Throwable cause) {
+        LOG.warn("{}: {}", what, cause.toString());
+        LOG.debug(what, cause);
     }
 
     /** Runs {@code close} when the threads end, or now if they have ended. It may run twice. */
