@@ -19,4 +19,16 @@ class ElectionTest {
         }
         assertThat(terms).as("the faults must cause elections").isGreaterThan(3L * seeds);
     }
+
+    @Test
+    void theSameHoldsWithStaleAddresses() {
+        int seeds = Seeds.of(200);
+        long resignations = 0;
+        for (int seed = 1; seed <= seeds; seed++) {
+            ElectionWorld world = new ElectionWorld(seed, true);
+            assertThat(world.violation()).as("seed %d", seed).isNull();
+            resignations += world.resignationsOfPlace();
+        }
+        assertThat(resignations).as("leaders must lose their addresses").isGreaterThan(seeds / 50);
+    }
 }

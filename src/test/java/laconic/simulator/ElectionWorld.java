@@ -41,6 +41,8 @@ final class ElectionWorld {
     private final List<Long> results = new ArrayList<>(List.of(0L));
 
     private final Map<Long, Election> leaders = new HashMap<>();
+    private final boolean hasStaleAddresses;
+    private long resignationsOfPlace;
     private double loss;
     private double crashAfterVote;
     private long slowest;
@@ -49,6 +51,12 @@ final class ElectionWorld {
     private String violation;
 
     ElectionWorld(long seed) {
+        this(seed, false);
+    }
+
+    /** @param hasStaleAddresses whether a machine that starts may be reached at the address of one that is off */
+    ElectionWorld(long seed, boolean hasStaleAddresses) {
+        this.hasStaleAddresses = hasStaleAddresses;
         random = new SplittableRandom(seed);
         int machines = random.nextInt(2, 8);
         int places = random.nextInt(8) == 0 ? 1 : random.nextInt(2, Math.min(machines, 4) + 1);
@@ -81,6 +89,11 @@ final class ElectionWorld {
 
     long terms() {
         return leaders.size();
+    }
+
+    /** How often a leader has lost its address. */
+    long resignationsOfPlace() {
+        return resignationsOfPlace;
     }
 
     /** While three machines and a standby remain, the run must outlive its leader: dead, or only deaf. */
@@ -215,9 +228,28 @@ final class ElectionWorld {
             election = new Election(id, trains, rules, disk, this, clock());
             ledTerm = 0;
             if (number < rules.places()) {
-                election.onPlace(number, clock());
+                election.onPlace(firstPlace(), clock());
             }
             tick();
+        }
+
+        private int firstPlace() {
+            if (!hasStaleAddresses || now >= FAULTS_END) {
+                return number;
+            }
+            Host owner = hosts.get(random.nextInt(rules.places()));
+            if (owner.election != null) {
+                return number;
+            }
+            inProcess(random.nextLong(25 * SECOND), () -> loseStalePlace(owner.number));
+            return owner.number;
+        }
+
+        private void loseStalePlace(int stale) {
+            resignationsOfPlace += standing().role() == Role.LEADER ? 1 : 0;
+            election.onPlaceLost(clock());
+            hosts.forEach(other -> other.inProcess(0, () -> other.election.onDisconnected(stale, other.clock())));
+            inProcess(random.nextLong(2 * SECOND), () -> election.onPlace(number, clock()));
         }
 
         private void tick() {
@@ -250,6 +282,9 @@ final class ElectionWorld {
             Standing standing = election == null ? null : standing();
             if (standing == null || standing.role() != Role.LEADER) {
                 return;
+            }
+            if (!standing.self().mayLead()) {
+                fail("a machine leads without an address");
             }
             if (standing.term() != ledTerm) {
                 ledTerm = standing.term();

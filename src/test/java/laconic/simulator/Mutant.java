@@ -360,7 +360,8 @@ enum Mutant {
             "promise = new Promise(heartbeat.term(), heartbeat.entry());"),
     TWO_VOTES_IN_A_TERM("job/election/Voter.java", "term <= promise.term()", "term < promise.term()"),
     OLD_LEADER_OBEYED("job/election/Voter.java", "heartbeat.term() < promise.term() || ", ""),
-    OLDEST_ENTRY_ADOPTED("job/election/Support.java", ".max(Entry.OLDEST_FIRST)", ".min(Entry.OLDEST_FIRST)"),
+    OLDEST_ENTRY_ADOPTED(
+            "job/election/Support.java", ".max(ReplicatedEntry.OLDEST_FIRST)", ".min(ReplicatedEntry.OLDEST_FIRST)"),
     COMMIT_WITHOUT_MAJORITY("job/election/Leadership.java", "&& entry.voters().isMajority(holders)", ""),
     FORMER_VOTERS_NOT_ASKED("job/election/Voters.java", "(former.isEmpty() || isMajorityOf(former, machines))", "true"),
     DEAF_LEADER_STAYS("job/election/Election.java", " || own.hasLostMajority(now)", ""),
@@ -423,8 +424,8 @@ enum Mutant {
         if (file.startsWith("job/election/")) {
             return Target.ELECTION;
         }
-        if (file.startsWith("loop/")) {
-            return file.startsWith("loop/deal/") ? Target.DEALER : Target.MAIN_JOB;
+        if (file.startsWith("script/")) {
+            return file.startsWith("script/deal/") ? Target.DEALER : Target.MAIN_JOB;
         }
         return switch (file) {
             case "node/Epoch.java" -> Target.PEERS;

@@ -93,6 +93,14 @@ public final class Election {
         }
     }
 
+    /** Another machine has this machine's address. The others could not reach a leader here, so a leader or candidate resigns. */
+    public void onPlaceLost(long now) {
+        place = Participant.NO_PLACE;
+        if (role != Role.FOLLOWER && role != Role.LEAVING) {
+            become(Role.FOLLOWER, now);
+        }
+    }
+
     /** The connection to an address of the invitation has closed. */
     public void onDisconnected(int from, long now) {
         voter.onDisconnected(from, now);

@@ -4,7 +4,7 @@ import java.util.Set;
 
 /** What a machine is in a run with an invitation. {@link Election} makes the transitions that {@link #to} lists. */
 public enum Role {
-    /** It votes and stores the run's state, but has none of the invitation's addresses. */
+    /** It votes and stores the run's state, but has none of the invitation's addresses, or has lost its address. */
     FOLLOWER,
     /** It follows a leader, or asks whether the others have lost theirs. */
     STANDBY,
@@ -21,10 +21,10 @@ public enum Role {
         Set<Role> allowed =
                 switch (this) {
                     case FOLLOWER -> Set.of(STANDBY, LEAVING);
-                    case STANDBY -> Set.of(CANDIDATE, LEAVING);
-                    case CANDIDATE -> Set.of(ELECTED, STANDBY, LEAVING);
-                    case ELECTED -> Set.of(LEADER, STANDBY, LEAVING);
-                    case LEADER -> Set.of(STANDBY, LEAVING);
+                    case STANDBY -> Set.of(CANDIDATE, FOLLOWER, LEAVING);
+                    case CANDIDATE -> Set.of(ELECTED, STANDBY, FOLLOWER, LEAVING);
+                    case ELECTED -> Set.of(LEADER, STANDBY, FOLLOWER, LEAVING);
+                    case LEADER -> Set.of(STANDBY, FOLLOWER, LEAVING);
                     case LEAVING -> Set.of(LEAVING);
                 };
         if (!allowed.contains(next)) {

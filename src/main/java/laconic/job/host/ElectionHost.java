@@ -225,7 +225,9 @@ public final class ElectionHost implements AutoCloseable {
         }
 
         @Override
-        public void onPlaceLost() {}
+        public void onPlaceLost() {
+            on(now -> election.onPlaceLost(now));
+        }
 
         @Override
         public void onFailure(String sentence) {

@@ -50,6 +50,7 @@ final class Term implements Mandate {
     private final ElectionHost election;
     private final JoinSetup setup;
     private final String command;
+    private final String address;
     private final ServerEndpoint endpoint;
     private final Thread thread;
     private final CompletableFuture<JoinState> state = new CompletableFuture<>();
@@ -73,6 +74,7 @@ final class Term implements Mandate {
         this.seat = seat;
         this.setup = setup;
         number = elected.term();
+        address = seat.invitation.token().addresses().get(elected.self().place());
         election = seat.election;
         copy = RunCopy.of(elected.entry());
         isMovable = elected.entry().isMovable();
@@ -131,7 +133,7 @@ final class Term implements Mandate {
         Optional<RunCopy.Server> server =
                 Optional.of(copy).filter(RunCopy::hasBegun).map(each -> each.unsealed(seat.invitation));
         Succession succession =
-                new Succession(setup, seat.identity.file("directory"), seat.command.out, number, address());
+                new Succession(setup, seat.identity.file("directory"), seat.command.out, number, address);
         try (JoinState opened = succession.open(copy, server)) {
             awaitEndpoints();
             if (server.isPresent()) {
@@ -186,13 +188,6 @@ final class Term implements Mandate {
         }
     }
 
-    private String address() {
-        return seat.invitation
-                .token()
-                .addresses()
-                .get(election.standing().self().place());
-    }
-
     /** After a restart of all machines a majority goes on, unless each has its own data. */
     private OptionalInt remainingMembers(boolean hasSurvivors, Experiment experiment) {
         int here = election.trainingMachines();
@@ -222,7 +217,7 @@ final class Term implements Mandate {
                     copy.state(),
                     copy.exitCode(),
                     number,
-                    address(),
+                    address,
                     directory.toAbsolutePath().toString(),
                     writer,
                     copy.server()));

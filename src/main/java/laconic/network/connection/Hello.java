@@ -20,7 +20,9 @@ public sealed interface Hello {
         /** A machine calls the run's keeper. See {@link laconic.network.call.KeeperCall}. */
         KEEPER,
         /** A standby copies the files that the script has saved. See {@link laconic.network.call.KeeperCall#makeToMachine}. */
-        FILES
+        FILES,
+        /** A machine asks who answers at its own address. The welcome has that machine's identity. */
+        IDENTIFY
     }
 
     /**

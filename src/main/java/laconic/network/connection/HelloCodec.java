@@ -65,7 +65,7 @@ final class HelloCodec {
                 switch (purpose) {
                     case CONTROL, BULK, PROBE -> new Hello.Link(secret, purpose, name, number, port, route);
                     case ELECTION -> new Hello.Election(secret, name, number, route.peer(), route.place());
-                    case MIRROR, STOP, KEEPER, FILES -> new Hello.Call(secret, purpose, route);
+                    case MIRROR, STOP, KEEPER, FILES, IDENTIFY -> new Hello.Call(secret, purpose, route);
                 });
     }
 }

@@ -5,7 +5,9 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -18,6 +20,7 @@ import laconic.network.connection.Connection;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
+import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
@@ -27,6 +30,9 @@ import org.slf4j.LoggerFactory;
 /**
  * The connections of an election. Every machine dials every address of the invitation. Requests come from the end that was dialled, which
  * has shown the run's certificate. So a machine with only the token can answer, but never ask.
+ *
+ * <p>A machine takes the place at which it is first dialled. A name server's answer may be stale, so the machine also dials that address
+ * itself. It gives up the place only if another machine answers there.
  */
 public final class ElectionLinks {
 
@@ -61,6 +67,9 @@ public final class ElectionLinks {
     /** The wait after a refusal. At a proxy, frequent wrong passwords may lock an account. */
     private static final long REFUSED_RETRY_MILLIS = 10_000;
 
+    /** The wait between two checks of the own address doubles up to this limit. Through a proxy each check costs two handshakes' bytes. */
+    private static final long CHECK_MILLIS_MAX = 30_000;
+
     private static final long SIGN_OF_LIFE_NANOS = 2_000_000L * ElectionChannel.HEARTBEAT_MILLIS;
     private static final long POLL_MILLIS = 50;
 
@@ -82,6 +91,7 @@ public final class ElectionLinks {
     private final Map<Integer, Long> refusing = new ConcurrentHashMap<>();
 
     private final AtomicInteger ownPlace;
+    private final BlockingQueue<Integer> takenPlaces = new LinkedBlockingQueue<>();
 
     private volatile boolean hasMetAnother;
 
@@ -96,6 +106,7 @@ public final class ElectionLinks {
 
     void start(Threads threads) {
         IntStream.range(0, addresses().size()).forEach(place -> threads.start(() -> stayConnected(place)));
+        threads.start(this::checkPlaces);
         threads.onEnd(this::disconnect);
     }
 
@@ -133,10 +144,10 @@ public final class ElectionLinks {
     private void stayConnected(int place) throws InterruptedException {
         String address = addresses().get(place);
         Dialer dialer = access.dialer(address);
-        while (place != ownPlace.get()) {
+        while (true) {
             long pause = RETRY_MILLIS;
             try {
-                if (!access.outage().isOn()) {
+                if (place != ownPlace.get() && !access.outage().isOn()) {
                     use(place, dialer);
                 }
             } catch (Connection.Refused | Proxy.Denied e) {
@@ -213,6 +224,13 @@ public final class ElectionLinks {
             connection.close();
             return;
         }
+        admit(machine, caller, place);
+    }
+
+    private synchronized void admit(String machine, Caller caller, int place) throws IOException {
+        if (ownPlace.get() != place) {
+            throw new IOException("this machine has just given up that address");
+        }
         Optional.ofNullable(callers.put(machine, caller))
                 .ifPresent(each -> each.channel.threads().end("it has dialled again"));
         caller.channel.threads().ended().thenRun(() -> callers.remove(machine, caller));
@@ -221,10 +239,51 @@ public final class ElectionLinks {
 
     private synchronized void takePlace(int place) throws IOException {
         if (ownPlace.compareAndSet(Token.NO_PLACE, place)) {
+            takenPlaces.add(place);
             receiver.onPlace(place);
         } else if (ownPlace.get() != place) { // A name server may still list an address that this pod has inherited.
             throw new IOException("the caller means another machine");
         }
+    }
+
+    private void checkPlaces() throws InterruptedException {
+        while (true) {
+            String address = addresses().get(takenPlaces.take());
+            long pause = RETRY_MILLIS;
+            do {
+                Thread.sleep(pause);
+                pause = Math.min(2 * pause, CHECK_MILLIS_MAX);
+            } while (access.outage().isOn() || !answersAnotherAt(address));
+            notices.accept("another machine answers at " + address + ", so this machine gives up that address");
+            losePlace();
+        }
+    }
+
+    /** No answer means nothing: behind a router without hairpinning, a machine cannot reach its own address. */
+    private boolean answersAnotherAt(String address) {
+        Dialer dialer = access.dialer(address);
+        try (Connection connection = dialer.dial(address)) {
+            return !connection.greet(dialer.call(Purpose.IDENTIFY)).name().equals(id);
+        } catch (IOException e) {
+            LOG.debug("this machine's address {} does not answer: {}", address, e.toString());
+        } catch (RuntimeException | OutOfMemoryError e) {
+            Threads.warn("the connection to " + address + " has failed", e);
+        }
+        return false;
+    }
+
+    /** Answers whatever this machine's place is, so two machines can find that each has the other's. */
+    void identify(Connection connection) throws IOException {
+        try (connection) {
+            connection.welcome(new Welcome(id, ""));
+        }
+    }
+
+    /** The callers have meant the address, so they must dial it again. */
+    private synchronized void losePlace() {
+        ownPlace.set(Token.NO_PLACE);
+        receiver.onPlaceLost();
+        callers.values().forEach(each -> each.channel.threads().end("this machine gives up its address"));
     }
 
     /** Of two live processes with one identity, the younger is refused. The result is empty for no refusal. */

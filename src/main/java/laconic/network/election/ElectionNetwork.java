@@ -124,6 +124,7 @@ public final class ElectionNetwork implements AutoCloseable {
     private void accept(Connection connection, Hello hello) throws IOException, InterruptedException {
         switch (hello.purpose()) {
             case ELECTION -> links.accept(connection, (Hello.Election) hello);
+            case IDENTIFY -> links.identify(connection);
             case MIRROR -> OwnerCall.MIRROR.serve(connection, access.token(), serving().service);
             case STOP -> OwnerCall.STOP.serve(connection, access.token(), serving().service);
             case FILES ->
@@ -148,6 +149,10 @@ public final class ElectionNetwork implements AutoCloseable {
         files = Optional.of(answer);
     }
 
+    int port() {
+        return port;
+    }
+
     public ElectionLinks links() {
         return links;
     }
@@ -164,19 +169,23 @@ public final class ElectionNetwork implements AutoCloseable {
      */
     public void follow(long term, int own, int leader) {
         boolean awaitsPlace = port != 0 && own == Token.NO_PLACE && System.nanoTime() - started < PLACE_NANOS;
-        String next = term + " at " + leader;
+        Optional<String> address = addressOf(leader, own);
+        String next = term + " at " + address.orElse("");
         if (awaitsPlace || next.equals(followed)) {
             return;
         }
         followed = next;
-        if (leader == Token.NO_PLACE) {
-            workers.leaveServer();
-        } else if (leader == own) {
-            workers.follow(
-                    new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), port).toString(), announcedPort);
-        } else {
-            workers.follow(access.token().addresses().get(leader), announcedPort);
+        address.ifPresentOrElse(each -> workers.follow(each, announcedPort), workers::leaveServer);
+    }
+
+    private Optional<String> addressOf(int place, int own) {
+        if (place == Token.NO_PLACE) {
+            return Optional.empty();
         }
+        return Optional.of(
+                place == own
+                        ? new HostPort(InetAddress.getLoopbackAddress().getHostAddress(), port).toString()
+                        : access.token().addresses().get(place));
     }
 
     /** For the leader. The service answers until the endpoint is closed. */

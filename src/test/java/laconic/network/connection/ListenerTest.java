@@ -79,6 +79,8 @@ class ListenerTest {
         dialer.probe("127.0.0.1:" + port, "");
 
         assertThat(threads.ended()).isNotDone();
-        assertThat(log.list).anyMatch(line -> line.getLevel() == Level.WARN && line.getFormattedMessage().contains(cause));
+        assertThat(log.list)
+                .anyMatch(line -> line.getLevel() == Level.WARN
+                        && line.getFormattedMessage().contains(cause));
     }
 }

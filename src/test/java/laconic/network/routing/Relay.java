@@ -10,14 +10,17 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import laconic.network.socket.Threads;
 
 /** A mapped port on the loopback: it forwards connections to another port, records their bytes, and can reset them. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
+
+    /** In place of a port: each connection is closed at once. */
+    public static final int NOWHERE = 0;
 
     private final ServerSocket outer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
-    private volatile int inner;
+    private volatile int inner = NOWHERE;
 
-    Relay() throws IOException {
+    public Relay() throws IOException {
         start(() -> {
             while (true) {
                 Socket from = outer.accept();
@@ -32,8 +35,13 @@ final class Relay implements AutoCloseable {
     }
 
     private void forward(Socket from) throws IOException {
+        int port = inner;
+        if (port == NOWHERE) {
+            from.close();
+            return;
+        }
         try (from;
-                Socket to = new Socket(InetAddress.getLoopbackAddress(), inner)) {
+                Socket to = new Socket(InetAddress.getLoopbackAddress(), port)) {
             start(() -> copy(to, from));
             copy(from, to);
         }
@@ -49,19 +57,24 @@ final class Relay implements AutoCloseable {
         }
     }
 
-    void leadTo(int port) {
+    public void leadTo(int port) {
         inner = port;
     }
 
-    String address() {
+    public String address() {
         return "127.0.0.1:" + outer.getLocalPort();
+    }
+
+    /** How many connections have come so far. */
+    public int connections() {
+        return sockets.size();
     }
 
     byte[] seen() {
         return seen.toByteArray();
     }
 
-    void reset() {
+    public void reset() {
         sockets.forEach(Threads::close);
     }
 
