@@ -1,4 +1,4 @@
-"""The race's model as a script of the rig's job, for the benchmarks failures and soak.
+"""The race's model as a script of the rig's job, for the benchmark failures.
 
 Its arguments: the text, and the steps.
 """

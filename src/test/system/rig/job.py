@@ -112,18 +112,6 @@ class Machine:
         times = [step.time for step in self.steps() if step.time <= until]
         return max(later - earlier for earlier, later in zip(times, times[1:]))
 
-    def usage(self) -> str:
-        """The memory and the open files of all its processes, and its disk."""
-        memory = files = disk = 0
-        for pid in switch.processes(switch.namespace(self.number)):
-            with suppress(OSError, IndexError):  # It has just ended.
-                memory += int(Path(f"/proc/{pid}/smaps_rollup").read_text().split("Pss_Anon:")[1].split()[0])
-                files += len(os.listdir(f"/proc/{pid}/fd"))
-        for file in self.folder.rglob("*"):
-            with suppress(OSError):  # It has just been replaced.
-                disk += file.stat().st_size
-        return f"{memory / 1e3:4.0f} MB, {files:3} files, {disk / 1e6:4.1f} MB on disk"
-
 
 @dataclass(frozen=True)
 class Result:
