@@ -17,7 +17,6 @@ import argparse
 import csv
 import json
 import os
-import re
 import shutil
 import signal
 import statistics
@@ -30,7 +29,8 @@ from contextlib import contextmanager, suppress
 from pathlib import Path
 from typing import Any, Callable
 
-from rig.members import NETWORK, inside, limit
+from rig.launcher import token_in
+from rig.network import hosts_up_to, inside, limit
 from rig.paths import LACONIC
 
 STEP_SECONDS = 0.25
@@ -180,11 +180,11 @@ def arrive(host: int, start: Callable[[int], None], parameters: int, folder: Pat
 def token(folder: Path) -> str:
     """Waits until the first host has printed it."""
     deadline = time.monotonic() + START_SECONDS
-    while not (found := re.search(r"--token (\S+) ", (folder / "printed-0").read_text())):
+    while not (found := token_in((folder / "printed-0").read_text())):
         if time.monotonic() > deadline:
             sys.exit("the first host has printed no token")
         time.sleep(0.1)
-    return found[1]
+    return found
 
 
 def layers_of(millions: float) -> int:
@@ -194,13 +194,10 @@ def layers_of(millions: float) -> int:
 @contextmanager
 def network(hosts: int, rate: str) -> Iterator[Path]:
     """Makes the hosts, and yields a folder for their run."""
-    subprocess.run([NETWORK, "up", str(hosts - 1)], check=True)
-    try:
+    with hosts_up_to(hosts - 1):
         limit(rate)
         with tempfile.TemporaryDirectory(ignore_cleanup_errors=True) as name:
             yield Path(name)
-    finally:
-        subprocess.run([NETWORK, "down"], check=True)
 
 
 @contextmanager

@@ -5,7 +5,6 @@ from __future__ import annotations
 import contextlib
 import json
 import os
-import re
 import shutil
 import subprocess
 import sys
@@ -14,6 +13,7 @@ from dataclasses import asdict
 from pathlib import Path
 
 from rig import switch
+from rig.launcher import token_in
 from rig.paths import LACONIC
 
 from letters.record import Order, Record
@@ -31,11 +31,11 @@ class RunFailed(Exception):
 def _token(folder: Path) -> str:
     """Waits until the first host has printed it."""
     deadline = time.monotonic() + EXIT_TIMEOUT
-    while not (found := re.search(r"--token (\S+) ", (folder / "host-0.log").read_text())):
+    while not (found := token_in((folder / "host-0.log").read_text())):
         if time.monotonic() > deadline:
             raise RunFailed(f"the first host has printed no token; see its log in {folder}")
         time.sleep(0.1)
-    return found[1]
+    return found
 
 
 def _command(order: Order, folder: Path, rank: int) -> list[str]:

@@ -6,14 +6,16 @@ Needs root, and takes two minutes. A worker and the server exchange dense vector
 
 from __future__ import annotations
 
+import argparse
 import os
-import re
 import subprocess
 import sys
 import tempfile
 from pathlib import Path
 
-from rig.members import NETWORK, inside, limit, rows
+from rig.launcher import build, token_in
+from rig.members import rows
+from rig.network import NETWORK, hosts_up_to, inside, limit
 from rig.paths import LACONIC
 
 DIMENSION, ROUNDS, SECONDS = 4_000_000, 6, 30
@@ -67,7 +69,7 @@ def laconic_rate(folder: Path) -> float:
         "dense.conf",
     ]
     with subprocess.Popen([*inside(0), *invite], stdout=subprocess.PIPE, text=True, **where) as first:
-        token = next(filter(None, (re.search(r"--token (\S+)", line) for line in first.stdout)))[1]
+        token = next(filter(None, map(token_in, first.stdout)))
         subprocess.run([*inside(1), LACONIC, "join", "--token", token, "dense.conf"], check=True, **where)
         first.communicate()
     seconds = [float(row["time_s"]) for row in rows(folder / "run" / "rounds.csv")]
@@ -75,8 +77,10 @@ def laconic_rate(folder: Path) -> float:
 
 
 def main() -> None:
-    try:
-        for words in "up 1", "router 0 25 0.15 40001=2551", "router 1 25 0.15":
+    argparse.ArgumentParser(description=__doc__).parse_args()
+    build(LACONIC)
+    with hosts_up_to(1):
+        for words in "router 0 25 0.15 40001=2551", "router 1 25 0.15":
             subprocess.run([NETWORK, *words.split()], check=True)
         limit("50mbit", "100ms")
         plain = plain_rate()
@@ -84,8 +88,6 @@ def main() -> None:
         with tempfile.TemporaryDirectory() as folder:
             rate = laconic_rate(Path(folder))
         print(f"Laconic: {rate:.1f} Mbit/s, {rate / plain:.1f} times as much")
-    finally:
-        subprocess.run([NETWORK, "down"], check=True)
 
 
 if __name__ == "__main__":

@@ -13,14 +13,13 @@ import argparse
 import json
 import shutil
 import statistics
-import subprocess
 import sys
 import time
-from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
 from busy import main as busy
+from rig import pairs
 
 FROM_SECONDS, TO_SECONDS = 35, 75
 LOGS = "rounds-*", "steps-*", "printed-*", "run/*.csv", "run/*.txt", "state-*/logs/*"
@@ -57,36 +56,28 @@ def measure(launcher: str, run: argparse.Namespace, out: Path | None) -> Figures
         began = busy.step_times(folder, 1)[0]
         hosts = [of_host(folder / f"rounds-{host}", began) for host in range(run.hosts)]
     for host, figures in enumerate(hosts):
-        show(f"  host {host}", figures)
+        pairs.show(f"  host {host}", figures._asdict())
     return Figures(*map(statistics.mean, zip(*hosts)))
-
-
-def show(name: str, values: Iterable[float]) -> None:
-    print(f"{name:20}" + "".join(f"{each:12.3f}" for each in values), flush=True)
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("old", type=Path, help="a checkout")
-    parser.add_argument("new", type=Path, help="another one")
-    parser.add_argument("--pairs", type=int, default=5, help="(default: 5)")
+    parser.add_argument("old", type=pairs.launcher_of, help="a checkout")
+    parser.add_argument("new", type=pairs.launcher_of, help="another one")
+    parser.add_argument("--pairs", type=pairs.count, default=5, help="(default: 5)")
     parser.add_argument("--millions", default="300", help="of parameters (default: 300)")
     parser.add_argument("--threads", default="1", help="of PyTorch in each script (default: 1)")
     parser.add_argument("--out", type=Path, help="a folder for the logs of the runs")
     args = parser.parse_args()
     run = busy.parse(["100mbit", "--millions", args.millions, "--threads", args.threads])
-    launchers = {"old": str(args.old.resolve() / "laconic"), "new": str(args.new.resolve() / "laconic")}
-    for launcher in launchers.values():
-        subprocess.run([launcher, "--version"], check=True)  # compiles if needed, which the hosts cannot
-    print(" " * 20 + "".join(f"{name:>12}" for name in Figures._fields))
-    rows: dict[str, list[Figures]] = {"old": [], "new": [], "new / old": []}
-    for pair in range(1, args.pairs + 1):
-        for name in ("old", "new") if pair % 2 else ("new", "old"):
-            rows[name].append(measure(launchers[name], run, args.out and args.out / f"{pair}-{name}"))
-            show(f"pair {pair}, {name}", rows[name][-1])
-        rows["new / old"].append(Figures(*(new / old for new, old in zip(rows["new"][-1], rows["old"][-1]))))
-    for name, figures in rows.items():
-        show(f"median, {name}", map(statistics.median, zip(*figures)))
+    for launcher in args.old, args.new:
+        pairs.prepare(launcher)
+    pairs.compare(
+        args.old,
+        args.new,
+        args.pairs,
+        lambda launcher, name: measure(launcher, run, args.out and args.out / name)._asdict(),
+    )
 
 
 if __name__ == "__main__":

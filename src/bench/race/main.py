@@ -19,7 +19,7 @@ import sys
 import tempfile
 from contextlib import closing
 
-from rig.members import hosts, limit
+from rig.network import hosts_up_to, limit
 from rig.paths import LACONIC
 
 from race import kill, results
@@ -140,7 +140,7 @@ def main() -> None:
     options.data = options.data.resolve()
     options.out = (options.out or pathlib.Path(tempfile.mkdtemp())).resolve()
     options.out.mkdir(parents=True, exist_ok=True)
-    with hosts(HOSTS):
+    with hosts_up_to(HOSTS):
         if options.kill:
             limit(options.rates[0])
             if "ddp" in options.only:

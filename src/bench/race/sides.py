@@ -15,7 +15,8 @@ import sys
 import threading
 from argparse import Namespace
 
-from rig.members import Member, gloo_environment, inside, rows
+from rig.members import Member, rows
+from rig.network import gloo_environment, inside
 
 from race.settings import HOSTS, Setting
 

@@ -1,16 +1,14 @@
-"""Measures the seconds from the first command of a run by token until all its machines have taken a step.
+"""Measures the seconds from the first command of a run until all its machines have taken a step.
 
-The machines are processes on the loopback. The other commands are typed as soon as the first has printed its token.
+The machines are processes on the loopback. With --invite, the other commands are typed as soon as the first has printed
+its token. An invitation is made before the clock starts, and then all commands are typed at once.
 """
 
 from __future__ import annotations
 
 import argparse
 import os
-import re
 import shutil
-import socket
-import statistics
 import subprocess
 import sys
 import tempfile
@@ -19,7 +17,9 @@ from collections.abc import Callable, Sequence
 from contextlib import ExitStack
 from pathlib import Path
 
-from rig import witness
+from rig import pairs, witness
+from rig.launcher import token_in
+from rig.loopback import free_ports
 from rig.paths import LACONIC, PACKAGE, SCRIPTS
 
 FILES = SCRIPTS / "own_loop.py", SCRIPTS / "task.py", Path(witness.__file__)
@@ -51,11 +51,9 @@ class Start:
         self._cleanup.callback(process.wait, TIMEOUT_SECONDS)
 
     def token(self) -> str:
-        def tokens() -> list[str]:
-            return re.findall(r"--token (\S+) ", (self.folders[0] / "printed").read_text())
-
-        self._wait(tokens)
-        return tokens()[0]
+        printed = self.folders[0] / "printed"
+        self._wait(lambda: token_in(printed.read_text()))
+        return token_in(printed.read_text())
 
     def seconds_to_first_steps(self) -> float:
         self._wait(lambda: all((folder / witness.STEPS).exists() for folder in self.folders))
@@ -69,13 +67,25 @@ class Start:
 
 
 def by_token(launcher: str, machines: int) -> float:
-    with socket.create_server(("127.0.0.1", 0)) as free:
-        address = f"127.0.0.1:{free.getsockname()[1]}"
+    address = f"127.0.0.1:{free_ports(1)[0]}"
     with ExitStack() as cleanup:
         start = Start(machines, cleanup)
         start.type(start.folders[0], [launcher, "join", "--invite", address, "--members", str(machines)])
         for folder in start.folders[1:]:
             start.type(folder, [launcher, "join", "--token", start.token()])
+        return start.seconds_to_first_steps()
+
+
+def with_invitation(launcher: str, machines: int) -> float:
+    ports = free_ports(machines)
+    with ExitStack() as cleanup:
+        invitation = f"{cleanup.enter_context(tempfile.TemporaryDirectory())}/invitation"
+        addresses = [f"127.0.0.1:{port}" for port in ports]
+        subprocess.run([launcher, "invite", "--out", invitation, *addresses], check=True, stdout=subprocess.DEVNULL)
+        start = Start(machines, cleanup)
+        for folder, port in zip(start.folders, ports):
+            options = ["--invitation", invitation, "--members", str(machines), "--listen", str(port)]
+            start.type(folder, [launcher, "join", *options])
         return start.seconds_to_first_steps()
 
 
@@ -88,22 +98,27 @@ def alone(machines: int) -> float:
         return start.seconds_to_first_steps()
 
 
+def both_ways(launcher: str, machines: int) -> pairs.Figures:
+    return {"invite_s": by_token(launcher, machines), "invitation_s": with_invitation(launcher, machines)}
+
+
 def main() -> None:
-    parser = argparse.ArgumentParser(description=__doc__)
-    parser.add_argument("launchers", nargs="*", default=[LACONIC], help="they take turns")
-    parser.add_argument("--machines", type=int, default=3)
-    parser.add_argument("--runs", type=int, default=3)
-    options = parser.parse_args()
-    seconds: dict[str, list[float]] = {name: [] for name in ["the scripts alone", *options.launchers]}
-    for _ in range(options.runs):
-        for name, measured in seconds.items():
-            is_launcher = name in options.launchers
-            measured.append(
-                by_token(os.path.abspath(name), options.machines) if is_launcher else alone(options.machines)
-            )
-            print(f"{measured[-1]:5.1f} s  {name}", flush=True)
-    for name, measured in seconds.items():
-        print(f"median {statistics.median(measured):5.1f} s  {name}")
+    parser = argparse.ArgumentParser("start", description=__doc__)
+    parser.add_argument("--compare", nargs=2, type=pairs.launcher_of, metavar=("OLD", "NEW"), help="two checkouts")
+    parser.add_argument("--runs", "--pairs", type=pairs.count, default=3, help="of each checkout (default: 3)")
+    parser.add_argument("--machines", type=pairs.count, default=3, help="(default: 3)")
+    given = parser.parse_args()
+    for launcher in given.compare or [LACONIC]:
+        pairs.prepare(launcher)
+    if given.compare:
+        old, new = given.compare
+        pairs.compare(old, new, given.runs, lambda launcher, _: both_ways(launcher, given.machines))
+        return
+    runs: list[pairs.Figures] = []
+    for run in range(1, given.runs + 1):
+        runs.append({"alone_s": alone(given.machines), **both_ways(LACONIC, given.machines)})
+        pairs.show(f"run {run}", runs[-1])
+    pairs.show("median", pairs.medians(runs))
 
 
 if __name__ == "__main__":

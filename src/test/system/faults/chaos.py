@@ -14,6 +14,7 @@ Nobody is killed so late that the run ends before the 15 s; who ends by himself 
 judged.
 
 usage: chaos.py [--seconds 600] [--every 10] [--workers 4] [--seed 1] [--out DIR] [--laconic COMMAND]
+PYTHONPATH must have src/test/system.
 Exit codes: 0 all of it held; 1 something did not; 77 it cannot run here, with the reason.
 """
 
@@ -31,7 +32,8 @@ import subprocess
 import sys
 import time
 
-from rig.members import NETWORK, Member, laconic, rows
+from rig.members import Member, laconic, rows
+from rig.network import NETWORK
 from rig.paths import LACONIC
 
 SLOTS_PER_WORKER = 2

@@ -12,6 +12,7 @@ losses are compared, which may differ by one percent on the cluster; in the simu
 the limit leans, and its loss is only shown.
 
 usage: gossip-restart.py [--asynchronous] [--rounds N] [--worker 4] [--data FILE] [--out DIR] [--laconic COMMAND]
+PYTHONPATH must have src/test/system.
 Exit codes: 0 all of it held; 1 something did not; 77 the data is not there.
 """
 
@@ -24,7 +25,8 @@ import subprocess
 import sys
 import time
 
-from rig.members import Member, free_ports, laconic, rows
+from rig.loopback import free_ports
+from rig.members import Member, laconic, rows
 from rig.paths import LACONIC
 
 HERE = pathlib.Path(__file__).resolve()

@@ -15,7 +15,6 @@ from typing import Any
 
 from rig import switch, witness
 from rig.job import PORT, Fault, Job, Machine, kill
-from rig.paths import LACONIC
 
 METRICS_PORT = 9551
 
@@ -36,7 +35,7 @@ class ElectedJob(Job):
         token = self.invitation.with_name("token")
         addresses = [f"{switch.address(number)}:{PORT}" for number in range(self._leaders)]
         words = ["invite", "--out", str(self.invitation), "--token-out", str(token), *addresses]
-        subprocess.run([LACONIC, *words], check=True, stdout=subprocess.DEVNULL)
+        subprocess.run([self.launcher, *words], check=True, stdout=subprocess.DEVNULL)
         self.token = token.read_text().strip()
         for machine in self.machines[self._leaders :]:
             switch.put_behind_router(machine.number)

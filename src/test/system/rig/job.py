@@ -32,6 +32,7 @@ from typing import NamedTuple
 from safetensors.numpy import load_file
 
 from rig import switch, witness
+from rig.launcher import build, token_in
 from rig.paths import LACONIC
 
 PORT = 2551
@@ -56,8 +57,8 @@ class Step(NamedTuple):
 class Machine:
     """One machine's folder, and the commands that were typed there."""
 
-    def __init__(self, number: int, folder: Path) -> None:
-        self.number, self.folder = number, folder
+    def __init__(self, number: int, folder: Path, launcher: str) -> None:
+        self.number, self.folder, self._launcher = number, folder, launcher
         self.is_connected = self.trains = True
         self.entry = ["ip", "netns", "exec", switch.namespace(number)]  # comes before each command
         self.commands: list[subprocess.Popen[bytes]] = []
@@ -73,7 +74,7 @@ class Machine:
             "LACONIC_STATE": str(self.folder / "state"),
         }
         # A shell's background job would ignore Ctrl-C.
-        command = [*self.entry, "env", "--default-signal=INT", LACONIC, "join", *words]
+        command = [*self.entry, "env", "--default-signal=INT", self._launcher, "join", *words]
         with self._log.open("ab") as log:
             self._printed_before = log.tell()
             self.commands.append(
@@ -149,6 +150,7 @@ class Job:
         padding: float = 0.1,
         patience: float = 300,
         options: Sequence[str] = (),
+        launcher: str = LACONIC,
     ) -> None:
         """
         files: are copied to each machine. The first is the script or the experiment.
@@ -158,8 +160,12 @@ class Job:
             are not padded.
         patience: the seconds that a wait may last while no machine takes a step.
         options: come before the script on each command line.
+        launcher: the `laconic` of any checkout.
         """
-        self.machines = [Machine(number, folder.resolve() / f"machine-{number}") for number in range(machines)]
+        self.launcher = launcher
+        self.machines = [
+            Machine(number, folder.resolve() / f"machine-{number}", launcher) for number in range(machines)
+        ]
         self.first = self.machines[0]
         self.token = ""
         self._files, self._padding, self._patience = files, padding, patience
@@ -176,8 +182,7 @@ class Job:
         self._cleanup = ExitStack()
 
     def __enter__(self) -> Job:  # noqa: PYI034 (Python 3.9 has no Self)
-        # Compiles if needed, which the machines cannot: they reach no repository.
-        subprocess.run([LACONIC, "join", "--help"], check=True, stdout=subprocess.DEVNULL)
+        build(self.launcher)
         for machine in self.machines:
             machine.folder.mkdir(parents=True)
             for file in *self._files, Path(witness.__file__):
@@ -261,8 +266,8 @@ class Job:
         machine."""
         if machine is self.first:
             machine.type(self.first_words)
-            self.wait("the token", lambda: re.search(r"--token \S+ ", machine.printed()))
-            self.token = re.findall(r"--token (\S+)", machine.printed())[0]
+            self.wait("the token", lambda: token_in(machine.printed()))
+            self.token = token_in(machine.printed())
         else:
             machine.type(["--token", self.token, *self.words])
             self.wait(

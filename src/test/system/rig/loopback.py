@@ -20,7 +20,7 @@ from rig.paths import LACONIC
 PATIENCE = 240
 
 
-def _free_ports(count: int) -> list[int]:
+def free_ports(count: int) -> list[int]:
     with ExitStack() as stack:
         return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
 
@@ -34,7 +34,7 @@ class Loopback:
     def __init__(self, folder: Path, script: Path, idle: Sequence[int] = ()) -> None:
         """idle: the machines with --no-training."""
         self.folder, self._script, self._idle = folder, script, idle
-        *self._ports, self._keepers_port = _free_ports(4)
+        *self._ports, self._keepers_port = free_ports(4)
         self._variables = {name: value for name, value in os.environ.items() if name != "KUBERNETES_SERVICE_HOST"}
         self._invitation = "--invitation", str(folder / "invitation")
         self._commands: dict[int | str, subprocess.Popen[bytes]] = {}

@@ -1,5 +1,4 @@
-"""A cluster's processes, for the scripts of this directory: members that are started, killed and started again; and
-what runs left."""
+"""A permanent cluster's members, which are started, killed and started again; and what their runs have left."""
 
 from __future__ import annotations
 
@@ -9,15 +8,11 @@ import math
 import os
 import pathlib
 import shlex
-import socket
 import subprocess
 import time
-from collections.abc import Iterator, Mapping, Sequence
-from contextlib import contextmanager
+from collections.abc import Mapping, Sequence
 
 from rig.paths import ROOT
-
-NETWORK = str(pathlib.Path(__file__).resolve().with_name("network.sh"))
 
 
 class Member:
@@ -70,40 +65,6 @@ class Member:
         return self.process.returncode
 
 
-@contextmanager
-def hosts(workers: int) -> Iterator[None]:
-    """Makes the hosts 0 to `workers` of network.sh, and removes them at the end."""
-    subprocess.run([NETWORK, "up", str(workers)], check=True)
-    try:
-        yield
-    finally:
-        subprocess.run([NETWORK, "down"], check=True)
-
-
-def inside(host: int) -> list[str]:
-    """The words before a command that is to run on a host of network.sh."""
-    return ["ip", "netns", "exec", f"laconic-{host}"]
-
-
-def limit(rate: str, queue: str = "50ms") -> None:
-    """Limits all links of network.sh."""
-    subprocess.run([NETWORK, "limit", rate, queue], check=True)
-
-
-def gloo_environment(rank: int, ranks: int) -> dict[str, str]:
-    """For a process of PyTorch on host rank + 1, as torchrun would set it."""
-    return dict(
-        os.environ,
-        RANK=str(rank),
-        WORLD_SIZE=str(ranks),
-        MASTER_ADDR="10.99.0.11",
-        MASTER_PORT="2950",
-        GLOO_SOCKET_IFNAME="eth0",
-        OMP_WAIT_POLICY="passive",
-        TORCH_CPP_LOG_LEVEL="ERROR",
-    )
-
-
 def laconic(options: argparse.Namespace, *words: object) -> subprocess.CompletedProcess[str]:
     return subprocess.run(
         [*shlex.split(options.laconic), *map(str, words)], capture_output=True, text=True, check=False
@@ -116,14 +77,3 @@ def rows(path: pathlib.Path) -> list[dict[str, str]]:
         return []
     with open(path) as file:
         return list(csv.DictReader(line for line in file if line.endswith("\n")))
-
-
-def free_ports(count: int) -> list[int]:
-    """Ports of the loopback that nobody listens on."""
-    sockets = [socket.socket() for _ in range(count)]
-    for each in sockets:
-        each.bind(("127.0.0.1", 0))
-    ports = sorted(each.getsockname()[1] for each in sockets)
-    for each in sockets:
-        each.close()
-    return ports

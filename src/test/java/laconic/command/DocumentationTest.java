@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import laconic.ChildProcess;
 import laconic.job.training.ExperimentOptions;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -26,6 +27,9 @@ import picocli.CommandLine.ParseResult;
 class DocumentationTest {
 
     private static final Pattern IN_PROJECT = Pattern.compile("@?((docs|cluster-config|dashboards|src)/.*)");
+    private static final Pattern PATHS =
+            Pattern.compile("(?<![\\w./-])(\\.ci|cluster-config|dashboards|docs|src)/[\\w./@-]*\\w");
+    private static final Pattern BENCHMARKS = Pattern.compile("\\.ci/bench ([a-z_]+)");
     private static final Pattern LINKS = Pattern.compile("]\\((?!https?:)([^)#\\s]*)#?([^)\\s]*)\\)");
 
     /** Makes bash print what it would run, a command a record, and run nothing. */
@@ -75,6 +79,28 @@ class DocumentationTest {
                         .as("headings of " + target)
                         .contains(link.group(2));
             }
+        }
+    }
+
+    /** This covers the commands in sentences and tables, too. The page on upgrades also names what releases have removed. */
+    @ParameterizedTest
+    @MethodSource("pages")
+    void pathsOfTheProjectExist(Page page) throws IOException {
+        assertThat(PATHS.matcher(page.text()).results().map(MatchResult::group))
+                .filteredOn(path -> !path.equals("cluster-config/kubernetes/train"))
+                .allSatisfy(path -> assertThat(Path.of(path)).exists());
+    }
+
+    @Test
+    void thePagesNameEachBenchmarkAndNoOther() throws IOException {
+        List<String> named = new ArrayList<>();
+        for (Page page : Page.all()) {
+            BENCHMARKS.matcher(page.text()).results().forEach(each -> named.add(each.group(1)));
+        }
+        try (Stream<Path> folders = Files.list(Path.of("src", "bench"))) {
+            assertThat(folders.filter(folder -> Files.exists(folder.resolve("main.py")))
+                            .map(folder -> folder.getFileName().toString()))
+                    .hasSameElementsAs(named);
         }
     }
 
