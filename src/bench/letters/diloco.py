@@ -32,7 +32,7 @@ def train(host: Host) -> None:
     if host.rank == 0:
         missed = int(TIMEOUT.total_seconds() * 1000)
         lighthouse = LighthouseServer(f"[::]:{LIGHTHOUSE_PORT}", HOSTS, heartbeat_timeout_ms=missed)
-    store = dist.TCPStore(address, STORE_PORT, is_master=True, wait_for_workers=False)
+    store = dist.TCPStore(address, STORE_PORT, is_master=True, wait_for_workers=False)  # type: ignore[attr-defined]
     dist.barrier()
     manager = Manager(
         ProcessGroupGloo(TIMEOUT),

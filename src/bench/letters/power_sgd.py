@@ -16,7 +16,7 @@ def _bmm_in_float32(left: torch.Tensor, right: torch.Tensor, out: torch.Tensor) 
 
 
 def train(host: Host) -> None:
-    torch.bmm = _bmm_in_float32  # a CPU would need longer for the hook's products in float16 than for the whole step
+    torch.bmm = _bmm_in_float32  # a CPU would need longer for the hook's products in float16 than for the whole step  # type: ignore[assignment]
     # One bucket: over gloo the hooks of several race with each other.
     wrapper = nn.parallel.DistributedDataParallel(host.trainer.model, bucket_cap_mb=100)
     state = powerSGD_hook.PowerSGDState(

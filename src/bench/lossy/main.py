@@ -12,6 +12,7 @@ import subprocess
 import sys
 import tempfile
 from pathlib import Path
+from typing import Any
 
 from rig.launcher import build, token_in
 from rig.members import rows
@@ -46,6 +47,7 @@ with socket.create_connection(("10.99.0.10", 40001)) as stream, contextlib.suppr
 
 def plain_rate() -> float:
     with subprocess.Popen([*inside(0), sys.executable, "-c", RECEIVER], stdout=subprocess.PIPE, text=True) as receiver:
+        assert receiver.stdout
         receiver.stdout.readline()
         subprocess.run([*inside(1), sys.executable, "-c", SENDER], check=True)
         return float(receiver.stdout.read())
@@ -54,7 +56,7 @@ def plain_rate() -> float:
 def laconic_rate(folder: Path) -> float:
     """The rounds' time includes their computing, so this is a lower bound."""
     (folder / "dense.conf").write_text(EXPERIMENT)
-    where = {"cwd": folder, "env": dict(os.environ, LACONIC_STATE=""), "stderr": subprocess.DEVNULL}
+    where: dict[str, Any] = {"cwd": folder, "env": dict(os.environ, LACONIC_STATE=""), "stderr": subprocess.DEVNULL}
     invite = [
         LACONIC,
         "join",
@@ -69,6 +71,7 @@ def laconic_rate(folder: Path) -> float:
         "dense.conf",
     ]
     with subprocess.Popen([*inside(0), *invite], stdout=subprocess.PIPE, text=True, **where) as first:
+        assert first.stdout
         token = next(filter(None, map(token_in, first.stdout)))
         subprocess.run([*inside(1), LACONIC, "join", "--token", token, "dense.conf"], check=True, **where)
         first.communicate()
