@@ -79,6 +79,13 @@ def test_a_run_in_which_every_batch_spoils_ends(finished):
     assert all(each["isRetired"] for each in run.tallies.values()) and len(run.dealer.left_out) <= 16
 
 
+def test_a_series_of_accidents_warns_at_its_beginning_and_when_the_worker_is_set_aside(finished):
+    run = finished(accident("True"), **AUTO)
+    for worker in "Worker 0 ", "Worker 1 ":
+        own = [each for each in run.warnings if each.startswith(worker)]
+        assert len(own) <= 2 and "It is set aside" in own[-1]
+
+
 LAST_TURN = """
     laconic._rounds.rounds.Rounds._is_far_ahead = lambda _: True
     model = nn.Linear(24, 1, bias=False)

@@ -119,11 +119,12 @@ class Accidents:
             return False
         if self._healthy_steps >= FORGOTTEN_AFTER:
             self._accidents.clear()
+        is_in_series = is_repeated or not self._healthy_steps
         steps, self._healthy_steps, worker = sum(self._turn), 0, self._connection.sharing.worker
         self._turn.clear()
         if not lanes:
             self.lost_steps += steps
-            self._count(set(), excess, f"its last {steps} steps are lost", is_repeated)
+            self._count(set(), excess, f"its last {steps} steps are lost", is_in_series)
         elif culprits and (bad := culprits & lanes.suspects) and self._blames >= 1:
             self._blames -= 1
             lanes.give_back_all(set(), left_out=bad)
@@ -134,7 +135,7 @@ class Accidents:
         else:
             suspects = culprits or lanes.unsent()
             lanes.give_back_all(suspects, left_out=set())
-            self._count(suspects, excess, "its last steps are dealt again", is_repeated)
+            self._count(suspects, excess, "its last steps are dealt again", is_in_series)
         self._connection.tell({"accident": True, "is_set_aside": self._is_set_aside})
         self.needs_rest = self.is_retired
         if lanes:
@@ -160,11 +161,11 @@ class Accidents:
                     f"its last {READMITTED_AFTER} steps were healthy."
                 )
 
-    def _count(self, suspects: set[Dealt], excess: str | None, fate: str, is_repeated: bool) -> None:
+    def _count(self, suspects: set[Dealt], excess: str | None, fate: str, is_in_series: bool) -> None:
         """An earlier accident counts once its suspects are settled, and none of them is left out.
 
         excess: the words of `Screen.judge`; None for a state that is not finite.
-        is_repeated: whether the screen has refused the last report, too. Such a series needs only one warning.
+        is_in_series: whether no healthy step has followed the last accident. A series needs only one warning.
         """
         lanes = self.lanes
         earlier = [each for each in self._accidents[-BLAMES_MAX:] if not (lanes and each & lanes.left_out)]
@@ -175,7 +176,7 @@ class Accidents:
         self._is_set_aside = counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX
         what = excess or "a NaN or an infinity in its weights or moments"
         found = f"Worker {self._connection.sharing.worker} has {what} at step {self._position.step}"
-        if not self._is_set_aside and not is_repeated:
+        if not self._is_set_aside and not is_in_series:
             self._connection.warn(f"{found}. It has returned to the common model and to healthy moments, and {fate}.")
         elif self._is_set_aside:
             left_out = "Such updates are" if excess else "Its updates are"
