@@ -179,6 +179,8 @@ def test_a_worker_that_is_set_aside_trains_again_when_its_fault_is_over(trained)
     run = trained(f"{RATE} = 10 if run.rank and 50 < step < 120 else 0.01", ADAM, steps=500)
     assert sum("It is set aside" in each for each in run.warnings) == 1 and not retired(run)
     assert run.warnings[-1].startswith("Worker 1 is no longer set aside")
+    said = [line for line in run.output(1).splitlines() if "set aside" in line]
+    assert said[1:] == ["laconic: this machine is no longer set aside, and trains as before."]
     assert sorted(run.dealer.done) == [*range(500)] and loss(run) < GOOD_LOSS
 
 

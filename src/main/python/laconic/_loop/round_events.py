@@ -19,6 +19,7 @@ SET_ASIDE = (
     "laconic: {} is set aside after repeated accidents, and is tried again later. "
     "The first machine's warnings say what was measured."
 )
+READMITTED = "laconic: {} is no longer set aside, and trains as before."
 
 
 class RoundEvents:
@@ -34,6 +35,7 @@ class RoundEvents:
         """depart, leave: as those of `Loop`."""
         self._script, self._tensors, self._parts, self._tally = script, tensors, parts, tally
         self._depart, self._leave = depart, leave
+        self._has_said_set_aside = False
 
     def callbacks(self) -> Events:
         return Events(
@@ -119,9 +121,17 @@ class RoundEvents:
         if self._parts.equal_steps:
             self._parts.equal_steps.wait()
         buffers.withholds_statistics &= accidents.is_retired
+        if self._has_said_set_aside and not accidents.is_set_aside:
+            self._say(is_set_aside=False)
         if accidents.needs_rest and not script.ended:
             buffers.withholds_statistics = self._parts.screen.withdraw()
-            if not accidents.has_rested:
-                print(SET_ASIDE.format(script.sites.own_name() if script.sites else "this machine"), file=sys.stderr)
+            if not self._has_said_set_aside:
+                self._say(is_set_aside=True)
             if not accidents.rest():
                 self._leave(f"it was set aside, and had another accident at step {script.position.step}")
+
+    def _say(self, is_set_aside: bool) -> None:
+        """Writes to the script's own output, because the run's warnings appear only on the first machine."""
+        self._has_said_set_aside, sites = is_set_aside, self._script.sites
+        name = sites.own_name() if sites else "this machine"
+        print((SET_ASIDE if is_set_aside else READMITTED).format(name), file=sys.stderr)

@@ -72,8 +72,8 @@ class Accidents:
         return self._dealer is not None and self._is_set_aside and not self._healthy_steps
 
     @property
-    def has_rested(self) -> bool:
-        return self._rest is not None
+    def is_set_aside(self) -> bool:
+        return self._is_set_aside
 
     def rest(self) -> bool:
         """Call it if `needs_rest`. Returns whether the worker is tried again."""
