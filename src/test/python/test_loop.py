@@ -147,6 +147,13 @@ def test_what_the_loop_logs_goes_with_its_update(finished):
     assert answers == [{"loss": 1.5, "lr": 0.5}, {"loss": 9.5, "lr": 0.5}]
 
 
+def test_a_position_is_logged_without_a_rate():
+    logged = LoggedMetrics()
+    logged.add({"epoch": 3, "train/global_step": 40, "tokens_per_step": 512}, step=40)
+    assert [*logged.take()] == ["tokens_per_step_per_s"]
+    assert logged.numbers.take()["epoch"] == [[40, 3, 1]]
+
+
 def test_a_rate_is_that_of_many_rounds(monkeypatch):
     now = iter([0, 10, 11, 15])  # It has waited for the others to begin.
     monkeypatch.setattr("time.monotonic", lambda: next(now))

@@ -229,7 +229,8 @@ def log(**numbers: Any) -> None:
     tokens=512)`.
 
     Each name becomes a column of logged.csv, and summary.json has its last value. An `int` also counts towards a rate,
-    such as tokens_per_s. If Laconic has not started the script, this does nothing.
+    such as tokens_per_s, unless its name is a position such as `epoch` or `step`. If Laconic has not started the
+    script, this does nothing.
     """
     if _is_worker():
         from laconic._loop import loop

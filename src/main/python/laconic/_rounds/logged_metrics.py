@@ -24,6 +24,9 @@ LOSSES = 8
 COLUMN = re.compile(r"[A-Za-z][A-Za-z0-9_./-]*")
 """Any other name is only in `logged.csv`."""
 
+POSITION = re.compile(r"(.*[./])?(epoch|step|global_step|iter|iteration)", re.IGNORECASE)
+"""An integer of such a name is a place in the training. Its sum means nothing, so it has no rate."""
+
 
 class LoggedMetrics:
     """Means of measurements, and rates of counters."""
@@ -38,13 +41,14 @@ class LoggedMetrics:
         self._earlier = deque([(time.monotonic(), dict(self.counts))], maxlen=ROUNDS)
 
     def add(self, numbers: dict[str, Any], step: int | None = None) -> None:
-        """An `int` adds to a counter, such as of tokens. Any other value is a measurement.
+        """An `int` adds to a counter, such as of tokens, unless it is a `POSITION`. Any other value is a measurement.
 
         step: at which the script has logged the numbers. None for Laconic's own, which `logged.csv` does not get.
         """
         for name, value in numbers.items():
             if isinstance(value, int) and not isinstance(value, bool):
-                self.counts[name] = self.counts.get(name, 0) + value
+                if not POSITION.fullmatch(name):
+                    self.counts[name] = self.counts.get(name, 0) + value
                 if step is not None:
                     self.numbers.add(name, step, float(value))
             elif isinstance(value, torch.Tensor) and not _device.is_on_host(value):
