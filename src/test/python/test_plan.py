@@ -74,6 +74,21 @@ def test_another_length_is_refused_before_the_first_round(new_run, loop, given, 
     )
 
 
+@pytest.mark.parametrize(
+    ("loop", "given", "compared"),
+    [
+        (STEPS, OWN_PACE, "the loop of 4 steps, and config.json"),
+        (ONE_LINE, "", "the loop of 4 epochs, and config.json"),
+        (ONE_LINE.replace("epoch", "turn"), "", "no loop's length, and config.json"),
+        (EPOCHS, OWN_DATA, "the loop of 4 epochs, and no settings file"),
+    ],
+    ids=["steps", "one line", "unknown loop", "sites"],
+)
+def test_the_run_says_what_it_compares(new_run, loop, given, compared):
+    run = train(machines(new_run, loop, {"length": 4}, {"length": 4}, given=given).start()).finish()
+    assert any(f"; compared between the machines: {compared}" in each for each in run.understood)
+
+
 def test_sites_compare_their_epochs_and_nothing_of_their_files(new_run):
     run = machines(new_run, EPOCHS, {"length": 4}, {"length": 12}, given=OWN_DATA)
     run.sent = {}

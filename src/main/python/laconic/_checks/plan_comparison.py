@@ -92,6 +92,15 @@ class PlanComparison:
             elif not self._has_compared or self._files() != self._plan["files"]:
                 self._compare(None)
 
+    def describe(self) -> str:
+        """A phrase for the user on what is compared; empty without other machines. Call it after `on_step`."""
+        if not self._plan:
+            return ""
+        lengths = ", ".join(_words(Length(*each)) for each in self._plan["loops"].values())
+        loops = f"the loop of {lengths}" if lengths else "no loop's length"
+        files = ", ".join(self._plan["files"]) or "no settings file"
+        return f"compared between the machines: {loops}, and {files}"
+
     def _files(self) -> dict[str, Hashes]:
         """Those that may travel. All processes of a group must decide alike."""
         return {} if self._is_private else group.current.from_leader(_hashes)

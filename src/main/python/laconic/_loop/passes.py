@@ -291,6 +291,7 @@ class Passes:
             f"averaged as an EMA if it changes: {', '.join(loop.tensors.mirrors)}" if loop.tensors.mirrors else "",
             averages and f"decays as an EMA for all workers' steps if it changes: {averages}",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
+            loop.plan.describe(),
             end,
         ]
         loop.connection.tell({"understood": "; ".join(filter(None, parts))})

@@ -111,8 +111,8 @@ class Steps:
             try:
                 with closing(self.passes.batches(loader)) as batches:
                     for batch in batches:
-                        self.passes.describe("batches", "the script's epochs end the run" if in_epochs else REPEATED)
                         loop.count_step()
+                        self.passes.describe("batches", "the script's epochs end the run" if in_epochs else REPEATED)
                         yield batch
             except GeneratorExit:
                 if position.passes == index + 1:  # Else Python has collected a loop that the script left long ago.
