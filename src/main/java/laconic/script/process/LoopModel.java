@@ -56,9 +56,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
             processes.storeStart(folder);
         }
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
-        processes.loop(worker).turnRounds = (int) fields.get("fragments");
         fields.put("delay", plan.delay());
-        processes.loop(worker).gossips = plan.gossips();
         fields.put("gossip", plan.gossips());
         fields.put("screen", plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0);
         if (checkpointed) {
@@ -140,17 +138,17 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     public boolean wantsCheckpoint(long round) {
-        return processes.loop(worker).script.published.checkpoints.isWanted(round);
+        return processes.loop(worker).wantsCheckpoint(round);
     }
 
     @Override
     public double effectiveWorkers() {
-        return processes.loop(worker).effectiveWorkers;
+        return processes.loop(worker).effectiveWorkers();
     }
 
     @Override
     public boolean isCheckpointPinned() {
-        return processes.loop(worker).script.published.checkpoints.isPinned();
+        return processes.loop(worker).isPinned();
     }
 
     @Override

@@ -49,6 +49,15 @@ public sealed interface ScriptRequest {
     /** The displacement x − x′, where {@code count} steps of the script's own optimizer lead from x to x′. */
     record Steps(int worker, long round, int count, Map<String, Object> extraFields) implements ScriptRequest {
 
+        /** The rounds in which a training loop reports every coordinate once. */
+        int turnRounds() {
+            return (int) extraFields.getOrDefault("fragments", 1);
+        }
+
+        boolean gossips() {
+            return (boolean) extraFields.getOrDefault("gossip", false);
+        }
+
         @Override
         public Map<String, Object> fields() {
             Map<String, Object> fields = new HashMap<>(extraFields);

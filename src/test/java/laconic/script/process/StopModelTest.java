@@ -71,6 +71,7 @@ class StopModelTest {
 
     private ModelProcesses processes;
     private TrainingLoop loop;
+    private boolean gossips;
 
     @BeforeEach
     void trainTwoRounds() throws IOException, InterruptedException {
@@ -106,6 +107,8 @@ class StopModelTest {
                 List.of(List.of(0, 4)),
                 "fragments",
                 1,
+                "gossip",
+                gossips,
                 "delay",
                 0);
         ScriptRequest steps = new ScriptRequest.Steps(0, round, 2, fields);
@@ -128,9 +131,10 @@ class StopModelTest {
 
     @Test
     void aPeerExportsTheMeanOfTheStopAndNotALaterModel() throws DecodeException {
-        loop.gossips = true;
+        gossips = true;
+        train(2);
         long ofMean = requestStop().round();
-        for (long round = 2; round <= ofMean + 1; round++) {
+        for (long round = 3; round <= ofMean + 1; round++) {
             train(round);
         }
 

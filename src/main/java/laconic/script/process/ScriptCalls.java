@@ -1,0 +1,95 @@
+package laconic.script.process;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import laconic.script.channel.DealChannel;
+import laconic.script.channel.JsonChannel;
+import laconic.script.choice.EarlierChoice;
+import laconic.script.message.LoopRequest;
+import laconic.script.message.LoopRequest.Buffers;
+import laconic.script.worker.Peers;
+
+/** Translates the calls between a script and the other nodes, in both directions. */
+final class ScriptCalls {
+
+    private final int worker;
+    private final ModelProcess script;
+    private final PublishedState published;
+    private final LoopProcess process;
+    private final ModelProcesses machine;
+    private final Peers peers;
+    private final StopCheckpoint stop;
+
+    ScriptCalls(
+            int worker,
+            ModelProcess script,
+            LoopProcess process,
+            ModelProcesses machine,
+            Peers peers,
+            StopCheckpoint stop) {
+        this.worker = worker;
+        this.script = script;
+        published = script.published;
+        this.process = process;
+        this.machine = machine;
+        this.peers = peers;
+        this.stop = stop;
+    }
+
+    /** Handles a request that the script makes during a round. */
+    CompletableFuture<byte[]> request(JsonChannel.Line line) {
+        JsonNode fields = line.fields();
+        long round = fields.path("round").longValue();
+        LoopRequest.Value value = new LoopRequest.Value(fields.path("key").textValue(), round);
+        return switch (fields.get("ask").textValue()) {
+            case "gather" ->
+                peers.first(new LoopRequest.Gather(value, fields.path("brief").asBoolean()));
+            case "values" -> peers.values(value);
+            case "stop" -> peers.all(new LoopRequest.StopEarly()).thenApply(replies -> null);
+            case "common model" ->
+                peers.call(machine.workers(), new LoopRequest.WantMean(round)).thenApply(noted -> null);
+            case "mean" -> peers.mean(round, Buffers.Which.AWAITED);
+            case "post moments" -> {
+                List<Long> weights = new ArrayList<>();
+                fields.get("weights").forEach(each -> weights.add(each.longValue()));
+                int site = fields.get("site").intValue();
+                peers.postMoments(new LoopRequest.CommonMoments(worker, site, weights, round), line.bytes());
+                yield CompletableFuture.completedFuture(null);
+            }
+            case "common moments" -> peers.commonMoments(fields.get("wait").booleanValue());
+            case "moments" -> peers.call(fields.get("worker").intValue(), new LoopRequest.Moments(line.bytes()));
+            default -> peers.call(fields.get("worker").intValue(), new LoopRequest.State(line.bytes()));
+        };
+    }
+
+    /** Answers a request of another node. */
+    CompletableFuture<?> answer(LoopRequest.ToScript<?> request) {
+        if (request instanceof LoopRequest.Value it && it.key().equals(DealChannel.SIZES)) {
+            DealChannel deals = process.deals();
+            return CompletableFuture.completedFuture(deals == null ? null : deals.sizes());
+        } else if (request instanceof LoopRequest.Value it) {
+            return published.value(it.key(), it.round());
+        } else if (request instanceof Buffers it) {
+            return it.which() == Buffers.Which.WHOLE
+                    ? process.state(("{\"tensors\":" + it.round() + "}").getBytes(StandardCharsets.UTF_8))
+                    : published.buffers(it.round(), it.which() == Buffers.Which.AWAITED);
+        } else if (request instanceof LoopRequest.State it) {
+            return process.state(it.which());
+        } else if (request instanceof LoopRequest.Moments it) {
+            return process.moments(it.which());
+        } else if (request instanceof LoopRequest.NameDevice) {
+            return script.begun().handle((model, e) -> model == null ? null : model.device());
+        } else if (request instanceof LoopRequest.Checkpoint it && !published.away) {
+            return stop.request(it.round());
+        } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
+            return CompletableFuture.completedFuture(it.stored());
+        } else if (request instanceof LoopRequest.StopEarly) {
+            process.fields.put("stop", true);
+        }
+        boolean givesStart = request instanceof LoopRequest.Start && machine.hasStart();
+        return CompletableFuture.completedFuture(givesStart ? machine.runStart().encoded() : null);
+    }
+}
