@@ -421,6 +421,7 @@ class Run:
             self.statuses[rank].append(fields)
         for kind, texts in (
             ("warning", self.warnings),
+            ("lost_state", self.warnings),
             ("understood", self.understood),
             ("remark", self.understood),
             ("early", self.early),

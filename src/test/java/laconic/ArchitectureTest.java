@@ -40,6 +40,7 @@ class ArchitectureTest {
             "replica",
             "method",
             "node",
+            "compat",
             "process",
             "store",
             "script",
@@ -89,6 +90,22 @@ class ArchitectureTest {
                 .whereLayer("library")
                 .mayNotBeAccessedByAnyLayer()
                 .ensureAllClassesAreContainedInArchitecture()
+                .check(MAIN);
+    }
+
+    /** All other code decides by types. */
+    @Test
+    void onlyDecodersAndReadersOfFilesKnowEarlierFormats() {
+        String decoders = "Control|ReportFrames";
+        String readers = "RunRecord|EarlierChoice|ScriptRecord|Run|ExperimentFile|RunFolder";
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(packages("compat"))
+                .and()
+                .haveNameNotMatching(".*\\.(" + decoders + "|" + readers + ")(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage(packages("compat"))
                 .check(MAIN);
     }
 

@@ -14,8 +14,8 @@ import laconic.job.training.ExperimentOptions;
 import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
 import laconic.network.ClusterException;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.ScriptQuestion;
-import laconic.node.StoredText;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -85,7 +85,7 @@ final class SubmitCommand extends Subcommand {
         try {
             return ClusterSubmission.resolve(cluster, client.client(), question.text(), first, notices);
         } catch (ClusterException e) {
-            if (question.ifServed() == null || !StoredText.isOnlyForLoops(e.getMessage())) {
+            if (question.ifServed() == null || e.runCause() != Cause.NEEDS_LOOP) {
                 throw e;
             }
             // A member of an earlier release has read only the first experiment.

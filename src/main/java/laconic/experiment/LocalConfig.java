@@ -3,7 +3,7 @@ package laconic.experiment;
 import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
-import laconic.node.StoredText;
+import laconic.node.event.Wording;
 import laconic.script.choice.GossipRule;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.RoundRule;
@@ -95,7 +95,7 @@ public final class LocalConfig {
         if (isAutomatic(experiment)) {
             throw experiment
                     .place(ExperimentKeys.METHOD)
-                    .refuse("is missing: " + StoredText.ONLY_FOR_LOOPS
+                    .refuse("is missing: " + Wording.ONLY_FOR_LOOPS
                             + " with laconic.sync or laconic.steps; take method.type = sgd with a step");
         }
         if (delay(local) != 0) {

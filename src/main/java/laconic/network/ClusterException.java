@@ -55,7 +55,7 @@ public final class ClusterException extends Exception {
         return over;
     }
 
-    /** Why a server has rejected the run. */
+    /** Why a server or a member has rejected the run. */
     public Cause runCause() {
         return runCause;
     }

@@ -235,7 +235,7 @@ public sealed interface Message {
 
     /**
      * Node to hub: a peer cannot continue, or a worker's gradient failed, which matters only if the round has too few others. With the
-     * outcome {@link Report.Outcome#STOPPED}, the node has left the run.
+     * outcome {@link Report.Outcome#STOPPED}, the node has left the run, because its training loop is over.
      */
     record NodeFailure(Report.Outcome outcome, String reason) implements Message {}
 

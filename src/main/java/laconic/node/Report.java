@@ -9,6 +9,7 @@ import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
+import laconic.node.event.Wording;
 import laconic.node.event.WorkerNames;
 
 /** An event that a node reports to its host: a closed round, an evaluation, a model file, an incident, or the run's end. */
@@ -104,8 +105,13 @@ public sealed interface Report {
      * A fault or membership change that the protocol handled, and that may interest an operator or an alert.
      *
      * @param nanos the hub's clock, set by the hub's host; 0 until the incident arrives there
+     * @param isEndOfLoop whether a node is lost only because its script has finished training
      */
-    record Incident(Kind kind, int node, long round, String detail, long nanos) implements Report {
+    record Incident(Kind kind, int node, long round, String detail, long nanos, boolean isEndOfLoop) implements Report {
+
+        public Incident(Kind kind, int node, long round, String detail, long nanos) {
+            this(kind, node, round, detail, nanos, false);
+        }
 
         /** An incident without a time yet. */
         public Incident(Kind kind, int node, long round, String detail) {
@@ -115,13 +121,8 @@ public sealed interface Report {
         /** Stamps an incident that has no time yet. Returns any other report unchanged. */
         public static Report at(long nanos, Report report) {
             return report instanceof Incident it && it.nanos == 0
-                    ? new Incident(it.kind, it.node, it.round, it.detail, nanos)
+                    ? new Incident(it.kind, it.node, it.round, it.detail, nanos, it.isEndOfLoop)
                     : report;
-        }
-
-        /** Whether a node is lost only because its script has finished training. */
-        public boolean isEndOfLoop() {
-            return (kind == Kind.WORKER_LOST || kind == Kind.PEER_LOST) && StoredText.isLoopOver(detail);
         }
 
         public enum Kind {
@@ -194,6 +195,8 @@ public sealed interface Report {
             AFTER_TRAINING,
             /** A machine has refused the first machine, because the run has gone on under another one. */
             FORMER_FIRST,
+            /** A member has refused the automatic settings, because the script has no training loop. */
+            NEEDS_LOOP,
             OTHER;
 
             public boolean isByLeaving() {
@@ -209,8 +212,20 @@ public sealed interface Report {
                 "it has had a checkpoint, but no machine has one in the folder workers of its LACONIC_STATE"
                         + " (nothing was deleted: bring back a machine or a folder that has one, or start over with --new)";
 
+        /** An end without a model. */
+        public Finished(Outcome outcome, String reason, Cause cause) {
+            this(outcome, reason, Ranges.of(new double[0]), List.of(), OptionalLong.empty(), cause);
+        }
+
+        /** A released constructor, whose callers cancel a run with the reason {@link #CANCELLED}. */
         public Finished(Outcome outcome, String reason, double[] model, List<Absent> absent) {
-            this(outcome, reason, Ranges.of(model), absent, OptionalLong.empty(), StoredText.cause(reason));
+            this(
+                    outcome,
+                    reason,
+                    Ranges.of(model),
+                    absent,
+                    OptionalLong.empty(),
+                    CANCELLED.equals(reason) ? Cause.CANCELLED : Cause.OTHER);
         }
 
         /** An end with no node known to be absent. */
@@ -239,7 +254,7 @@ public sealed interface Report {
 
         /** This end with the outcome {@link Outcome#FAILED}, although the final model is saved. */
         public Finished failedAfterTraining(String error) {
-            String why = StoredText.TRAINING_OVER + ", but a script failed on " + error;
+            String why = Wording.TRAINING_OVER + ", but a script failed on " + error;
             return new Finished(Outcome.FAILED, why, ranges, absent, knownDigest, Cause.AFTER_TRAINING);
         }
 
@@ -255,7 +270,7 @@ public sealed interface Report {
 
         /** This end, for scripts that have left before their last step. */
         public Finished endedEarly(String why) {
-            return new Finished(outcome, StoredText.EARLY + " (" + why + ")", ranges, absent, knownDigest, Cause.EARLY);
+            return new Finished(outcome, Wording.EARLY + " (" + why + ")", ranges, absent, knownDigest, Cause.EARLY);
         }
 
         /** Whether the run ended because nodes that it needs have left. The others may be in the middle of a round. */
@@ -266,7 +281,7 @@ public sealed interface Report {
         /** How the run has ended, for its user: "finished", "stopped by rounds". */
         public String ending() {
             String why = reason.replace(
-                    "workers have" + StoredText.LEFT + StoredText.LOOP_OVER,
+                    "workers have" + Wording.LEFT + Wording.LOOP_OVER,
                     "workers have ended their training loops, and the rest were away or had missed rounds");
             return switch (outcome) {
                 case STOPPED ->

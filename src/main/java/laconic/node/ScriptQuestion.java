@@ -1,5 +1,7 @@
 package laconic.node;
 
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -11,7 +13,18 @@ import java.util.stream.Collectors;
  */
 public record ScriptQuestion(String training, Integer worker, String experiment, String ifServed) {
 
-    static final String SERVED = "# The experiment for a script that serves its model:\n";
+    private static final String SERVED = "# The experiment for a script that serves its model:\n";
+
+    private static final Pattern FORM =
+            Pattern.compile("(?ms)\\? training\n(.*)|(?:for worker (\\d{1,7})\n)?(.*?)(?:^" + SERVED + "(.*))?\\z");
+
+    /** Reads a {@link #text}. */
+    public static ScriptQuestion parse(String text) {
+        MatchResult it = FORM.matcher(text).results().findFirst().orElseThrow();
+        Integer worker = it.group(2) == null ? null : Integer.valueOf(it.group(2));
+        String served = it.group(4) == null ? null : it.group(4).replaceAll("(?md)^# ", "");
+        return new ScriptQuestion(it.group(1), worker, it.group(1) == null ? it.group(3) : text, served);
+    }
 
     public String text() {
         String served =

@@ -14,9 +14,9 @@ import java.util.OptionalDouble;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.compat.StoredText;
 import laconic.experiment.trial.Trial;
 import laconic.node.Report;
-import laconic.node.StoredText;
 import laconic.node.event.Limit;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
@@ -25,6 +25,7 @@ import laconic.node.event.Tally;
 import laconic.node.event.Validation;
 import laconic.node.event.WorkerNames;
 import laconic.report.directory.AtomicFile;
+import laconic.report.directory.ExperimentFile;
 import laconic.report.directory.LossRises;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.SiteSummary;
@@ -113,15 +114,15 @@ final class ScriptRecord {
             pace = event.text();
         } else if (event instanceof RunEvent.Understood && understood == null) {
             understood = event.text();
+        } else if (event instanceof RunEvent.LostState) {
+            add(new RunEvent.LostState(names.in(event).replaceAll("\\R", " ")));
         } else if (event instanceof RunEvent.Warning && warnings.size() < WARNINGS_MAX) {
             add(new RunEvent.Warning(names.in(event).replaceAll("\\R", " ")));
         } else if (event instanceof RunEvent.Trouble setback && !(event instanceof RunEvent.Warning)) {
             add(setback);
         } else if (event instanceof RunEvent.Chosen chosen) {
             Path file = directory.resolve("experiment.conf");
-            AtomicFile.write(
-                    file,
-                    StoredText.withoutChoice(Files.readString(file)) + "# " + chosen.text() + "\n" + chosen.keys());
+            AtomicFile.write(file, ExperimentFile.parse(Files.readString(file)).textWith(chosen));
         } else if (event instanceof LoopProgress progress) {
             if (clock == null) { // An earlier release's file gets the columns that it lacks.
                 LoopProgress stored = RunDirectory.progress(directory);

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import laconic.node.StoredText;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
 import laconic.node.event.RunEvent;
@@ -54,10 +53,7 @@ public record Setbacks(List<String> suffered, OptionalDouble rowsTrained) {
 
     /** With the warnings of states that were damaged or missing, and that no other worker could give back. */
     Setbacks withLostStates(Collection<RunEvent.Trouble> events) {
-        return and(events.stream()
-                .map(RunEvent::text)
-                .filter(StoredText::isLostState)
-                .toList());
+        return and(only(events, RunEvent.LostState.class).map(RunEvent::text).toList());
     }
 
     /** With further sentences. */

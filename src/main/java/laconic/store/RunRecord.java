@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import laconic.compat.EarlierRecord;
 import laconic.node.event.RunEvent.WentBack;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

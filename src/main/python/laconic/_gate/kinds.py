@@ -204,7 +204,16 @@ def kinds(shared: Shared) -> list[Kind]:
             "Laconic's own remarks, warnings and refusals, which may name tensors, classes, settings and folders",
             "when they occur",
             dict.fromkeys(
-                ["field damaged", "field early", "field remark", "field understood", "field warning", "refusal"], TEXT
+                [
+                    "field damaged",
+                    "field early",
+                    "field lost_state",
+                    "field remark",
+                    "field understood",
+                    "field warning",
+                    "refusal",
+                ],
+                TEXT,
             ),
         ),
         Kind(

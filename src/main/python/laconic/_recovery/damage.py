@@ -25,7 +25,7 @@ class Damage:
         return any(".state" in os.path.basename(each) for each in self._paths)
 
     def tell_cost(self, own: SavedState | None, has_place: bool) -> None:
-        """Call it when the worker has chosen its state. `StoredText.java` knows a loss by its first words.
+        """Call it when the worker has chosen its state.
 
         own: the worker's best state that is intact. has_place: whether the worker goes on at the run's step.
         """
@@ -38,6 +38,8 @@ class Damage:
             lost.append("its moments, and any local tensors and own part of state=")
         if lost and self.is_of_state:
             fate = f"are those of step {position_of(own).step}" if own else "begin anew"
-            connection.warn(f"Damaged files in {folder} have cost worker {worker} {', '.join(lost)}: these {fate}.")
+            connection.warn_of_lost_state(
+                f"Damaged files in {folder} have cost worker {worker} {', '.join(lost)}: these {fate}."
+            )
         else:
             connection.warn(f"Worker {worker} has found damaged files in {folder}, and has taken an intact state.")

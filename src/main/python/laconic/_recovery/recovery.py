@@ -208,7 +208,7 @@ class Recovery:
         """A new site has nothing to lose, and damaged states have a warning of their own."""
         is_explained = self._damage.is_of_state or self._sites and self._sites.is_new
         if (self._kept or self._buffers.local.patterns) and not is_explained:
-            self._connection.warn(
+            self._connection.warn_of_lost_state(
                 f"Worker {self._connection.sharing.worker} has no saved state{f' in {folder}' if folder else ''}, "
                 "so its local tensors and its own part of state= begin anew."
             )

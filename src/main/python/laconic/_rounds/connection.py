@@ -147,6 +147,11 @@ class Connection:
         """Sends a text for the terminal and the summary."""
         self.tell({"warning": text})
 
+    def warn_of_lost_state(self, text: str) -> None:
+        """A warning that also counts among the run's setbacks. Its first or last words are a stored format, which
+        `StoredText.java` reads."""
+        self.tell({"lost_state": text})
+
     def warn_once(self, text: str) -> None:
         if text not in self._warned:
             self._warned.add(text)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
+import laconic.compat.StoredText;
 import laconic.node.Report;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
@@ -86,8 +87,8 @@ class SetbacksTest {
     void aDamagedStateCountsOnlyIfNoOtherHasReplacedIt() {
         String lost = "Damaged files in /a have cost worker 1 its place in the training: these begin anew.";
         List<RunEvent.Trouble> events = List.of(
-                new RunEvent.Warning("Worker 0 has found damaged files in /b, and has taken an intact state."),
-                new RunEvent.Warning(lost));
+                StoredText.warning("Worker 0 has found damaged files in /b, and has taken an intact state."),
+                StoredText.warning(lost));
 
         assertThat(Setbacks.of(events, Map.of(), OptionalDouble.empty())
                         .withLostStates(events)

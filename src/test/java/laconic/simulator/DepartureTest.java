@@ -90,8 +90,11 @@ class DepartureTest {
                     : ", faults { reorder = 0.01 }";
             run(method + faults, seed, Map.of(1, 4L, 2, 11L));
             assertThat(end.reason()).isEqualTo("rounds");
-            assertThat(end.absent()).extracting(Report.Absent::node).containsExactlyInAnyOrder(1, 2);
+            boolean gossips =
+                    losses.get(0).kind() == Report.Incident.Kind.PEER_LOST; // A peer that has finished is not missing.
+            assertThat(end.absent()).extracting(Report.Absent::node).isEqualTo(gossips ? List.of() : List.of(1, 2));
             assertThat(losses).extracting(Report.Incident::node).containsExactlyInAnyOrder(1, 2);
+            assertThat(losses).allMatch(Report.Incident::isEndOfLoop);
             assertThat(losses).allMatch(loss -> loss.detail().equals("it has left: " + WHY));
             assertThat(returns).isEmpty();
         }

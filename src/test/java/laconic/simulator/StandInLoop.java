@@ -23,8 +23,8 @@ import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
-import laconic.node.StoredText;
 import laconic.node.event.Tally;
+import laconic.node.event.Wording;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.RoundSettings;
 import laconic.script.choice.SettingsSchedule;
@@ -246,7 +246,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public Oracle.Gradient gradient(Ranges x) {
         if (met == MEETINGS && !isDeparting) {
-            throw new DeclinedException(Report.Outcome.STOPPED, StoredText.LOOP_OVER);
+            throw new DeclinedException(Report.Outcome.STOPPED, Wording.LOOP_OVER);
         }
         if (report == null) {
             open(x);

@@ -161,7 +161,7 @@ public final class ClusterSubmission implements AutoCloseable {
             }
             Control.Resolved resolved = (Control.Resolved) reply.answer();
             if (!resolved.completed()) {
-                throw ClusterException.badInput("member " + Addresses.name(member) + " declined: " + resolved.text());
+                throw resolved.exception(Addresses.name(member));
             }
             return new Resolved(resolved.text(), Addresses.name(member));
         }

@@ -69,7 +69,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
     private record Reported(long number, Report report) implements Commands.Run {}
 
     /** The hub has failed with training to lose, as after an error in all scripts of {@code laconic join}. The run's state stays. */
-    private record Suspended(Report.Outcome outcome, String reason) implements Commands.Run {}
+    private record Suspended(Report.Finished failed) implements Commands.Run {}
 
     /** A status message for the waiting user. */
     record Notice(String text) implements Commands.Run {}
@@ -180,9 +180,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 .onMessage(Notice.class, this::notice)
                 .onMessage(Ended.class, this::end)
                 .onMessage(Stalled.class, this::giveUp)
-                .onMessage(
-                        Suspended.class,
-                        it -> hasEnded ? this : suspend(new Report.Finished(it.outcome, it.reason, new double[0])))
+                .onMessage(Suspended.class, it -> hasEnded ? this : suspend(it.failed))
                 .onMessageEquals(Event.BEGIN, this::begin)
                 .onMessageEquals(Event.BEGUN, () -> {
                     server.tell(new ServerActor.Placed(run.session()));
@@ -352,7 +350,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                                     && hasTraining[0]
                                     && (end.hasFailed()
                                             || end.outcome() == Report.Outcome.DIVERGED && hasCheckpoints))) {
-                self.tell(new Suspended(end.outcome(), end.reason()));
+                self.tell(new Suspended(new Report.Finished(end.outcome(), end.reason(), end.cause())));
                 return;
             }
             long now = System.nanoTime();

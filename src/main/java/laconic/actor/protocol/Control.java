@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import laconic.actor.rules.Hosting;
 import laconic.actor.rules.Placement;
+import laconic.compat.StoredText;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
 import laconic.node.DismissalCause;
-import laconic.node.StoredText;
 
 /**
  * The control messages that clients, servers and members of a cluster exchange to submit, place and end runs. They are sent as CBOR. The
@@ -265,7 +265,16 @@ public sealed interface Control {
     record Resolve(String experiment, ActorRef<Resolved> client) implements Control, Commands.Member {}
 
     /** Member to client: the reply to {@link Resolve}. {@code text} is the completed experiment, or one sentence on why that failed. */
-    record Resolved(boolean completed, String text) implements Control {}
+    record Resolved(boolean completed, String text) implements Control {
+        /** For a question that this member has declined. */
+        public ClusterException exception(String member) {
+            return new ClusterException(
+                    ClusterException.BAD_INPUT,
+                    "member " + member + " declined: " + text,
+                    true,
+                    StoredText.cause(text));
+        }
+    }
 
     /** The most bytes that an {@link Echo} may ask for. */
     int ECHO_MAX = 1 << 17;

@@ -24,7 +24,6 @@ import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.node.Report;
 import laconic.node.ScriptQuestion;
-import laconic.node.StoredText;
 import laconic.process.Scripts;
 import laconic.report.Recorder;
 import laconic.report.metrics.RunOutline;
@@ -86,7 +85,7 @@ public sealed class ClusterProgram implements Program.Assembler permits JoinServ
     private Trial trial(String text, List<Integer> nodes) {
         Path here = Path.of("").toAbsolutePath();
         try {
-            ScriptQuestion question = StoredText.question(text);
+            ScriptQuestion question = ScriptQuestion.parse(text);
             Experiment experiment = Experiment.parse(question.experiment(), SUBMITTED, here, List.of());
             String served = question.ifServed();
             Experiment ifServed = served == null ? null : Experiment.parse(served, SUBMITTED, here, List.of());

@@ -10,7 +10,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
 import laconic.job.training.ResumeOverrides;
-import laconic.node.StoredText;
+import laconic.node.ScriptQuestion;
 
 /** A training loop that is started before its run, to complete the experiment's settings. It keeps running and becomes a worker. */
 final class EarlyScript {
@@ -32,7 +32,7 @@ final class EarlyScript {
 
     /** Answers a {@link laconic.node.ScriptQuestion} with the completed experiment, unless {@code check} refuses that. */
     String resolve(String text, Consumer<Experiment> check) {
-        Integer worker = StoredText.question(text).worker();
+        Integer worker = ScriptQuestion.parse(text).worker();
         if (worker == null) {
             return resolve(text, List.of(), check);
         }

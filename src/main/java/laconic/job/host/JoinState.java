@@ -10,7 +10,7 @@ import laconic.experiment.Experiment;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.RunFolder;
 import laconic.network.auth.Invitation;
-import laconic.node.StoredText;
+import laconic.report.directory.ExperimentFile;
 import laconic.store.LockFile;
 import laconic.store.RunLogs;
 
@@ -131,7 +131,10 @@ record JoinState(RunFolder folder, boolean isResumed, LockFile lock) implements 
         Path file = folder().file("experiment.conf").toAbsolutePath();
         try {
             return Experiment.parse(
-                    StoredText.withoutChoice(Files.readString(file)), file.toString(), file.getParent(), List.of());
+                    ExperimentFile.parse(Files.readString(file)).experiment(),
+                    file.toString(),
+                    file.getParent(),
+                    List.of());
         } catch (IOException e) {
             throw new BadInputException(file + " cannot be read, so the run cannot continue; --new begins another");
         }

@@ -19,7 +19,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
 import laconic.job.training.Training;
 import laconic.node.Report;
-import laconic.node.StoredText;
+import laconic.node.ScriptQuestion;
 import laconic.process.Timeouts;
 import laconic.report.FaultSummary;
 import laconic.script.message.KeptAtStop;
@@ -85,7 +85,7 @@ final class JoinWorkers extends ClusterProgram {
 
     @Override
     public String resolve(String text) {
-        return StoredText.question(text).training() != null ? setup.check().answer(text) : super.resolve(text);
+        return ScriptQuestion.parse(text).training() != null ? setup.check().answer(text) : super.resolve(text);
     }
 
     @Override

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import laconic.experiment.BadInputException;
-import laconic.node.StoredText;
+import laconic.node.event.Wording;
 import laconic.store.RunLocks;
 import laconic.store.RunRecord;
 import laconic.store.WorkerFolders;
@@ -48,7 +48,7 @@ record KeptRun(Path folder) {
     /** Records that this machine takes part. Refuses a former first machine, which would mix its checkpoint with a later one. */
     void begin(RunRecord.Command command, String experiment, String first) {
         if (record().hasLeft(first) && WorkerFolders.hasTraining(folder)) {
-            throw new BadInputException(whereItWent() + StoredText.FORMER_FIRST);
+            throw new BadInputException(whereItWent() + Wording.FORMER_FIRST);
         }
         record().describe(command, experiment);
         record().begin(first);

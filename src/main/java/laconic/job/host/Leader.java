@@ -23,7 +23,7 @@ import laconic.job.training.Training;
 import laconic.network.ClusterException;
 import laconic.node.DismissalCause;
 import laconic.node.Report.Finished.Cause;
-import laconic.node.StoredText;
+import laconic.node.event.Wording;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.report.Version;
@@ -297,7 +297,7 @@ final class Leader {
         String hint =
                 parts.members.isPersistent() ? ", and the run with it" + cost + "; " + parts.mandate.afterStop() : "";
         return new Control.Dismiss(
-                ExitCodes.UNFINISHED, StoredText.FIRST_STOPPED + hint, DismissalCause.ofStop(isWritten));
+                ExitCodes.UNFINISHED, Wording.FIRST_STOPPED + hint, DismissalCause.ofStop(isWritten));
     }
 
     /** Records nothing more, and dismisses nobody. Returns false if the run is ending anyway. The caller then interrupts {@link #serve}. */

@@ -12,7 +12,6 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.network.routing.MemberNames;
 import laconic.node.ScriptQuestion;
-import laconic.node.StoredText;
 import laconic.process.Script;
 import laconic.process.Scripts;
 
@@ -111,7 +110,7 @@ final class TrainingCheck implements Program.Survey {
     /** Answers the server with the difference and its consequence, and also warns of it here; empty for no difference. */
     String answer(String question) {
         TrainingDescription servers =
-                TrainingDescription.parse(StoredText.question(question).training());
+                TrainingDescription.parse(ScriptQuestion.parse(question).training());
         server.complete(servers);
         String consequence = allowsDifferent && script != null
                 ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"

@@ -12,7 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.ResumeRules;
 import laconic.node.GlobalSnapshot;
-import laconic.node.StoredText;
+import laconic.report.directory.ExperimentFile;
 import laconic.store.Checkpoint;
 
 /** Applies the overrides of {@code laconic resume --set}, such as a later {@code stop.rounds}, to an existing run directory. */
@@ -32,7 +32,8 @@ public record ResumeOverrides(RunFolder folder, Experiment experiment, String te
             done = checkpoint.newest().map(GlobalSnapshot::round).orElse(0L);
         }
         ResumeRules.check(old, longer, done, folder.hasEnded() ? folder.stopReason() : "");
-        String text = noted(longer.text(), StoredText.withoutChoice(before).replaceFirst("^# goes on with .*\\R", ""));
+        String text = noted(
+                longer.text(), ExperimentFile.parse(before).experiment().replaceFirst("^# goes on with .*\\R", ""));
         String originLine = String.format(ORIGIN_LINE, contract(before).replaceFirst(".* ", ""), hash(text));
         return new ResumeOverrides(folder, longer, originLine + text);
     }
@@ -58,7 +59,7 @@ public record ResumeOverrides(RunFolder folder, Experiment experiment, String te
 
     /** Hashes an experiment's text without comments and without the settings that its run has added. */
     public static String hash(String text) {
-        return Experiment.hash(StoredText.withoutChoice(text).replaceAll("(?m)^\\s*#.*\\R", ""));
+        return Experiment.hash(ExperimentFile.parse(text).experiment().replaceAll("(?m)^\\s*#.*\\R", ""));
     }
 
     /** Copies the comments on computed values from {@code earlier} to the same lines of {@code text}. */

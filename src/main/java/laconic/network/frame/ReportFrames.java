@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import laconic.compat.StoredText;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
 import laconic.math.Ranges;
@@ -14,7 +15,6 @@ import laconic.node.Evaluator;
 import laconic.node.Message;
 import laconic.node.Report;
 import laconic.node.Row;
-import laconic.node.StoredText;
 import laconic.node.event.RunEvent;
 
 /** Encodes and decodes the reports of a run, so that they can be sent to another process. */
@@ -33,7 +33,8 @@ final class ReportFrames {
 
     static void script(Report.Script script, FrameWriter out) {
         RunEvent event = script.event();
-        boolean isSentence = event instanceof RunEvent.Trouble && !(event instanceof RunEvent.Batches);
+        boolean isSentence = event instanceof RunEvent.Trouble
+                && !(event instanceof RunEvent.Batches || event instanceof RunEvent.LostState);
         out.varint(isSentence ? SENTENCE : RECORD).varint(script.worker()).varint(script.round());
         if (isSentence) {
             out.varint(0).text(event.text());
@@ -180,7 +181,8 @@ final class ReportFrames {
         if (hasTime && nanos == 0) {
             throw new DecodeException("an incident at no time");
         }
-        return new Report.Incident(kind, node, round, detail, nanos);
+        boolean isLoss = kind == Report.Incident.Kind.WORKER_LOST || kind == Report.Incident.Kind.PEER_LOST;
+        return new Report.Incident(kind, node, round, detail, nanos, isLoss && StoredText.isLoopOver(detail));
     }
 
     static Report.Finished finished(FrameReader in) throws DecodeException {

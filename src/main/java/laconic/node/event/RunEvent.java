@@ -100,6 +100,9 @@ public sealed interface RunEvent
 
     record Warning(String text) implements Trouble {}
 
+    /** A training loop's state was damaged or missing, and no other worker could give it back. */
+    record LostState(String text) implements Trouble {}
+
     /** A slice's server was lost with the worker {@code before}. */
     record SliceLost(int slice, int before, int next, long round, long modelRound) implements Trouble {
 

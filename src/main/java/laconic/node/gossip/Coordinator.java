@@ -21,11 +21,11 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
-import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.node.evaluation.Hub;
 import laconic.node.evaluation.HubModel;
 import laconic.node.evaluation.Schedule;
+import laconic.node.event.Wording;
 
 /**
  * Base class of the nodes that start, evaluate and stop a gossip run. A coordinator does not train. It tracks each peer's current process
@@ -47,9 +47,8 @@ public abstract class Coordinator implements Node {
 
     final BitSet lost = new BitSet();
     final BitSet reachable = new BitSet();
+    /** The peers whose scripts have finished training. They are not missing. */
     private final BitSet left = new BitSet();
-    /** The peers that have left because their scripts had finished training. They are not missing. */
-    private final BitSet finished = new BitSet();
     /** The peers that the host can reach, including those that have left. */
     final BitSet hosted = new BitSet();
     /** The peers whose models count once no peer trains any more. */
@@ -127,7 +126,7 @@ public abstract class Coordinator implements Node {
     private List<Report.Absent> absent() {
         BitSet present = present();
         return IntStream.range(0, plan.n())
-                .filter(i -> !present.get(i) && !finished.get(i))
+                .filter(i -> !present.get(i) && !left.get(i))
                 .mapToObj(i -> new Report.Absent(i, statuses[i].tick()))
                 .toList();
     }
@@ -268,7 +267,6 @@ public abstract class Coordinator implements Node {
             return;
         }
         left.set(peer);
-        finished.set(peer, StoredText.isLoopOver(why));
         reachable.clear(peer);
         if (method.survives()) {
             lose(peer, "it has left: " + why, out);
@@ -279,7 +277,7 @@ public abstract class Coordinator implements Node {
         } else if (method.survives()) {
             onMembershipChange(out);
         } else if (stopReason == null) {
-            stopReason = "peer " + peer + " has" + StoredText.LEFT + why
+            stopReason = "peer " + peer + " has" + Wording.LEFT + why
                     + " (this method needs all peers; choco-sgd and d-psgd do not)";
             out.wakeAfter(plan.timeoutNanos(), new Timer(Timer.Cause.DEADLINE, 0));
         }
@@ -292,7 +290,7 @@ public abstract class Coordinator implements Node {
         finishers.or(epoch.returning());
         finishers.and(left);
         last = finishers.isEmpty() ? (BitSet) left.clone() : finishers;
-        hub.end(Cause.TRAINED, "all peers have" + StoredText.LEFT + whyLeft);
+        hub.end(Cause.TRAINED, "all peers have" + Wording.LEFT + whyLeft);
         end(out);
     }
 
@@ -319,7 +317,6 @@ public abstract class Coordinator implements Node {
     void onPeerJoined(int peer, long process, Outbox out) {
         if (left.get(peer) && process >= newest[peer]) {
             left.clear(peer);
-            finished.clear(peer);
             reachable.set(peer);
         }
         if (process <= newest[peer]) {
@@ -370,7 +367,7 @@ public abstract class Coordinator implements Node {
     private void lose(int peer, String why, Outbox out) {
         if (live().get(peer)) {
             lost.set(peer);
-            out.report(new Report.Incident(Report.Incident.Kind.PEER_LOST, peer, round(), why));
+            out.report(new Report.Incident(Report.Incident.Kind.PEER_LOST, peer, round(), why, 0, left.get(peer)));
         }
     }
 

@@ -57,14 +57,18 @@ final class Attendance {
     }
 
     /** Reports the workers that were lost or returned in the round just closed. {@code why} gives the reason of a loss. */
-    void report(long round, IntFunction<String> why, Outbox out) {
+    void report(long round, IntFunction<Round.Absence> why, Outbox out) {
         BitSet changed = (BitSet) lost.clone();
         changed.xor(lostBefore);
         changed.stream()
                 .mapToObj(i -> lost.get(i)
-                        ? new Report.Incident(Report.Incident.Kind.WORKER_LOST, i, round, why.apply(i))
+                        ? loss(i, round, why.apply(i))
                         : new Report.Incident(Report.Incident.Kind.WORKER_RETURNED, i, round, "it counts again"))
                 .forEach(out::report);
+    }
+
+    private static Report.Incident loss(int worker, long round, Round.Absence why) {
+        return new Report.Incident(Report.Incident.Kind.WORKER_LOST, worker, round, why.detail(), 0, why.hasLeft());
     }
 
     /** The lost workers, ascending. */

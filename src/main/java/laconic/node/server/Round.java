@@ -167,8 +167,12 @@ public final class Round {
         }
     }
 
-    String absenceReason(int worker) {
-        return hasLeft(worker) ? "it has left: " + left.get(worker) : "it cannot be reached";
+    record Absence(boolean hasLeft, String detail) {}
+
+    Absence absenceReason(int worker) {
+        return hasLeft(worker)
+                ? new Absence(true, "it has left: " + left.get(worker))
+                : new Absence(false, "it cannot be reached");
     }
 
     /** The reachable workers that have not left, and perhaps the hub. */

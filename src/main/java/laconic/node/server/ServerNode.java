@@ -22,10 +22,10 @@ import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
-import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.node.evaluation.Hub;
 import laconic.node.evaluation.Schedule;
+import laconic.node.event.Wording;
 import laconic.replica.Replica;
 
 /**
@@ -491,7 +491,7 @@ public final class ServerNode implements Node {
             String who = round.isDeserted() ? "all" : left.cardinality() + " of " + plan.n();
             hub.end(
                     round.isDeserted() ? Cause.TRAINED : Cause.DESERTED,
-                    who + " workers have" + StoredText.LEFT + round.leaveReason());
+                    who + " workers have" + Wording.LEFT + round.leaveReason());
             if (!hub.isEvaluating()) {
                 continueRun(out);
             }

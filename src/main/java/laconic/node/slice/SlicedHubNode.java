@@ -22,11 +22,11 @@ import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.SliceMessage;
-import laconic.node.StoredText;
 import laconic.node.Timer;
 import laconic.node.evaluation.Hub;
 import laconic.node.evaluation.HubModel;
 import laconic.node.evaluation.Schedule;
+import laconic.node.event.Wording;
 
 /**
  * The central node of a run whose server is sharded into {@link Slices}: collects and evaluates the model, then lets the slices continue.
@@ -211,7 +211,7 @@ public final class SlicedHubNode implements Node {
     private void onWorkerLeft(int worker, Message.NodeFailure why, Outbox out) {
         if (ending == null) {
             ending = why;
-            hub.end(Cause.TRAINED, "worker " + worker + " has" + StoredText.LEFT + why.reason());
+            hub.end(Cause.TRAINED, "worker " + worker + " has" + Wording.LEFT + why.reason());
             halt(out);
         }
     }

@@ -9,8 +9,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import laconic.compat.StoredText;
 import laconic.experiment.Decimal;
 import laconic.node.Column;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 
 /**
@@ -51,6 +53,11 @@ public record Run(
     /** A copy with only the last row and the summary. */
     public Run ended() {
         return new Run(name, method, seed, List.of(rounds.get(rows() - 1)), summary, "");
+    }
+
+    /** Why the run has ended. */
+    public Cause cause() {
+        return StoredText.cause(String.valueOf(summary.get("stop_reason")));
     }
 
     /** One value per evaluated round; NaN where unknown. */

@@ -164,8 +164,9 @@ public final class LiveRun implements Consumer<Report> {
             choice = chosen.text();
         } else if (report instanceof Report.Script script && script.event() instanceof WorkerNames names) {
             workerNames = names;
-        } else if (report instanceof Report.Script script && script.event() instanceof RunEvent.Warning warning) {
-            warnings.add(workerNames.in(warning));
+        } else if (report instanceof Report.Script script
+                && (script.event() instanceof RunEvent.Warning || script.event() instanceof RunEvent.LostState)) {
+            warnings.add(workerNames.in(script.event()));
             if (warnings.size() > EVENTS_MAX) {
                 warnings.remove(warnings.iterator().next());
             }

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.node.Column;
 import laconic.node.Row;
-import laconic.node.StoredText;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.Validation;
+import laconic.report.directory.ExperimentFile;
 import laconic.report.directory.LoggedCurves;
 import laconic.report.directory.LossRises;
 import laconic.report.directory.MeanModel;
@@ -154,7 +154,7 @@ public final class RunReport {
         String accuracy = run.hasValues(Column.ACCURACY)
                 ? Tables.tile("Accuracy" + ofSite(run), NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";
-        String choice = StoredText.choiceIn(run.experiment());
+        String choice = ExperimentFile.parse(run.experiment()).choice();
         Optional<String> stopReason =
                 Optional.ofNullable(run.summary().get("stop_reason")).map(String::valueOf);
         return """
@@ -168,7 +168,7 @@ public final class RunReport {
                         escape(run.method()),
                         run.seed(),
                         stopReason
-                                .map(reason -> switch (StoredText.cause(reason)) {
+                                .map(reason -> switch (run.cause()) {
                                     case TRAINED -> " · finished";
                                     case EARLY -> " · " + escape(reason);
                                     default -> " · " + escape(ending(run.text("outcome"), reason));

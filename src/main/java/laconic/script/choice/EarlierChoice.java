@@ -1,11 +1,8 @@
 package laconic.script.choice;
 
-import java.nio.ByteBuffer;
+import java.util.Optional;
+import laconic.compat.TopKChoice;
 import laconic.compress.Compressor;
-import laconic.compress.ExponentialRounding;
-import laconic.compress.Identity;
-import laconic.compress.Size;
-import laconic.compress.TopK;
 
 /**
  * Continues a run whose automatic settings release 024cb729 began. Such a run sends Top-k of the whole model.
@@ -13,16 +10,12 @@ import laconic.compress.TopK;
  */
 public final class EarlierChoice implements RoundSettings {
 
-    /** The steps, the ratio of Top-k, and whether the choice is final. */
-    private static final int BYTES = Integer.BYTES + Double.BYTES + 1;
-
-    private int steps = 4;
-    private double ratio = 0.03;
+    private TopKChoice choice = TopKChoice.DEFAULT;
     private byte[] stored;
 
     @Override
     public synchronized int steps(long round) {
-        return steps;
+        return choice.steps();
     }
 
     @Override
@@ -32,7 +25,7 @@ public final class EarlierChoice implements RoundSettings {
 
     @Override
     public synchronized Compressor compressor(long round) {
-        return ratio == 1 ? new Identity() : new TopK(Size.ratio(ratio)).then(ExponentialRounding.biased(2));
+        return choice.compressor();
     }
 
     /** The file of the choice; null if that is not known. */
@@ -40,12 +33,11 @@ public final class EarlierChoice implements RoundSettings {
         return stored;
     }
 
-    public synchronized void adopt(byte[] choice) {
-        if (stored == null && choice != null && choice.length == BYTES && choice[BYTES - 1] == 1) {
-            ByteBuffer in = ByteBuffer.wrap(choice);
-            steps = in.getInt();
-            ratio = in.getDouble();
-            stored = choice;
+    public synchronized void adopt(byte[] file) {
+        Optional<TopKChoice> read = TopKChoice.read(file);
+        if (stored == null && read.isPresent()) {
+            choice = read.get();
+            stored = file;
         }
     }
 }

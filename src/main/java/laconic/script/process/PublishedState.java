@@ -137,6 +137,8 @@ final class PublishedState {
             notices.add(new RunEvent.Remark(fields.get("remark").textValue()));
         } else if (fields.has("warning")) {
             notices.add(new RunEvent.Warning(fields.get("warning").textValue()));
+        } else if (fields.has("lost_state")) {
+            notices.add(new RunEvent.LostState(fields.get("lost_state").textValue()));
         } else if (fields.has("damaged")) {
             DamagedFiles.name(Path.of(fields.get("damaged").textValue()));
         } else if (fields.has("validated")) {

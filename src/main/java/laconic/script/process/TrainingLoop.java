@@ -414,7 +414,7 @@ public final class TrainingLoop implements Loop {
             wake();
         }
         while (peers.node().isEmpty() && hasTrained() && !published.notices.isEmpty()) {
-            if (published.notices.poll() instanceof RunEvent.Warning warning) {
+            if (published.notices.poll() instanceof RunEvent.Trouble warning) {
                 LOG.warn(warning.text());
             }
         }

@@ -12,8 +12,8 @@ import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
-import laconic.node.StoredText;
 import laconic.node.evaluation.AsyncEvaluator;
+import laconic.node.event.Wording;
 import laconic.objective.Layer;
 import laconic.script.vector.Parameters;
 
@@ -186,7 +186,7 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
                 return answer;
             }
         }
-        throw new DeclinedException(Report.Outcome.STOPPED, StoredText.LOOP_OVER);
+        throw new DeclinedException(Report.Outcome.STOPPED, Wording.LOOP_OVER);
     }
 
     private boolean hasStart() {

@@ -10,7 +10,6 @@ import java.util.List;
 import laconic.experiment.Experiment;
 import laconic.job.training.ExperimentOptions;
 import laconic.node.ScriptQuestion;
-import laconic.node.StoredText;
 import laconic.process.Scripts;
 import laconic.script.process.PythonScripts;
 import laconic.store.RunRecord;
@@ -63,7 +62,7 @@ class ScriptQuestionTest {
         ExperimentOptions options = options("from training import main\nmain()\n");
         ScriptQuestion question = options.question(options.readForCluster(), null);
 
-        assertThat(StoredText.question(question.text())).isEqualTo(question);
+        assertThat(ScriptQuestion.parse(question.text())).isEqualTo(question);
         assertThat(parsed(question.text()).isAutomatic()).isTrue();
     }
 

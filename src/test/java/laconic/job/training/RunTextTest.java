@@ -74,7 +74,8 @@ class RunTextTest {
             recorder.accept(repeated);
             text.show(repeated, 0, WorkerNames.NONE);
         }
-        recorder.accept(new Report.Finished(Report.Outcome.FAILED, Report.Finished.NO_CHECKPOINT, new double[0]));
+        recorder.accept(new Report.Finished(
+                Report.Outcome.FAILED, Report.Finished.NO_CHECKPOINT, Report.Finished.Cause.NO_CHECKPOINT));
         recorder.close("failed");
         text.conclude(recorder, 1, false);
 

@@ -3,9 +3,9 @@ package laconic.node.event;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
+import laconic.compat.StoredText;
 import laconic.compress.coding.Records;
 import laconic.node.Report;
-import laconic.node.StoredText;
 import laconic.node.event.WorkerNames.Name;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,7 +45,7 @@ class WorkerNamesTest {
     @Test
     void theReasonOfAFinishedRunStaysReadable() {
         Report.Finished end = new Report.Finished(
-                Report.Outcome.STOPPED, "worker 1 has left: " + StoredText.LOOP_OVER, new double[0]);
+                Report.Outcome.STOPPED, "worker 1 has left: " + Wording.LOOP_OVER, Report.Finished.Cause.TRAINED);
         assertThat(StoredText.cause(end.named(NAMES).reason())).isEqualTo(Report.Finished.Cause.TRAINED);
         assertThat(end.failed("worker 1: no batch").named(NAMES).reason()).isEqualTo("Lima $1: no batch");
     }

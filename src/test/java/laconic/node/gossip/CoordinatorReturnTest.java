@@ -18,8 +18,8 @@ import laconic.node.Recorder;
 import laconic.node.Report;
 import laconic.node.Schedules;
 import laconic.node.Stop;
-import laconic.node.StoredText;
 import laconic.node.evaluation.Schedule;
+import laconic.node.event.Wording;
 import org.junit.jupiter.api.Test;
 
 /** Tests that a restarted gossip coordinator grants the peers again the ticks that its predecessor granted. */
@@ -62,8 +62,8 @@ class CoordinatorReturnTest {
     void aPeerThatHasFinishedFirstIsNotMissing() {
         CoordinatorNode coordinator = begun();
         reportPaused(coordinator, 0, 0, 1);
-        coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), out);
-        coordinator.onMessage(1, new Message.NodeFailure(Report.Outcome.STOPPED, "it was told to leave"), out);
+        coordinator.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, Wording.LOOP_OVER), out);
+        coordinator.onPeers(BitSet.valueOf(new long[] {0b1101}), out);
         for (long tick = 10; tick <= 100; tick += 10) {
             reportPaused(coordinator, tick, 2);
         }
@@ -78,7 +78,7 @@ class CoordinatorReturnTest {
     void theLastModelsCountAlthoughTheyArriveAfterThePeersHaveLeft() {
         CoordinatorNode coordinator = begun();
         for (int peer = 0; peer < N; peer++) {
-            coordinator.onMessage(peer, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), out);
+            coordinator.onMessage(peer, new Message.NodeFailure(Report.Outcome.STOPPED, Wording.LOOP_OVER), out);
         }
         reportPaused(coordinator, 7, 0, 1, 2);
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.BitSet;
 import laconic.node.Message;
 import laconic.node.Report;
-import laconic.node.StoredText;
+import laconic.node.event.Wording;
 import org.junit.jupiter.api.Test;
 
 /** Tests when a server of four workers, two of which are a quorum, waits for those that it cannot reach. */
@@ -42,7 +42,7 @@ class AbsentWorkersTest {
     @Test
     void aWorkerThatHasFinishedCountsForTheQuorum() {
         reach(2);
-        run.server.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, StoredText.LOOP_OVER), run.out);
+        run.server.onMessage(0, new Message.NodeFailure(Report.Outcome.STOPPED, Wording.LOOP_OVER), run.out);
         answer(1);
         assertThat(run.server.rounds()).isEqualTo(1);
     }

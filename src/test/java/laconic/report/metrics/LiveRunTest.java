@@ -10,8 +10,8 @@ import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
-import laconic.node.StoredText;
 import laconic.node.event.RunEvent;
+import laconic.node.event.Wording;
 import laconic.node.event.WorkerNames;
 import org.junit.jupiter.api.Test;
 
@@ -48,7 +48,7 @@ class LiveRunTest {
         incident(Report.Incident.Kind.WORKER_LOST, 1);
         for (int node : new int[] {0, 2}) {
             live.accept(new Report.Incident(
-                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + StoredText.LOOP_OVER));
+                    Report.Incident.Kind.WORKER_LOST, node, 9, "it has left: " + Wording.LOOP_OVER, 0, true));
         }
 
         assertThat(events())

@@ -1,10 +1,12 @@
-package laconic.node;
+package laconic.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Map;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
+import laconic.node.DismissalCause;
+import laconic.node.Report;
 import laconic.node.event.RunEvent;
 import laconic.node.event.RunEvent.WentBack;
 import org.junit.jupiter.api.Test;
@@ -55,7 +57,7 @@ class StoredTextTest {
     void workersThatHaveEndedTheirLoopsAreNotSaidToHaveLeft() {
         String reason = "2 of 3 workers have left: its training loop is over";
 
-        assertThat(new Report.Finished(Report.Outcome.STOPPED, reason, new double[0]).ending())
+        assertThat(new Report.Finished(Report.Outcome.STOPPED, reason, StoredText.cause(reason)).ending())
                 .startsWith("stopped because 2 of 3 workers have ended their training loops, and the rest were away");
     }
 

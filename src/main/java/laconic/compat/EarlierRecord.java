@@ -1,4 +1,4 @@
-package laconic.store;
+package laconic.compat;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -6,18 +6,16 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import laconic.node.StoredText;
-import laconic.store.RunRecord.State;
 
-/** Reads the fields of a {@link RunRecord} from the comments and marker files of the releases up to d744de27. */
-final class EarlierRecord {
+/** Reads the fields of a run's record from the comments and marker files of the releases up to d744de27. */
+public final class EarlierRecord {
 
     private static final Pattern COMMAND =
             Pattern.compile("(?s)# laconic join (--continue )?--members (\\S+) ?([^\\n]*)\\n(.*)");
 
     private EarlierRecord() {}
 
-    static Properties read(Path folder) throws IOException {
+    public static Properties read(Path folder) throws IOException {
         Properties fields = new Properties();
         Matcher command = COMMAND.matcher(text(folder, "join") + text(folder, "experiment.conf"));
         if (command.matches()) {
@@ -32,15 +30,12 @@ final class EarlierRecord {
             fields.put("successor", "a later run");
         }
         if (Files.exists(folder.resolve("retired"))) {
-            fields.put("state", State.RETIRED.name());
+            fields.put("state", "RETIRED");
         } else if (Files.exists(folder.resolve("ended"))
                 || text(folder, "stopped").equals("ended")) {
-            fields.put("state", State.FINISHED.name());
+            fields.put("state", "FINISHED");
         } else if (Files.exists(folder.resolve("stopped"))) {
-            fields.put(
-                    "state",
-                    State.ofStop(StoredText.namesCheckpoint(text(folder, "stopped")))
-                            .name());
+            fields.put("state", StoredText.namesCheckpoint(text(folder, "stopped")) ? "STOPPED" : "INTERRUPTED");
         }
         return fields;
     }

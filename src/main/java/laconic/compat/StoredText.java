@@ -1,10 +1,11 @@
-package laconic.node;
+package laconic.compat;
 
 import java.util.function.IntUnaryOperator;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import laconic.node.DismissalCause;
+import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
@@ -13,25 +14,13 @@ import laconic.node.event.RunEvent.Chosen;
 import laconic.node.event.RunEvent.SliceLost;
 import laconic.node.event.RunEvent.WentBack;
 import laconic.node.event.Validation;
+import laconic.node.event.Wording;
 
 /**
  * The only reader of Laconic's own sentences. Released formats have them in place of records: a run directory, a server's log, and the frames
- * that mixed releases share. So the wordings here cannot change.
+ * that mixed releases share. So the wordings here and in {@link Wording} cannot change.
  */
 public final class StoredText {
-
-    /** Separates who has left from why. */
-    public static final String LEFT = " left: ";
-
-    public static final String LOOP_OVER = "its training loop is over";
-    public static final String TRAINING_OVER = "the training is over and its model is saved";
-    public static final String FIRST_STOPPED = "the first machine was stopped";
-    public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";
-
-    /** The end of the sentence with which a machine refuses a former first machine. */
-    public static final String FORMER_FIRST = "; --new on the first machine begins another run";
-
-    static final String EARLY = "ended early";
 
     private static final String NUMBER = "(\\d{1,9})";
     private static final Pattern OF_SLICE = Pattern.compile(SliceLost.SENTENCE.replace("%s", NUMBER));
@@ -40,9 +29,6 @@ public final class StoredText {
                     + NUMBER + "(?: more, and " + NUMBER + ")? so far.");
     private static final Pattern OF_RETURN = Pattern.compile("(?:Peer " + NUMBER + "|(All)|The)[ a-z]+("
             + String.join("|", WentBack.RETURNS) + ")(?:its start|\\w+ checkpoint of round " + NUMBER + ").*");
-
-    private static final Pattern OF_QUESTION = Pattern.compile(
-            "(?ms)\\? training\n(.*)|(?:for worker (\\d{1,7})\n)?(.*?)(?:^" + ScriptQuestion.SERVED + "(.*))?\\z");
 
     private StoredText() {}
 
@@ -86,49 +72,41 @@ public final class StoredText {
             return new WentBack(
                     who, number.applyAsInt(4), WentBack.After.values()[WentBack.RETURNS.indexOf(it.group(3))]);
         }
-        return new RunEvent.Warning(text);
+        boolean isLostState = text.startsWith("Damaged files in ") || text.endsWith("own part of state= begin anew.");
+        return isLostState ? new RunEvent.LostState(text) : new RunEvent.Warning(text);
     }
 
-    /** Whether a training loop's warning says that it has lost a state which no other worker could give back. */
-    public static boolean isLostState(String warning) {
-        return warning.startsWith("Damaged files in ") || warning.endsWith("own part of state= begin anew.");
-    }
-
-    public static ScriptQuestion question(String text) {
-        MatchResult it = OF_QUESTION.matcher(text).results().findFirst().orElseThrow();
-        Integer worker = it.group(2) == null ? null : Integer.valueOf(it.group(2));
-        String served = it.group(4) == null ? null : it.group(4).replaceAll("(?md)^# ", "");
-        return new ScriptQuestion(it.group(1), worker, it.group(1) == null ? it.group(3) : text, served);
-    }
-
-    /** The cause in a run's {@code stop_reason}. */
+    /** The cause in a run's {@code stop_reason}, or in a rejection. */
     public static Cause cause(String reason) {
-        if (reason.startsWith(TRAINING_OVER)) {
+        if (reason.startsWith(Wording.TRAINING_OVER)) {
             return Cause.AFTER_TRAINING;
         }
-        if (reason.contains(FORMER_FIRST)) {
+        if (reason.contains(Wording.FORMER_FIRST)) {
             return Cause.FORMER_FIRST;
         }
-        if (reason.contains(LEFT) && !reason.startsWith(EARLY)) {
-            return reason.matches("(all \\w+ have|worker \\d+ has)" + LEFT + LOOP_OVER)
+        if (reason.contains(Wording.ONLY_FOR_LOOPS)) {
+            return Cause.NEEDS_LOOP;
+        }
+        if (reason.contains(Wording.LEFT) && !reason.startsWith(Wording.EARLY)) {
+            return reason.matches("(all \\w+ have|worker \\d+ has)" + Wording.LEFT + Wording.LOOP_OVER)
                     ? Cause.TRAINED
                     : Cause.DESERTED;
         }
         return switch (reason) {
             case Report.Finished.CANCELLED -> Cause.CANCELLED;
             case Report.Finished.NO_CHECKPOINT -> Cause.NO_CHECKPOINT;
-            default -> reason.startsWith(EARLY) ? Cause.EARLY : Cause.OTHER;
+            default -> reason.startsWith(Wording.EARLY) ? Cause.EARLY : Cause.OTHER;
         };
     }
 
     /** Whether a node has left because its script has finished training. */
     public static boolean isLoopOver(String reason) {
-        return reason.endsWith(LOOP_OVER);
+        return reason.endsWith(Wording.LOOP_OVER);
     }
 
     /** The cause of a dismissal that has only its sentence. */
     public static DismissalCause dismissal(int exitCode, String reason) {
-        if (reason.startsWith(FIRST_STOPPED) || reason.startsWith("the server's member was stopped")) {
+        if (reason.startsWith(Wording.FIRST_STOPPED) || reason.startsWith("the server's member was stopped")) {
             return DismissalCause.ofStop(namesCheckpoint(reason));
         }
         return exitCode == 0 || reason.startsWith("the run has ended with exit code ")
@@ -137,13 +115,8 @@ public final class StoredText {
     }
 
     /** Whether the first machine's words on a stop say that its checkpoint is written. */
-    public static boolean namesCheckpoint(String said) {
+    static boolean namesCheckpoint(String said) {
         return said.matches("(?s).*the checkpoint (of step \\d+ )?is written.*");
-    }
-
-    /** Whether a member has refused the automatic settings for a served model. */
-    public static boolean isOnlyForLoops(String refusal) {
-        return refusal.contains(ONLY_FOR_LOOPS);
     }
 
     /** The sentence of the choice in an experiment file; empty if there is none. */
