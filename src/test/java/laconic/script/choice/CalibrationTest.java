@@ -3,19 +3,12 @@ package laconic.script.choice;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;
 
-import java.util.ArrayList;
-import java.util.BitSet;
 import java.util.List;
-import java.util.Optional;
-import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.stream.IntStream;
-import laconic.compress.BlockSigns;
 import laconic.compress.Identity;
 import laconic.compress.Senders;
 import laconic.node.event.MeasuredLinks;
-import laconic.node.event.RunEvent;
 import laconic.node.slice.SliceLayout;
 import laconic.objective.Layer;
 import org.junit.jupiter.api.Test;
@@ -23,161 +16,54 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Tests the automatic settings on a model of two machines, whose exchange takes a latency plus its bits divided by the link's rate. */
+/** Tests the automatic settings on {@link TwoMachines}. */
 class CalibrationTest {
 
-    private static final int PARAMETERS = 125_000_000;
-
-    private double seconds;
-    private double latency = 0.02;
-    private double rate = 100e6;
-    private double step = 0.25;
-    private double pausePerModel = 0.05;
-    private double extraPause;
-    private long round;
-    private double longestExchange;
-    private int disagreements;
-    private int smallestRounds;
-    private boolean stepless;
-    /** An exchange takes up to this share more or less. */
-    private double jitter;
-    /** This share of the exchanges takes a second longer, as after a lost packet. */
-    private double stalls;
-
-    /** The bits of a message that take no time. */
-    private double burst;
-
-    private final Random random = new Random(1);
-    private final BitSet lost = new BitSet();
-    private final List<String> announced = new ArrayList<>();
-    private final List<String> told = new ArrayList<>();
-    private final List<SettingsSchedule> machines = new ArrayList<>(List.of(machine(), machine()));
-
-    private Calibration hub = hub(0);
-
-    private static SettingsSchedule machine() {
-        return new SettingsSchedule(SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE, true);
-    }
-
-    private static Calibration hub(long process) {
-        return new Calibration(ServerRule.mean(2), SliceLayout.equal(2, 2), PARAMETERS, UplinkFactors.NONE, process);
-    }
-
-    /** A worker's note, and the next boards. */
-    private void onRound(int worker, RoundSettings.Times times) {
-        Optional.ofNullable(machines.get(worker).onRound(worker, times)).ifPresent(news -> told.add(news.text()));
-        if (hub.onTimings(worker, machines.get(worker).take(worker), false, (long) (seconds * 1e9))
-                instanceof RunEvent.Chosen chosen) {
-            announced.add(chosen.keys());
-        }
-        IntStream.of(0, 1).filter(each -> !lost.get(each)).forEach(each -> machines.get(each)
-                .follow(hub.decision()));
-    }
-
-    private void expectLink(double measured) {
-        machines.get(0).expectLinks(() -> new MeasuredLinks(measured, measured, Double.NaN, latency));
-    }
-
-    private AutomaticChoice at(int machine) {
-        SettingsSchedule settings = machines.get(machine);
-        int bits = settings.compressor(round) instanceof BlockSigns signs ? signs.bits() : 32;
-        return new AutomaticChoice(settings.steps(round), settings.fragments(round), bits);
-    }
-
-    private double exchange(AutomaticChoice choice) {
-        double bits = choice.bits() == 32 ? 32 : choice.bits() * 17 / 16.0;
-        return latency + Math.max(0, bits * PARAMETERS / choice.fragments() - burst) / rate;
-    }
-
-    /** Returns the settings of the last round. Worker 0 reports earlier than worker 1, so its exchanges look longer. */
-    private AutomaticChoice train(double duration) {
-        AutomaticChoice choice = null;
-        for (double end = seconds + duration; seconds < end; round++) {
-            choice = at(lost.get(1) ? 0 : 1);
-            disagreements += lost.get(0) || choice.equals(at(0)) ? 0 : 1;
-            smallestRounds += choice.fragments() > 60_000 ? 1 : 0;
-            double exchange = exchange(choice) * (1 + jitter * (2 * random.nextDouble() - 1));
-            exchange += stalls > 0 && random.nextDouble() < stalls ? 1 : 0;
-            int steps = stepless ? 0 : Math.max(choice.steps(), (int) Math.ceil(exchange / step));
-            longestExchange = Math.max(longestExchange, exchange);
-            seconds += Math.max(exchange, steps * step);
-            for (int worker = lost.get(1) ? 0 : 1; worker >= (lost.get(0) ? 1 : 0); worker--) {
-                double waited = worker == 0 && !lost.get(1) ? step / 2 : 0;
-                onRound(
-                        worker,
-                        new RoundSettings.Times(
-                                round,
-                                steps,
-                                steps * step,
-                                pausePerModel / choice.fragments() + extraPause,
-                                exchange + waited));
-            }
-        }
-        return choice;
-    }
-
-    private AutomaticChoice oneRound() {
-        return train(1e-9);
-    }
-
-    /** The rounds without steps until a whole turn has had the same fragments, as in {@code run.average()}. */
-    private int roundsOfMeeting() {
-        stepless = true;
-        long began = round;
-        for (int fragments = 0, unsent = 1; unsent > 0; unsent--) {
-            int now = oneRound().fragments();
-            unsent = now == fragments ? unsent : now;
-            fragments = now;
-        }
-        stepless = false;
-        return (int) (round - began);
-    }
-
-    /** The share of the time in which the link carries the model. */
-    private double linkShare(AutomaticChoice choice) {
-        return (exchange(choice) - latency) / (choice.steps() * step);
-    }
+    private final TwoMachines run = new TwoMachines();
 
     @ParameterizedTest
     @CsvSource({"2e6", "20e6", "100e6", "200e6"})
     void fillsTheLinkWithShortRoundsAndSmallTrials(double link) {
-        rate = link;
+        run.rate = link;
 
-        AutomaticChoice choice = train(60);
+        AutomaticChoice choice = run.train(60);
 
-        assertThat(linkShare(choice)).isBetween(0.5, 1.0);
+        assertThat(run.linkShare(choice)).isBetween(0.5, 1.0);
         assertThat(choice.steps()).isLessThanOrEqualTo(link < 10e6 ? 5 : 3);
-        assertThat(longestExchange).isLessThanOrEqualTo(1);
-        assertThat(announced).singleElement().asString().contains("fragments = " + choice.fragments(), "step = 1.25");
-        assertThat(disagreements).isZero();
+        assertThat(run.longestExchange).isLessThanOrEqualTo(1);
+        assertThat(run.announced)
+                .singleElement()
+                .asString()
+                .contains("fragments = " + choice.fragments(), "step = 1.25");
+        assertThat(run.disagreements).isZero();
     }
 
     /** Copying limits a round to a quarter of the model. With two bits that would take 74 % of the round, or 34 % on the faster link. */
     @ParameterizedTest
     @CsvSource({"400e6, 1", "1e9, 2"})
     void moreBitsNeedMuchRoom(double link, int bits) {
-        rate = link;
-        pausePerModel = 0.0875;
+        run.rate = link;
+        run.pausePerModel = 0.0875;
 
-        assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 4, bits));
+        assertThat(run.train(60)).isEqualTo(new AutomaticChoice(1, 4, bits));
     }
 
     @Test
     void aFastLinkGetsNoCompression() {
-        rate = 100e9;
-        pausePerModel = 0.001;
+        run.rate = 100e9;
+        run.pausePerModel = 0.001;
 
-        assertThat(train(60)).isEqualTo(new AutomaticChoice(1, 1, 32));
-        assertThat(machines.get(0).compressor(round)).isEqualTo(new Identity());
+        assertThat(run.train(60)).isEqualTo(new AutomaticChoice(1, 1, 32));
+        assertThat(run.machines.get(0).compressor(run.round)).isEqualTo(new Identity());
     }
 
     /** Copying the model takes 0.25 s, which is 10 % of 10 steps. */
     @Test
     void slowCopiesLengthenTheTurnAndTheLinkCarriesMoreBits() {
-        rate = 1e9;
-        pausePerModel = 0.25;
+        run.rate = 1e9;
+        run.pausePerModel = 0.25;
 
-        AutomaticChoice choice = train(60);
+        AutomaticChoice choice = run.train(60);
 
         assertThat(choice.steps() * choice.fragments()).isBetween(10, 12);
         assertThat(choice.bits()).isGreaterThan(1);
@@ -186,26 +72,26 @@ class CalibrationTest {
     /** As when TCP has lost its estimate of the rate, just while the run tries shorter rounds. */
     @Test
     void aTrialDuringADisturbanceReturnsToTheChoiceBefore() {
-        latency = 0.15;
-        AutomaticChoice before = train(60);
-        latency = 0.02;
-        while (oneRound().equals(before)) {
-            assertThat(seconds).isLessThan(120);
+        run.latency = 0.15;
+        AutomaticChoice before = run.train(60);
+        run.latency = 0.02;
+        while (run.oneRound().equals(before)) {
+            assertThat(run.seconds).isLessThan(120);
         }
-        rate /= 3;
+        run.rate /= 3;
 
-        assertThat(train(12)).isEqualTo(before);
+        assertThat(run.train(12)).isEqualTo(before);
     }
 
     /** A token bucket lets small messages pass faster than the link's rate, so larger ones always look promising. */
     @Test
     void aTrialThatFailsIsRepeatedEverMoreRarely() {
-        burst = 8e6;
-        rate = 30e6;
-        AutomaticChoice usual = train(600);
+        run.burst = 8e6;
+        run.rate = 30e6;
+        AutomaticChoice usual = run.train(600);
         int trials = 0;
-        for (AutomaticChoice last = usual; seconds < 1200; ) {
-            AutomaticChoice now = oneRound();
+        for (AutomaticChoice last = usual; run.seconds < 1200; ) {
+            AutomaticChoice now = run.oneRound();
             trials += last.equals(usual) && !now.equals(usual) ? 1 : 0;
             last = now;
         }
@@ -215,32 +101,32 @@ class CalibrationTest {
 
     @Test
     void choosesAgainWhenTheLinkChangesForGood() {
-        train(60);
+        run.train(60);
 
         for (double link : new double[] {10e6, 100e6}) {
-            rate = link;
-            assertThat(linkShare(train(60))).isBetween(0.5, 1.0);
+            run.rate = link;
+            assertThat(run.linkShare(run.train(60))).isBetween(0.5, 1.0);
         }
 
-        assertThat(announced).hasSize(3);
+        assertThat(run.announced).hasSize(3);
     }
 
     @Test
     void choosesAgainWhenTheStepChanges() {
-        AutomaticChoice before = train(60);
-        step = 1;
+        AutomaticChoice before = run.train(60);
+        run.step = 1;
 
-        assertThat(train(120).load()).isGreaterThanOrEqualTo(3 * before.load());
+        assertThat(run.train(120).load()).isGreaterThanOrEqualTo(3 * before.load());
     }
 
     @Test
     void choosesAgainWhenCopyingGetsFaster() {
-        pausePerModel = 0.5;
-        AutomaticChoice before = train(60);
-        pausePerModel = 0.05;
+        run.pausePerModel = 0.5;
+        AutomaticChoice before = run.train(60);
+        run.pausePerModel = 0.05;
 
         assertThat(before.steps() * before.fragments()).isGreaterThan(20);
-        AutomaticChoice after = train(60);
+        AutomaticChoice after = run.train(60);
         assertThat(after.steps() * after.fragments()).isLessThanOrEqualTo(10);
     }
 
@@ -248,111 +134,111 @@ class CalibrationTest {
     @Test
     void theFirstLoadAndOneStallDoNotLengthenTheRounds() {
         for (double pause : new double[] {0.4, 1}) {
-            extraPause = pause;
-            oneRound();
+            run.extraPause = pause;
+            run.oneRound();
         }
-        extraPause = 0;
+        run.extraPause = 0;
 
-        assertThat(linkShare(train(15))).isBetween(0.5, 1.0);
+        assertThat(run.linkShare(run.train(15))).isBetween(0.5, 1.0);
     }
 
     @Test
     void aShortDisturbanceChangesNothing() {
-        AutomaticChoice before = train(60);
-        rate /= 4;
-        train(3);
-        rate *= 4;
+        AutomaticChoice before = run.train(60);
+        run.rate /= 4;
+        run.train(3);
+        run.rate *= 4;
 
-        assertThat(train(60)).isEqualTo(before);
-        assertThat(announced).hasSize(1);
+        assertThat(run.train(60)).isEqualTo(before);
+        assertThat(run.announced).hasSize(1);
     }
 
     /** A turn has about ten rounds. A search may have just begun, and its smallest messages take five rounds more. */
     @Test
     void aMeetingTakesAboutOneTurnWheneverItBegins() {
         for (int before = 0; before < 60; before++) {
-            CalibrationTest run = new CalibrationTest();
-            run.latency = 0.25;
-            run.jitter = 0.3;
-            run.train(60);
-            run.rate = 50e6;
+            TwoMachines fresh = new TwoMachines();
+            fresh.latency = 0.25;
+            fresh.jitter = 0.3;
+            fresh.train(60);
+            fresh.rate = 50e6;
             for (int each = 0; each < before; each++) {
-                run.oneRound();
+                fresh.oneRound();
             }
 
-            assertThat(run.roundsOfMeeting()).as("after %d rounds", before).isLessThanOrEqualTo(30);
+            assertThat(fresh.roundsOfMeeting()).as("after %d rounds", before).isLessThanOrEqualTo(30);
         }
     }
 
     @Test
     void aMeetingBeginsNoSearch() {
-        AutomaticChoice before = train(60);
-        smallestRounds = 0;
-        rate /= 4;
-        train(9);
-        int searched = smallestRounds;
-        stepless = true;
+        AutomaticChoice before = run.train(60);
+        run.smallestRounds = 0;
+        run.rate /= 4;
+        run.train(9);
+        int searched = run.smallestRounds;
+        run.stepless = true;
 
-        assertThat(train(60)).isEqualTo(before);
-        assertThat(smallestRounds).isEqualTo(searched).isZero();
+        assertThat(run.train(60)).isEqualTo(before);
+        assertThat(run.smallestRounds).isEqualTo(searched).isZero();
     }
 
     @Test
     void aFirstMachineThatReturnsDuringAMeetingLeavesTheSmallestMessages() {
-        train(60);
-        machines.set(0, machine());
-        hub = hub(1);
+        run.train(60);
+        run.machines.set(0, TwoMachines.machine());
+        run.hub = TwoMachines.hub(1);
 
-        assertThat(roundsOfMeeting()).isLessThanOrEqualTo(30);
+        assertThat(run.roundsOfMeeting()).isLessThanOrEqualTo(30);
     }
 
     @Test
     void aFirstMachineThatReturnsKeepsTheChoiceUntilTheLinkChanges() {
-        AutomaticChoice before = train(60);
-        smallestRounds = 0;
-        lost.set(0);
-        assertThat(train(60)).as("without worker 0").isEqualTo(before);
-        lost.clear();
-        machines.set(0, machine());
-        hub = hub(1);
+        AutomaticChoice before = run.train(60);
+        run.smallestRounds = 0;
+        run.lost.set(0);
+        assertThat(run.train(60)).as("without worker 0").isEqualTo(before);
+        run.lost.clear();
+        run.machines.set(0, TwoMachines.machine());
+        run.hub = TwoMachines.hub(1);
 
-        assertThat(train(60)).isEqualTo(before);
-        assertThat(at(0)).isEqualTo(before);
-        assertThat(smallestRounds).isZero();
-        assertThat(announced).hasSize(1);
-        rate /= 10;
-        assertThat(linkShare(train(60))).isBetween(0.5, 1.0);
+        assertThat(run.train(60)).isEqualTo(before);
+        assertThat(run.at(0)).isEqualTo(before);
+        assertThat(run.smallestRounds).isZero();
+        assertThat(run.announced).hasSize(1);
+        run.rate /= 10;
+        assertThat(run.linkShare(run.train(60))).isBetween(0.5, 1.0);
     }
 
     /** Every other exchange takes a second longer. A search has four rounds with the smallest messages. */
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 2, 3})
     void aLossyLinkGetsItsChoiceSoonAndFewFurtherSearches(int seed) {
-        random.setSeed(7919 * seed + 13);
-        latency = 0.1;
-        jitter = 0.3;
-        stalls = 0.5;
+        run.random.setSeed(7919 * seed + 13);
+        run.latency = 0.1;
+        run.jitter = 0.3;
+        run.stalls = 0.5;
 
-        train(70);
-        assertThat(announced).isNotEmpty();
-        smallestRounds = 0;
-        train(1800);
+        run.train(70);
+        assertThat(run.announced).isNotEmpty();
+        run.smallestRounds = 0;
+        run.train(1800);
 
-        assertThat(smallestRounds).isLessThanOrEqualTo(4 * 4);
+        assertThat(run.smallestRounds).isLessThanOrEqualTo(4 * 4);
     }
 
     @Test
     void aLossyLinkNeverKeepsSmallMessages() {
         for (int seed = 0; seed < 200; seed++) {
-            CalibrationTest run = new CalibrationTest();
-            run.random.setSeed(7919 * seed + 13);
-            run.latency = 0.1;
-            run.jitter = 0.3;
-            run.stalls = 0.5;
-            run.expectLink(seed % 2 == 0 ? run.rate : Double.NaN);
+            TwoMachines fresh = new TwoMachines();
+            fresh.random.setSeed(7919 * seed + 13);
+            fresh.latency = 0.1;
+            fresh.jitter = 0.3;
+            fresh.stalls = 0.5;
+            fresh.expectLink(seed % 2 == 0 ? fresh.rate : Double.NaN);
 
             // At one of the two moments a new search may have just begun.
-            int fragments = Math.min(run.train(300).fragments(), run.train(100).fragments());
+            int fragments = Math.min(fresh.train(300).fragments(), fresh.train(100).fragments());
 
             assertThat(fragments).as("seed %d", seed).isLessThan(100);
         }
@@ -360,68 +246,68 @@ class CalibrationTest {
 
     @Test
     void aWorkerThatComesLaterGetsTheChoiceWithoutASearch() {
-        lost.set(1);
-        AutomaticChoice before = train(60);
-        lost.clear();
-        train(4);
-        smallestRounds = 0;
+        run.lost.set(1);
+        AutomaticChoice before = run.train(60);
+        run.lost.clear();
+        run.train(4);
+        run.smallestRounds = 0;
 
-        assertThat(linkShare(before)).isBetween(0.5, 1.0);
-        assertThat(train(60)).isEqualTo(before);
-        assertThat(smallestRounds).isZero();
+        assertThat(run.linkShare(before)).isBetween(0.5, 1.0);
+        assertThat(run.train(60)).isEqualTo(before);
+        assertThat(run.smallestRounds).isZero();
     }
 
     @ParameterizedTest
     @CsvSource({"20e6, 0.05, 0.15", "100e6, 0.05, 0.15", "400e6, 0.05, 0.15", "100e9, 0.001, 0.9"})
     void aSteadyLinkWithJitterGetsNoFurtherSearch(double link, double pause, double share) {
-        rate = link;
-        pausePerModel = pause;
-        jitter = share;
-        train(120);
-        smallestRounds = 0;
+        run.rate = link;
+        run.pausePerModel = pause;
+        run.jitter = share;
+        run.train(120);
+        run.smallestRounds = 0;
 
-        train(3600);
+        run.train(3600);
 
-        assertThat(smallestRounds).isZero();
+        assertThat(run.smallestRounds).isZero();
     }
 
     @Test
     void theHubChoosesWithoutTheFirstWorker() {
-        lost.set(0);
+        run.lost.set(0);
 
-        assertThat(linkShare(train(90))).isBetween(0.5, 1.0);
+        assertThat(run.linkShare(run.train(90))).isBetween(0.5, 1.0);
     }
 
     @ParameterizedTest
     @CsvSource({"2e6", "20e6", "100e6"})
     void aMeasuredLinkIsInUseFromTheFifthRound(double link) {
-        rate = link;
-        expectLink(link);
+        run.rate = link;
+        run.expectLink(link);
 
-        train(4 * step);
+        run.train(4 * run.step);
 
-        assertThat(linkShare(oneRound())).isBetween(0.2, 1.0);
-        assertThat(linkShare(train(10))).isBetween(0.5, 1.0);
-        assertThat(longestExchange).isLessThanOrEqualTo(1);
+        assertThat(run.linkShare(run.oneRound())).isBetween(0.2, 1.0);
+        assertThat(run.linkShare(run.train(10))).isBetween(0.5, 1.0);
+        assertThat(run.longestExchange).isLessThanOrEqualTo(1);
     }
 
     /** An uplink of a tenth may take 70 % of the downlink's time: 10 / 0.7 turns. In a meeting it may take three times as long. */
     @Test
     void aSlowUplinkIsSpreadOverTurnsAndTheRunSaysSo() {
-        expectLink(rate);
-        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+        run.expectLink(run.rate);
+        run.machines.get(1).expectLinks(() -> new MeasuredLinks(run.rate, run.rate, run.rate / 10, run.latency));
 
-        train(60);
+        run.train(60);
 
-        assertThat(machines.get(0).turns(round)).isEqualTo(1);
-        assertThat(machines.get(1).turns(round)).isEqualTo(15);
-        stepless = true;
-        oneRound();
-        oneRound();
-        assertThat(machines.get(1).turns(round)).as("a short wait").isEqualTo(15);
-        train(2);
-        assertThat(machines.get(1).turns(round)).isEqualTo(5);
-        assertThat(told)
+        assertThat(run.machines.get(0).turns(run.round)).isEqualTo(1);
+        assertThat(run.machines.get(1).turns(run.round)).isEqualTo(15);
+        run.stepless = true;
+        run.oneRound();
+        run.oneRound();
+        assertThat(run.machines.get(1).turns(run.round)).as("a short wait").isEqualTo(15);
+        run.train(2);
+        assertThat(run.machines.get(1).turns(run.round)).isEqualTo(5);
+        assertThat(run.told)
                 .containsExactly(
                         "Worker 1 has a slow uplink, or was busy when it connected: 10.0 Mbit/s, where the slowest downlink has 100."
                                 + " It gets every answer, and sends only as much as its link allows.");
@@ -430,7 +316,7 @@ class CalibrationTest {
     /** With rows of 10 entries a direction adds 4.25 / 10 bits to the 17 / 16 of an entry. So 10 / 0.7 turns become just over 20. */
     @Test
     void withOwnDataTheChoiceNamesTheFactorsAndASlowUplinkCountsThem() {
-        List<Layer> layers = List.of(new Layer("w", 0, PARAMETERS / 10, 10));
+        List<Layer> layers = List.of(new Layer("w", 0, TwoMachines.PARAMETERS / 10, 10));
         LocalStepPlan plan = new LocalStepPlan(
                 LocalStepPlan.AUTO,
                 LocalStepPlan.AUTO,
@@ -439,29 +325,29 @@ class CalibrationTest {
                 SliceLayout.equal(2, 2),
                 ServerRule.SPLIT,
                 Senders.ALL);
-        machines.replaceAll(each -> (SettingsSchedule) plan.automatic(layers, true));
-        hub = plan.calibration(layers, true, 0);
-        expectLink(rate);
-        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+        run.machines.replaceAll(each -> (SettingsSchedule) plan.automatic(layers, true));
+        run.hub = plan.calibration(layers, true, 0);
+        run.expectLink(run.rate);
+        run.machines.get(1).expectLinks(() -> new MeasuredLinks(run.rate, run.rate, run.rate / 10, run.latency));
 
-        train(60);
+        run.train(60);
 
-        assertThat(machines.get(1).turns(round)).isEqualTo(21);
-        assertThat(machines.get(1).uplinkRank()).isEqualTo(1);
+        assertThat(run.machines.get(1).turns(run.round)).isEqualTo(21);
+        assertThat(run.machines.get(1).uplinkRank()).isEqualTo(1);
         assertThat(plan.automatic(layers, false).uplinkRank()).isZero();
-        assertThat(announced.get(0))
+        assertThat(run.announced.get(0))
                 .contains("up { type = low-rank-signs, rank = 1, bits = 1 }", "down { type = block-signs, bits = 1 }");
     }
 
     @Test
     void aSlowUplinkSendsEverythingIfTheStepsAreLongEnough() {
-        step = 60;
-        machines.get(1).expectLinks(() -> new MeasuredLinks(rate, rate, rate / 10, latency));
+        run.step = 60;
+        run.machines.get(1).expectLinks(() -> new MeasuredLinks(run.rate, run.rate, run.rate / 10, run.latency));
 
-        train(20 * step);
+        run.train(20 * run.step);
 
-        assertThat(machines.get(1).turns(round)).isEqualTo(1);
-        assertThat(told).isEmpty();
+        assertThat(run.machines.get(1).turns(run.round)).isEqualTo(1);
+        assertThat(run.told).isEmpty();
     }
 
     /** Worker 0 serves the model and reports 0.3 s late. Its exchange then seems short, and the other's long. */
@@ -482,14 +368,14 @@ class CalibrationTest {
 
     @Test
     void longStepsGetHalfTheModelInTheFourthRoundAndThenAll() {
-        step = 4;
-        expectLink(rate);
-        train(3 * step);
+        run.step = 4;
+        run.expectLink(run.rate);
+        run.train(3 * run.step);
 
-        assertThat(oneRound().fragments()).isLessThanOrEqualTo(2);
-        assertThat(train(3 * step).fragments()).isEqualTo(1);
-        assertThat(longestExchange).isLessThan(step);
-        assertThat(disagreements).isZero();
+        assertThat(run.oneRound().fragments()).isLessThanOrEqualTo(2);
+        assertThat(run.train(3 * run.step).fragments()).isEqualTo(1);
+        assertThat(run.longestExchange).isLessThan(run.step);
+        assertThat(run.disagreements).isZero();
     }
 
     @Test
@@ -521,25 +407,25 @@ class CalibrationTest {
 
     @Test
     void theFirstChoiceIsSoonCorrectedWhenTheRunHasWarmedUp() {
-        rate = 70e6;
-        while (announced.isEmpty()) {
-            assertThat(seconds).isLessThan(60);
-            oneRound();
+        run.rate = 70e6;
+        while (run.announced.isEmpty()) {
+            assertThat(run.seconds).isLessThan(60);
+            run.oneRound();
         }
-        double cold = oneRound().turn();
-        rate = 100e6;
+        double cold = run.oneRound().turn();
+        run.rate = 100e6;
 
-        assertThat(train(6).turn()).isLessThan(cold);
+        assertThat(run.train(6).turn()).isLessThan(cold);
     }
 
     @Test
     void aRoundOfTheChosenSettingsIsGivenOnce() {
-        train(0.3);
-        assertThat(hub.takeChosenRound()).isNull();
+        run.train(0.3);
+        assertThat(run.hub.takeChosenRound()).isNull();
 
-        AutomaticChoice choice = train(120);
+        AutomaticChoice choice = run.train(120);
 
-        assertThat(hub.takeChosenRound().bits()).isEqualTo(PARAMETERS * choice.load());
-        assertThat(hub.takeChosenRound()).isNull();
+        assertThat(run.hub.takeChosenRound().bits()).isEqualTo(TwoMachines.PARAMETERS * choice.load());
+        assertThat(run.hub.takeChosenRound()).isNull();
     }
 }
