@@ -182,12 +182,13 @@ final class BidirectionalMethods {
                         r.n(),
                         r.sharedX0(),
                         new Optimiser.Sgd(r.givenSteps(), r.momentum(), r.nesterov()),
-                        r.inFragments(UP, Stream.Way.UP),
-                        r.inFragments(DOWN, Stream.Way.DOWN))
-                .with(r.residual())
-                .with(r.aggregation(
-                        r.isAutomatic() ? Aggregation.meanBySpeeds(r.givenSteps()) : Aggregation.PLAIN_MEAN));
-        if (!r.roundsModel()) {
+                        r.exchange().inFragments(UP, Stream.Way.UP),
+                        r.exchange().inFragments(DOWN, Stream.Way.DOWN))
+                .with(r.exchange().residual())
+                .with(r.exchange()
+                        .aggregation(
+                                r.isAutomatic() ? Aggregation.meanBySpeeds(r.givenSteps()) : Aggregation.PLAIN_MEAN));
+        if (!r.exchange().roundsModel()) {
             return method;
         }
         // A packed residual has other bits, which a run with fixed settings must keep.

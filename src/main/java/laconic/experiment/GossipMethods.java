@@ -50,7 +50,7 @@ final class GossipMethods {
                             REPLICAS,
                             AggregationConfig.KEY),
                     "step = 0.1, gossip { type = top-k, ratio = 0.25 }",
-                    r -> r.hasFragments() ? inFragments(r) : choco(r, r.givenSteps())),
+                    r -> r.exchange().hasFragments() ? inFragments(r) : choco(r, r.givenSteps())),
             entry(
                     ChocoSgd.class,
                     "choco-gossip",
@@ -133,14 +133,15 @@ final class GossipMethods {
     }
 
     private static Method inFragments(Recipe r) {
-        if (!r.hasLoop()) {
+        if (!r.exchange().hasLoop()) {
             throw r.refuse("with fragments needs a script with a training loop; this one serves its model");
         }
-        Stream shown = Stream.edge("xHat", r.dimension(), Fold.add(1), r.inFragments(GOSSIP, Stream.Way.EDGE));
+        Stream shown =
+                Stream.edge("xHat", r.dimension(), Fold.add(1), r.exchange().inFragments(GOSSIP, Stream.Way.EDGE));
         return new FragmentChoco(
                 r.practicalConsensusStep(),
-                r.roundsModel() ? shown.inFloat32(true) : shown,
-                r.peerRule(),
+                r.exchange().roundsModel() ? shown.inFloat32(true) : shown,
+                r.exchange().peerRule(),
                 r.isAutomatic());
     }
 

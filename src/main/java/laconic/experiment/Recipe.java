@@ -2,35 +2,23 @@ package laconic.experiment;
 
 import java.util.Arrays;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalDouble;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
-import java.util.stream.Collectors;
-import laconic.compress.BlockSigns;
 import laconic.compress.Compressor;
 import laconic.compress.Fragments;
 import laconic.compress.LowRankSigns;
-import laconic.compress.Tiling;
 import laconic.compress.Wire;
-import laconic.math.FloatProductKernels;
 import laconic.math.Span;
-import laconic.method.Aggregation;
-import laconic.method.DoubleSqueeze;
 import laconic.method.FragmentChoco;
 import laconic.method.Optimiser;
 import laconic.method.StepSize;
-import laconic.method.split.PeerRule;
-import laconic.method.split.SplitRule;
 import laconic.method.topology.Mixing;
 import laconic.method.topology.MixingMatrix;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
-import laconic.replica.Stream;
-import laconic.script.choice.RoundSettings;
-import laconic.script.choice.UplinkFactors;
 
 /**
  * A method's configuration: its settings from the experiment file, and the problem with its constants. If the file leaves a number to
@@ -45,7 +33,7 @@ public final class Recipe {
     private final boolean asynchronous;
     private final Settings local;
     private final ScriptKind script;
-    private final Map<String, Double> used = new LinkedHashMap<>();
+    private final RuleConstants used = new RuleConstants();
     private Settings settings;
     /** Null if every round carries the whole model. */
     private Fragments fragments;
@@ -162,48 +150,25 @@ public final class Recipe {
         return LocalConfig.delay(local);
     }
 
-    DoubleSqueeze.Residual residual() {
-        if (!Boolean.TRUE.equals(settings.get(LocalConfig.RESIDUAL_IN_MODEL))) {
-            return DoubleSqueeze.Residual.BESIDE_MODEL;
-        }
-        return script.loop() ? DoubleSqueeze.Residual.IN_LOOP : DoubleSqueeze.Residual.IN_MODEL;
-    }
-
-    /** The split rule if the experiment asks for it, and else the method's mean. */
-    Aggregation aggregation(Aggregation mean) {
-        return splits() ? Aggregation.split(new SplitRule(layers, range(), script.hasOwnData())) : mean;
-    }
-
-    /** Null for Choco-SGD as published. */
-    PeerRule peerRule() {
-        FloatProductKernels kernels =
-                isAutomatic() ? FloatProductKernels.of(problem.dimension()) : FloatProductKernels.PLAIN;
-        return splits() ? new PeerRule(layers, n(), kernels) : null;
-    }
-
-    private boolean splits() {
-        return AggregationConfig.of(settings) == AggregationConfig.Rule.SPLIT;
-    }
-
     /** Whether the run chooses its settings. */
     boolean isAutomatic() {
         return localSteps() == LocalConfig.AUTO;
     }
 
-    private Span range() {
-        return Span.all(problem.dimension()).shifted(offset);
+    /** What the nodes of a run with local steps send, and how they combine it. */
+    ExchangeRecipe exchange() {
+        return new ExchangeRecipe(
+                this,
+                script,
+                mixing != null,
+                fragments,
+                roundsModel,
+                layers,
+                Span.all(problem.dimension()).shifted(offset));
     }
 
     int dimension() {
         return problem.dimension();
-    }
-
-    boolean hasFragments() {
-        return fragments != null;
-    }
-
-    boolean hasLoop() {
-        return script.loop();
     }
 
     /** The file's consensus step, or else the one that suits the graph. */
@@ -211,45 +176,6 @@ public final class Recipe {
         double step = settings.get(MethodKeys.CONSENSUS_STEP).orElseGet(() -> FragmentChoco.practicalStep(mixing));
         settings = settings.with(MethodKeys.CONSENSUS_STEP, OptionalDouble.of(step), null);
         return step;
-    }
-
-    boolean roundsModel() {
-        return roundsModel;
-    }
-
-    /** The contractive compressor under a key, or the automatically chosen one, for each round's fragment in this direction. */
-    Compressor inFragments(Key<Part<Function<Settings, Compressor>>> key, Stream.Way way) {
-        Compressor given = forAggregation(contractive(key));
-        if (fragments == null) {
-            return given;
-        }
-        Fragments sent = way == Stream.Way.UP ? fragments : fragments.ofAnswers();
-        RoundSettings automatic = script.automatic();
-        if (automatic == null) {
-            return sent.compressor(range(), round -> given);
-        }
-        int rank = given instanceof LowRankSigns named
-                ? named.tiling().rank()
-                : way == Stream.Way.UP ? automatic.uplinkRank() : 0;
-        Tiling tiling = rank == 0 ? null : tiling(rank);
-        return sent.compressor(range(), round -> {
-            Compressor chosen = forAggregation(automatic.compressor(round));
-            return tiling != null && chosen instanceof BlockSigns signs ? new LowRankSigns(tiling, signs) : chosen;
-        });
-    }
-
-    private Tiling tiling(int rank) {
-        return UplinkFactors.tiling(rank, layers).within(range());
-    }
-
-    /** The split rule and gossip do not overshoot where workers agree, so a few large entries would stay in their residuals. */
-    private Compressor forAggregation(Compressor compressor) {
-        if (compressor instanceof LowRankSigns both) {
-            return new LowRankSigns(both.tiling(), new BlockSigns(both.signs().bits(), splits()));
-        }
-        return (splits() || mixing != null) && compressor instanceof BlockSigns signs
-                ? new BlockSigns(signs.bits(), true)
-                : compressor;
     }
 
     double localStep() {
@@ -279,8 +205,8 @@ public final class Recipe {
         if (!(mixing instanceof MixingMatrix matrix)) {
             throw refuse(MethodKeys.CONSENSUS_STEP, "= theory has no rule where the topology changes; give a number");
         }
-        use("rho", matrix.spectralGap());
-        use("beta", matrix.beta());
+        used.add("rho", matrix.spectralGap());
+        used.add("beta", matrix.beta());
         return matrix;
     }
 
@@ -314,36 +240,36 @@ public final class Recipe {
 
     /** L, the smoothness of f. */
     public double l() {
-        return use("L", problem.constants().smoothness());
+        return used.add("L", problem.constants().smoothness());
     }
 
     /** L_max, the largest smoothness of a worker's f_i. */
     public double lMax() {
-        return use("L_max", problem.constants().maxSmoothness());
+        return used.add("L_max", problem.constants().maxSmoothness());
     }
 
     /** L̃, the root mean square of the f_i's smoothness L_i. */
     public double lTilde() {
-        return use("L~", problem.constants().meanSquareSmoothness());
+        return used.add("L~", problem.constants().meanSquareSmoothness());
     }
 
     /** μ, the strong convexity of f; 0 where there is none. */
     public double mu() {
-        return use("mu", problem.constants().strongConvexity());
+        return used.add("mu", problem.constants().strongConvexity());
     }
 
     /** L_A of 2402.06412. */
     double lA() {
-        return use("L_A", problem.constants().smoothnessA());
+        return used.add("L_A", problem.constants().smoothnessA());
     }
 
     /** L_B of 2402.06412. */
     double lB() {
-        return use("L_B", problem.constants().smoothnessB());
+        return used.add("L_B", problem.constants().smoothnessB());
     }
 
     double fraction() {
-        return use("r/n", fraction);
+        return used.add("r/n", fraction);
     }
 
     /** The copies of an uncompressed model, for {@link laconic.method.Model#dense}: 1 if every round samples all workers, otherwise n. */
@@ -354,12 +280,7 @@ public final class Recipe {
     /** θ of the n compressors under a key. */
     double theta(Key<Part<Function<Settings, Compressor>>> key) {
         Compressor.Unbiased unbiased = (Compressor.Unbiased) any(key);
-        return use("theta_" + key.name(), unbiased.theta(problem.dimension(), n()));
-    }
-
-    private double use(String symbol, double value) {
-        used.put(symbol, value);
-        return value;
+        return used.add("theta_" + key.name(), unbiased.theta(problem.dimension(), n()));
     }
 
     /** The compressor under a key, unbiased or contractive. */
@@ -372,7 +293,7 @@ public final class Recipe {
             throw refuse(key, "= " + settings.get(key).name() + " cannot be used here: " + e.getMessage());
         }
         return compressor instanceof LowRankSigns both
-                ? new LowRankSigns(tiling(both.tiling().rank()), both.signs())
+                ? new LowRankSigns(exchange().tiling(both.tiling().rank()), both.signs())
                 : compressor;
     }
 
@@ -395,12 +316,12 @@ public final class Recipe {
 
     /** ω of the unbiased compressor under a key: E‖C(x) − x‖² ≤ ω‖x‖². */
     public double omega(Key<Part<Function<Settings, Compressor>>> key) {
-        return use("omega_" + key.name(), omegaOf(key));
+        return used.add("omega_" + key.name(), omegaOf(key));
     }
 
     /** α of the contractive compressor under a key: E‖C(x) − x‖² ≤ (1 − α)‖x‖². */
     public double alpha(Key<Part<Function<Settings, Compressor>>> key) {
-        return use("alpha_" + key.name(), alphaOf(key));
+        return used.add("alpha_" + key.name(), alphaOf(key));
     }
 
     private Compressor member(Key<Part<Function<Settings, Compressor>>> key) {
@@ -561,20 +482,14 @@ public final class Recipe {
         if (value > 0 && value < Double.POSITIVE_INFINITY) {
             return value;
         }
-        String why = used.containsValue(Double.POSITIVE_INFINITY)
+        String why = used.hasUnknown()
                 ? " needs constants that problem type " + problem.type()
                         + " does not have (its gradient is not known to be Lipschitz)"
-                : " with " + constants() + " is " + Decimal.exact(value);
+                : " with " + used.text() + " is " + Decimal.exact(value);
         throw refuse(key, "= theory: " + formula + why + "; give a number instead");
     }
 
     private String note(String formula) {
-        return "theory: " + formula + (used.isEmpty() ? "" : " with " + constants() + ", n = " + n());
-    }
-
-    private String constants() {
-        return used.entrySet().stream()
-                .map(entry -> entry.getKey() + " = " + Decimal.exact(entry.getValue()))
-                .collect(Collectors.joining(", "));
+        return "theory: " + formula + (used.isEmpty() ? "" : " with " + used.text() + ", n = " + n());
     }
 }

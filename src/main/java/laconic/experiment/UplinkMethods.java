@@ -149,7 +149,7 @@ final class UplinkMethods {
 
     private static Method gradientDescent(Recipe r) {
         return new Gd(r.n(), r.x0(), r.optimiser("1/L", () -> 1 / r.l()), new Identity(), r.copies())
-                .with(r.aggregation(Aggregation.UNBIASED_MEAN));
+                .with(r.exchange().aggregation(Aggregation.UNBIASED_MEAN));
     }
 
     private static Method dcgd(Recipe r) {
