@@ -74,16 +74,16 @@ enum Mutant {
     NO_DEDUPE_OF_UPLINKS(
             "node/server/Uplinks.java", "uplink.round() != expected || !open", "uplink.round() != expected"),
     UPLINK_OF_THE_DEAD_COUNTED("node/server/Uplinks.java", "forget(worker);", ""),
-    NEVER_ASKED_AGAIN("node/server/ServerNode.java", "askAll(late.stream(), true, out);", ""),
+    NEVER_ASKED_AGAIN("node/server/Downlinks.java", "askAll(late.stream(), true, out);", ""),
     OPENED_AGAIN_BELOW_QUORUM(
-            "node/server/ServerNode.java",
+            "node/server/Downlinks.java",
             "askAll(late.stream(), true, out);",
-            "half.open(round.number(), asked); askAll(late.stream(), true, out);"),
+            "state.half.open(round.number(), state.asked); askAll(late.stream(), true, out);"),
     CLOSED_BELOW_QUORUM(
             "node/server/Barrier.java",
             "round.counted() >= quorum(round)",
             "round.counted() >= (late ? Math.min(1, quorum(round)) : quorum(round))"),
-    RESPONSES_NOT_TRACKED("node/server/ServerNode.java", ".recordResponse(uplinks.counts(i))", ".incarnation()"),
+    RESPONSES_NOT_TRACKED("node/server/ServerState.java", ".recordResponse(uplinks.counts(i))", ".incarnation()"),
     JOIN_NOT_DEDUPED("node/server/WorkerLink.java", "if (nonces.contains(nonce)) {", "if (false) {"),
     NO_SNAPSHOT_AFTER_JOINING("node/server/WorkerLink.java", "needsState = true;", ""),
     SNAPSHOTS_FOR_EVER("node/server/WorkerLink.java", "long now) {\n        needsState = false;", "long now) {"),
@@ -100,7 +100,7 @@ enum Mutant {
                     "replica/Replica.java",
                     "int k = (int) (version - replay.from())",
                     "int k = (int) Math.max(0, version - replay.from())"),
-            new Change("node/server/WorkerNode.java", " || end.version() != offer.version()", "")) {
+            new Change("node/server/ReplicaSync.java", " || end.version() != offer.version()", "")) {
         @Override
         String equivalent() {
             return "no gap follows from messages, and the digest of the same downlink shows one that a defect leaves";
@@ -153,7 +153,7 @@ enum Mutant {
             Target.ASYNCHRONOUS, "node/server/ServerNode.java", "uplink, expected, waited", "uplink, expected, true"),
     SAME_EXCHANGE_FOR_EVER(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "numbers[worker]++;", ""),
     NEVER_ASKED_AGAIN_WITHOUT_A_BARRIER(
-            Target.ASYNCHRONOUS, "node/server/ServerNode.java", "askAll(late.stream(), true, out);", ""),
+            Target.ASYNCHRONOUS, "node/server/Downlinks.java", "askAll(late.stream(), true, out);", ""),
     CLOSED_BEFORE_THE_BUFFER_IS_FULL(
             "node/server/BufferedRounds.java", "round.counted() < size", "round.counted() < 1"),
     STALENESS_FROM_THE_BEGINNING(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "askedAt[worker] = round;", ""),
@@ -162,10 +162,10 @@ enum Mutant {
             "node/server/RoundHistory.java",
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
-    DIGEST_IGNORED("node/server/WorkerNode.java", "digest != downlink.digest()", "false"),
+    DIGEST_IGNORED("node/server/ReplicaSync.java", "digest != downlink.digest()", "false"),
     ROUND_NOT_LOGGED(
             "node/server/ServerNode.java",
-            "hub.checkpointer().logRound(closedRounds, this::entry, this::save, out);",
+            "hub.checkpointer().logRound(closedRounds, checkpoints::entry, this::save, out);",
             ""),
     EPOCH_NOT_RAISED(
             "node/server/Uplinks.java",
@@ -321,26 +321,28 @@ enum Mutant {
             "        if (!assigned || broken != null) {",
             "        if (broken != null) {"),
     WORKER_KEEPS_ITS_LOST_SERVER("node/slice/SlicedNode.java", "            workers.get(s).changeServer();\n", ""),
-    PART_NOT_REPEATED("node/slice/SlicedNode.java", "        servers.values().forEach(SliceServer::retry);\n", ""),
+    PART_NOT_REPEATED("node/slice/SlicedNode.java", "        servers.all().forEach(SliceServer::retry);\n", ""),
     MISSED_STEP_NOT_SKIPPED("node/slice/SliceWorker.java", "            node.skip(this);\n", ""),
     SKIPPED_ROUND_STAYS_OPEN("node/slice/SliceBarrier.java", "return skipped || ", "return "),
     GRADIENT_AT_SLICES_OF_TWO_ROUNDS("node/slice/SharedGradient.java", " && rounds[s] == next", ""),
     RELEASE_OF_A_SLICE_NOT_REPEATED(
             "node/slice/SlicedHubNode.java", "                release(slice, part.round(), out);\n", ""),
-    MEMBER_NOT_ASKED_AGAIN("actor/rules/Placement.java", "now - each.getValue().at >= RETRY_NANOS", "false"),
+    MEMBER_NOT_ASKED_AGAIN("actor/rules/OpenRequests.java", "now - each.getValue().at >= RETRY_NANOS", "false"),
     ANSWER_OF_AN_EARLIER_PROCESS_TAKEN(
-            "actor/rules/Placement.java", "asked.request instanceof Host host && host.process != number", "false"),
+            "actor/rules/OpenRequests.java", "asked.request instanceof Host host && host.process() != number", "false"),
     ANSWER_TO_AN_EARLIER_TABLE_TAKEN(
-            "actor/rules/Placement.java", "asked.request instanceof Begin begin && begin.table != number", "false"),
+            "actor/rules/OpenRequests.java",
+            "asked.request instanceof Begin begin && begin.table() != number",
+            "false"),
     RELEASED_SLOTS_NOT_MISSED(
             "actor/rules/Placement.java",
             "number == process(member)) {\n            lost",
             "false) {\n            lost"),
     ONLY_THE_RETURNING_PEER_NOTIFIED(
             "actor/rules/Placement.java",
-            "terms.peerToPeer ? roster.confirmedHosts()",
+            "terms.peerToPeer() ? roster.confirmedHosts()",
             "false ? roster.confirmedHosts()"),
-    PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("actor/rules/Placement.java", "(long) terms.term << Integer.SIZE", "0"),
+    PROCESSES_OF_TWO_SERVERS_NUMBERED_ALIKE("actor/rules/Placement.java", "(long) terms.term() << Integer.SIZE", "0"),
     HOSTED_REPLY_NEVER_REPEATED(
             "actor/rules/Hosting.java",
             "if (known.nodes != null) {\n                effects.hosted",
@@ -421,6 +423,9 @@ enum Mutant {
         if (file.startsWith("node/slice/")) {
             return Target.SLICES;
         }
+        if (file.startsWith("actor/rules/")) {
+            return Target.PLACEMENT;
+        }
         if (file.startsWith("job/election/")) {
             return Target.ELECTION;
         }
@@ -430,7 +435,6 @@ enum Mutant {
         return switch (file) {
             case "node/Epoch.java" -> Target.PEERS;
             case "node/server/BufferedRounds.java" -> Target.ASYNCHRONOUS;
-            case "actor/rules/Placement.java", "actor/rules/Hosting.java" -> Target.PLACEMENT;
             default -> Target.ROUNDS;
         };
     }

@@ -33,6 +33,8 @@ import laconic.actor.protocol.Control;
 import laconic.actor.protocol.Services;
 import laconic.actor.rules.MemberWait;
 import laconic.actor.rules.Placement;
+import laconic.actor.rules.PlacementEffects;
+import laconic.actor.rules.PlacementTerms;
 import laconic.actor.rules.Roster;
 import laconic.actor.rules.Seating;
 import laconic.actor.web.LivePage;
@@ -49,7 +51,7 @@ import laconic.report.metrics.LiveRun;
  * members release their nodes. Exception: the nodes of an unfinished persistent run wait for the server that resumes the run.
  */
 final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
-        implements Placement.Effects<ActorRef<Commands.Member>, ActorRef<Commands.Node>> {
+        implements PlacementEffects<ActorRef<Commands.Member>, ActorRef<Commands.Node>> {
 
     /** The members of one kind: all in the cluster, and the reachable ones. */
     private record Members(String kind, Set<ActorRef<Commands.Member>> all, Set<ActorRef<Commands.Member>> up)
@@ -131,7 +133,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
         // By now the file may lack the first machine's member: the old one is removed, and the new one has not joined.
         int known = givesUp ? server.formerHosts() : KnownMembers.hosts(server.states(), program.peerToPeer());
         OptionalInt remaining = server.assembler().remainingMembers();
-        Placement.Terms terms = new Placement.Terms(
+        PlacementTerms terms = new PlacementTerms(
                 program.n(),
                 program.peerToPeer(),
                 program.survives(),

@@ -5,18 +5,15 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import laconic.network.ClusterException;
 import laconic.network.frame.FrameVersions;
 import laconic.network.routing.MemberNames;
-import laconic.node.event.Fault;
 
 /**
  * The state machine by which a server places a run's nodes on cluster members, and moves them when a member is lost. {@link Hosting} is the
@@ -55,81 +52,6 @@ public final class Placement<M, N> {
     /** Sends version {@code table} of the node addresses, and starts the nodes of {@code process} if needed. Versions increase. */
     public record Begin(long process, long table) implements Request {}
 
-    /** The actions that the state machine triggers. */
-    public interface Effects<M, N> {
-
-        /** Sends or resends a request. */
-        void ask(M member, Request request);
-
-        /** Lets the member drop its nodes of this run. */
-        void release(M member);
-
-        /** Makes a member leave the cluster. It is repeated until the member is gone. */
-        default void refuse(M member, String reason) {}
-
-        /** Whether a member that is gone has left in order. */
-        default boolean hasLeft(M member) {
-            return false;
-        }
-
-        default Seating seating() {
-            return Seating.ANY;
-        }
-
-        /** Gives the hub these nodes' addresses. */
-        void connect(Map<Integer, N> nodes);
-
-        /** Starts the hub, once all nodes are hosted and have the address table. */
-        void begin();
-
-        /** Notifies the hub that only these slots are reachable. */
-        void reachable(BitSet slots);
-
-        /** Shows a progress message to the user. */
-        void notice(String text);
-
-        /** Ends a run that cannot start or continue. */
-        void end(int exitCode, String reason);
-    }
-
-    /**
-     * The run's requirements for placement.
-     *
-     * @param n the number of slots
-     * @param peerToPeer whether nodes send to each other, and not only to the hub
-     * @param survives whether the run continues when nodes are lost
-     * @param members how many members to wait for and use; 0 for all that are present, at least one
-     * @param term how many servers had the run before this one
-     * @param resumes whether members may still hold nodes of the run
-     * @param known how many members the previous server had; 0 if unknown
-     * @param lost the slots that were already lost under the previous server
-     * @param wires the wire versions that this server supports
-     * @param timeout how long to wait for members
-     * @param most the largest number of members of a cluster for one run, at least {@code members}; 0 in a permanent cluster
-     */
-    public record Terms(
-            int n,
-            boolean peerToPeer,
-            boolean survives,
-            int members,
-            int term,
-            boolean resumes,
-            int known,
-            BitSet lost,
-            FrameVersions wires,
-            Duration timeout,
-            int most) {
-
-        /** Whether the run begins with {@code members} members, and admits more later. */
-        private boolean grows() {
-            return most > members;
-        }
-
-        private int least() {
-            return Math.max(1, Math.min(members, n));
-        }
-    }
-
     private enum Phase {
         RECALLING,
         WAITING,
@@ -139,28 +61,22 @@ public final class Placement<M, N> {
         OVER
     }
 
-    private record PendingRequest(Request request, long at) {}
-
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(10);
-    private static final long RETRY_NANOS = 2_000_000_000L;
 
     /** How long a resumed run that has enough members waits for more of its former ones. */
     private static final long RECALL_GRACE_NANOS = 10_000_000_000L;
 
-    private final Terms terms;
+    private final PlacementTerms terms;
     private final Function<? super M, String> name;
-    private final Effects<M, N> effects;
+    private final PlacementEffects<M, N> effects;
     private final Roster<M> roster;
     private final RecallState<M> recalling = new RecallState<>();
-    private final Map<M, PendingRequest> open = new LinkedHashMap<>();
+    private final OpenRequests<M> open;
     private final Map<M, Long> processes = new HashMap<>();
     private final Map<Integer, N> nodes = new HashMap<>();
-    /** The members beyond the limit. They are refused unless a host fails to answer. */
-    private final Set<M> surplus = new HashSet<>();
+    private final SurplusMembers<M> surplus;
 
-    private final Set<M> refused = new HashSet<>();
-    /** The name of the last member of each slot that was lost under this server. */
-    private final Map<Integer, String> formerHosts = new HashMap<>();
+    private final FormerHosts formerHosts = new FormerHosts();
 
     private Phase phase;
     private BitSet reachable = new BitSet();
@@ -177,24 +93,26 @@ public final class Placement<M, N> {
      * @param now the time of any clock in nanoseconds
      */
     public Placement(
-            Terms terms,
+            PlacementTerms terms,
             Comparator<? super M> order,
             Function<? super M, String> name,
-            Effects<M, N> effects,
+            PlacementEffects<M, N> effects,
             long now) {
         this.terms = terms;
         this.name = name;
         this.effects = effects;
         this.now = now;
         roster = new Roster<>(order);
-        wires = terms.wires;
+        open = new OpenRequests<>(effects::ask);
+        surplus = new SurplusMembers<>(terms.most(), roster, name, effects);
+        wires = terms.wires();
         // Process and table numbers must differ from those of earlier servers.
-        process = (long) terms.term << Integer.SIZE;
+        process = (long) terms.term() << Integer.SIZE;
         table = process;
-        if (terms.term == 0) {
-            enter(Phase.WAITING, terms.timeout, null);
+        if (terms.term() == 0) {
+            enter(Phase.WAITING, terms.timeout(), null);
         } else {
-            enter(Phase.RECALLING, terms.resumes ? terms.timeout : Duration.ZERO, null);
+            enter(Phase.RECALLING, terms.resumes() ? terms.timeout() : Duration.ZERO, null);
         }
     }
 
@@ -218,62 +136,45 @@ public final class Placement<M, N> {
     /** Advances the clock, retries unanswered requests, and handles time-outs. */
     public void tick(long to) {
         now = to;
-        for (Map.Entry<M, PendingRequest> each : List.copyOf(open.entrySet())) {
-            if (now - each.getValue().at >= RETRY_NANOS) {
-                ask(each.getKey(), each.getValue().request);
-            }
-        }
-        refused.retainAll(roster.reachableMembers());
-        refused.forEach(this::refuse);
+        open.retry(now);
+        surplus.repeatRefusals();
         if (phase == Phase.RECALLING && now >= deadline) {
             resumeRun();
         } else if (phase == Phase.WAITING && now >= deadline) {
             int there = roster.presentMembers();
-            if (there < terms.least() && !terms.resumes) {
+            if (there < terms.least() && !terms.resumes()) {
                 end(
                         ClusterException.NOT_FINISHED,
                         "the run needs " + terms.least() + (terms.least() == 1 ? " member" : " members")
                                 + " for workers, and the cluster has " + there + "; it has waited for "
-                                + terms.timeout.toSeconds() + " s");
+                                + terms.timeout().toSeconds() + " s");
             }
         } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
             end(ClusterException.NOT_FINISHED, timeoutReason);
         }
     }
 
-    private void ask(M member, Request request) {
-        open.put(member, new PendingRequest(request, now));
-        effects.ask(member, request);
-    }
-
-    private boolean isExpectedReply(M member, Class<? extends Request> kind, long number) {
-        PendingRequest asked = open.get(member);
-        if (asked == null || !kind.isInstance(asked.request)) {
-            return false;
-        }
-        return !(asked.request instanceof Host host && host.process != number
-                || asked.request instanceof Begin begin && begin.table != number);
-    }
-
     private void recall() {
-        recalling.unasked(roster.reachableMembers()).forEach(member -> ask(member, Recall.HOLD));
+        recalling.unasked(roster.reachableMembers()).forEach(member -> open.ask(member, Recall.HOLD, now));
         int slots = recalling.slots();
-        boolean answered = Collections.disjoint(open.keySet(), roster.reachableMembers());
+        boolean answered = !open.awaitsAnyOf(roster.reachableMembers());
         // As many members as before have replied, so the missing slots were lost with their processes.
         boolean allReplied = answered
-                && terms.survives
-                && terms.known > 0
-                && roster.reachableMembers().size() >= terms.known;
-        if (slots == terms.n || slots > 0 && answered && recalling.isComplete(terms.n, terms.lost) || allReplied) {
+                && terms.survives()
+                && terms.known() > 0
+                && roster.reachableMembers().size() >= terms.known();
+        if (slots == terms.n()
+                || slots > 0 && answered && recalling.isComplete(terms.n(), terms.lost())
+                || allReplied) {
             resumeRun();
         } else {
             if (terms.grows() && answered && roster.reachableMembers().size() >= terms.least()) {
                 deadline = Math.min(deadline, now + RECALL_GRACE_NANOS);
-            } else if (terms.most > 0 && terms.survives && answered && 2 * slots > terms.n) {
+            } else if (terms.most() > 0 && terms.survives() && answered && 2 * slots > terms.n()) {
                 deadline =
                         Math.min(deadline, now + 2 * RECALL_GRACE_NANOS); // A member may die while its server changes.
             }
-            reportWaiting("looking for workers that are still running: " + slots + " of " + terms.n + " are found");
+            reportWaiting("looking for workers that are still running: " + slots + " of " + terms.n() + " are found");
         }
     }
 
@@ -290,14 +191,14 @@ public final class Placement<M, N> {
      * @param theirs the wire versions with which the nodes can go on
      */
     public void held(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
-        boolean asked = isExpectedReply(member, Recall.class, 0);
+        boolean asked = open.isExpectedReply(member, Recall.class, 0);
         if (asked) {
             open.remove(member);
         }
         if (!there.isEmpty() && !processes.containsKey(member)) { // otherwise the member has newer nodes by now
             boolean usable =
                     phase == Phase.RECALLING && asked && !wires.and(theirs).none();
-            if (usable && recalling.found(member, there.keySet(), terms.n)) {
+            if (usable && recalling.found(member, there.keySet(), terms.n())) {
                 effects.seating()
                         .onSeated(
                                 name.apply(member),
@@ -327,12 +228,12 @@ public final class Placement<M, N> {
     private void resumeRun() {
         open.clear();
         if (recalling.slots() == 0) {
-            enter(Phase.WAITING, terms.timeout, null);
+            enter(Phase.WAITING, terms.timeout(), null);
             place();
         } else {
-            roster.adopt(terms.n, recalling.tasks, Math.max(1, terms.most));
+            roster.adopt(terms.n(), recalling.tasks, Math.max(1, terms.most()));
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
-            if (terms.survives) { // Slots that a free member can host do not miss a round.
+            if (terms.survives()) { // Slots that a free member can host do not miss a round.
                 hostUnhosted();
             }
             beginIfHosted();
@@ -344,9 +245,9 @@ public final class Placement<M, N> {
         int busy = roster.presentMembers() - here;
         if (here >= terms.least()) {
             enter(Phase.HOSTING, SETUP_TIMEOUT, "the members did not get ready in time");
-            int most = terms.members == 0 ? terms.n : Math.max(terms.members, terms.most);
-            List<Roster.Task<M>> inOrder = roster.place(terms.n, most, terms.grows());
-            if (terms.resumes && effects.seating() != Seating.ANY) {
+            int most = terms.members() == 0 ? terms.n() : Math.max(terms.members(), terms.most());
+            List<Roster.Task<M>> inOrder = roster.place(terms.n(), most, terms.grows());
+            if (terms.resumes() && effects.seating() != Seating.ANY) {
                 inOrder.forEach(task -> roster.release(task.member()));
                 hostUnhosted();
             } else {
@@ -358,30 +259,25 @@ public final class Placement<M, N> {
         }
     }
 
-    /** A machine gets its former slots back if they are free, because it has their state on its disk. Its port may be new. */
+    /** A machine gets its former slots back if they are free, because it has their state on its disk. */
     private void hostUnhosted() {
-        roster.assignUnhosted((member, slot) ->
-                        machine(name.apply(member)).equals(machine(formerHosts.getOrDefault(slot, ""))))
+        roster.assignUnhosted((member, slot) -> formerHosts.wasOnMachineOf(name.apply(member), slot))
                 .forEach(this::host);
         IntStream.iterate(Seating.BEST, fit -> fit >= 0, fit -> fit - 1).forEach(fit -> roster.assignUnhosted(
                         (member, slot) -> effects.seating().fit(name.apply(member), slot) >= fit)
                 .forEach(this::host));
     }
 
-    private static String machine(String hostPort) {
-        return hostPort.replaceFirst(":\\d+$", "");
-    }
-
     private void host(Roster.Task<M> task) {
         effects.seating().onSeated(name.apply(task.member()), task.slots());
         processes.put(task.member(), process);
-        ask(task.member(), new Host(process++, task.slots(), phase == Phase.RUNNING || terms.term > 0));
+        open.ask(task.member(), new Host(process++, task.slots(), phase == Phase.RUNNING || terms.term() > 0), now);
     }
 
     /** Handles a member's reply that it hosts the slots of this process. */
     public void hosted(M member, long number, Map<Integer, N> there, FrameVersions theirs) {
-        if (!isExpectedReply(member, Host.class, number)
-                || !((Host) open.get(member).request).slots.containsAll(there.keySet())) {
+        if (!open.isExpectedReply(member, Host.class, number)
+                || !((Host) open.of(member)).slots.containsAll(there.keySet())) {
             return;
         }
         if (wires.and(theirs).none()) {
@@ -398,7 +294,7 @@ public final class Placement<M, N> {
                     + (again || !terms.grows() ? " again" : ""));
             effects.connect(there);
             table++;
-            (terms.peerToPeer ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
+            (terms.peerToPeer() ? roster.confirmedHosts() : List.of(member)).forEach(this::begin);
             reportReachable();
         } else {
             beginIfHosted();
@@ -432,7 +328,7 @@ public final class Placement<M, N> {
     }
 
     private void begin(M member) {
-        ask(member, new Begin(process(member), table));
+        open.ask(member, new Begin(process(member), table), now);
     }
 
     /** The wire versions that the run can use. It speaks the newest. */
@@ -447,7 +343,7 @@ public final class Placement<M, N> {
 
     /** Handles a member's reply that its nodes have the address table and have started. */
     public void begun(M member, long number) {
-        if (!isExpectedReply(member, Begin.class, number)) {
+        if (!open.isExpectedReply(member, Begin.class, number)) {
             return;
         }
         open.remove(member);
@@ -456,7 +352,7 @@ public final class Placement<M, N> {
 
     /** Handles a member's refusal to host slots. */
     public void declined(M member, long number, String why) {
-        if (!isExpectedReply(member, Host.class, number)) {
+        if (!open.isExpectedReply(member, Host.class, number)) {
             return;
         }
         open.remove(member);
@@ -503,17 +399,7 @@ public final class Placement<M, N> {
     /** The slots that no member hosts, with their former members, in words; null if there are none. */
     public String missing() {
         BitSet hosted = roster.confirmedSlots();
-        Map<String, List<Integer>> byMember = IntStream.range(0, terms.n)
-                .filter(slot -> !hosted.get(slot))
-                .boxed()
-                .collect(Collectors.groupingBy(
-                        slot -> formerHosts.getOrDefault(slot, ""), LinkedHashMap::new, Collectors.toList()));
-        return byMember.isEmpty()
-                ? null
-                : byMember.entrySet().stream()
-                        .map(each -> Fault.names(each.getValue())
-                                + (each.getKey().isEmpty() ? "" : " of " + MemberNames.readable(each.getKey())))
-                        .collect(Collectors.joining(", or "));
+        return formerHosts.describe(IntStream.range(0, terms.n()).filter(slot -> !hosted.get(slot)));
     }
 
     /** The members that are not free for other runs. */
@@ -531,7 +417,7 @@ public final class Placement<M, N> {
         lost(roster.lost());
         if (phase == Phase.BEGINNING && open.isEmpty()) {
             phase = Phase.RUNNING;
-            reachable.set(0, terms.n + 1);
+            reachable.set(0, terms.n() + 1);
             if (terms.grows()) { // The hub must not wait for workers that have not come.
                 reportReachable();
             }
@@ -551,36 +437,22 @@ public final class Placement<M, N> {
 
     /** Refuses surplus members. A new address table first checks that the hosts are alive, because each must answer it. */
     private void refuseSurplus() {
-        List<M> extra = terms.most == 0 ? List.of() : roster.surplus(terms.most);
-        surplus.retainAll(extra);
-        if (surplus.addAll(extra)) {
+        if (surplus.findNew()) {
             table++;
             roster.confirmedHosts().forEach(this::begin);
         } else if (open.isEmpty()) {
-            for (M member : extra) {
-                effects.notice(MemberNames.readable(name.apply(member)) + " is refused: the run has its " + terms.most
-                        + (terms.most == 1 ? " member" : " members"));
-                roster.decline(member);
-                refused.add(member);
-                refuse(member);
-            }
+            surplus.refuseAll();
         }
-    }
-
-    private void refuse(M member) {
-        effects.refuse(
-                member,
-                "this machine is one too many: the run already has the " + terms.most + " that --members allows");
     }
 
     private void lost(List<Roster.Task<M>> tasks) {
         for (Roster.Task<M> task : tasks) {
             open.remove(task.member());
             processes.remove(task.member());
-            task.slots().forEach(slot -> formerHosts.put(slot, name.apply(task.member())));
+            formerHosts.onLost(name.apply(task.member()), task.slots());
             String reason = MemberNames.readable(name.apply(task.member())) + ", which ran "
                     + Roster.workers(task.slots()) + (effects.hasLeft(task.member()) ? ", has left" : ", was lost");
-            if (phase != Phase.HOSTING && !terms.survives) {
+            if (phase != Phase.HOSTING && !terms.survives()) {
                 end(ClusterException.NOT_FINISHED, reason);
                 return;
             }
@@ -594,7 +466,7 @@ public final class Placement<M, N> {
      */
     private void reportReachable() {
         BitSet slots = roster.confirmedSlots();
-        slots.set(terms.n);
+        slots.set(terms.n());
         if (!slots.equals(reachable)) {
             reachable = slots;
             effects.reachable((BitSet) slots.clone());

@@ -1,6 +1,7 @@
 package laconic.node.gossip;
 
 import java.util.BitSet;
+import java.util.List;
 import java.util.SortedMap;
 import laconic.math.Ranges;
 import laconic.node.evaluation.HubModel;
@@ -12,6 +13,8 @@ import laconic.node.gossip.PeerCalls.Averaged;
  */
 final class FinalMean implements HubModel {
 
+    private static final int LAST_TICKS = 16;
+
     /** The peers that hold the mean. */
     final BitSet holders = new BitSet();
 
@@ -19,6 +22,19 @@ final class FinalMean implements HubModel {
     boolean isRequested;
 
     private long digest;
+
+    /** Whether a peer that has left at a tick counts at the end. A peer that returns just too late outlasts the others by a few ticks. */
+    static boolean endsWithRun(long tick, long lastTick) {
+        return lastTick - tick <= LAST_TICKS;
+    }
+
+    /** Those of these peers whose models the mean has not counted. */
+    static List<Integer> lacking(BitSet peers, SortedMap<Integer, Averaged> results) {
+        return peers.stream()
+                .filter(peer -> !results.containsKey(peer) || !results.get(peer).hasCounted())
+                .boxed()
+                .toList();
+    }
 
     /** Returns how far the peers were apart. */
     Spread take(SortedMap<Integer, Averaged> results) {

@@ -1,19 +1,13 @@
 package laconic.node.gossip;
 
-import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
-import java.util.Map;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.function.Consumer;
-import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
 import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
-import laconic.math.Vectors;
 import laconic.method.GossipMethod;
 import laconic.method.topology.Mixing;
 import laconic.node.Column;
@@ -44,18 +38,14 @@ public final class LoopCoordinatorNode extends Coordinator {
     private static final Timer PREPARED = new Timer(Timer.Cause.FUTURE_DONE, 0);
     private static final Timer ANSWERED = new Timer(Timer.Cause.FUTURE_DONE, 1);
 
-    private static final int LAST_TICKS = 16;
-
     private final FinalMean model;
-    private final BitSet paused = new BitSet();
-    private final Map<Integer, double[]> sketches = new TreeMap<>();
+    private final PausedPeers paused;
     private final Returns returns = new Returns();
     private final MeanRequests means = new MeanRequests();
 
-    /** The open order before an epoch with returning peers, and those peers; null for none. */
-    private Order<Boolean> copying;
+    /** The open attempt before an epoch with returning peers; null for none. */
+    private Admission admission;
 
-    private BitSet admitting;
     private long orders;
     private boolean hasStarted;
     private PeerCalls calls;
@@ -79,7 +69,7 @@ public final class LoopCoordinatorNode extends Coordinator {
     private LoopCoordinatorNode(Plan plan, Schedule schedule, GossipMethod method, Mixing mixing, FinalMean model) {
         super(plan, schedule, method, mixing, new double[plan.n()][0], model);
         this.model = model;
-        paused.set(0, plan.n());
+        paused = new PausedPeers(plan.n());
     }
 
     /**
@@ -137,7 +127,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     @Override
     public boolean lacksNodes() {
-        return !hub.finished() && !hub.isEnding() && live().isEmpty() && copying == null;
+        return !hub.finished() && !hub.isEnding() && live().isEmpty() && admission == null;
     }
 
     @Override
@@ -232,10 +222,7 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     private void takeFinalMean(SortedMap<Integer, Averaged> results, Outbox out) {
         spread = model.take(results);
-        List<Integer> lacking = last.stream()
-                .filter(peer -> !results.containsKey(peer) || !results.get(peer).hasCounted())
-                .boxed()
-                .toList();
+        List<Integer> lacking = FinalMean.lacking(last, results);
         if (!lacking.isEmpty()) {
             warn("The final mean lacks the last model of " + Fault.names(lacking) + ", lost at the very end.", out);
         }
@@ -263,20 +250,13 @@ public final class LoopCoordinatorNode extends Coordinator {
 
     /** Grants the next tick. Returning peers and their neighbours first copy each other's x̂. */
     private void goOnWith(BitSet returning, Outbox out) {
-        BitSet members = live();
-        members.or(returning);
-        IntFunction<List<Integer>> lacked = peer -> Arrays.stream(mixing.neighbours(peer))
-                .filter(other -> members.get(other) && (returning.get(peer) || returning.get(other)))
-                .boxed()
-                .toList();
-        BitSet copiers = new BitSet();
-        members.stream()
-                .filter(peer -> !returning.isEmpty() && !lacked.apply(peer).isEmpty())
-                .forEach(copiers::set);
         long order = ++orders;
-        admitting = returning;
-        copying = new Order<>(
-                copiers, peer -> calls.copy(peer, order, lacked.apply(peer)), () -> out.wakeAfter(0, ANSWERED));
+        admission = new Admission(
+                live(),
+                returning,
+                mixing,
+                (peer, lacked) -> calls.copy(peer, order, lacked),
+                () -> out.wakeAfter(0, ANSWERED));
         followCopies(out);
     }
 
@@ -284,13 +264,12 @@ public final class LoopCoordinatorNode extends Coordinator {
     private void followCopies(Outbox out) {
         BitSet ready = returns.preparedFrom(0);
         ready.or(live());
-        boolean hasFailed = copying.hasFailed()
-                || !copying.isWithin(ready)
-                || !admitting.stream().allMatch(ready::get);
-        if (!hasFailed && copying.results() == null) {
+        boolean hasFailed = admission.hasFailed(ready);
+        if (!hasFailed && !admission.isComplete()) {
             return;
         }
-        copying = null;
+        BitSet admitting = admission.returning();
+        admission = null;
         if (hasFailed) {
             admitting.stream().forEach(returns::forget);
             admitting.clear();
@@ -309,13 +288,12 @@ public final class LoopCoordinatorNode extends Coordinator {
         completedTick = granted;
         granted++;
         paused.clear();
-        sketches.clear();
         grant(out);
     }
 
     private void grant(Outbox out) {
         Message.Grant grant = new Message.Grant(granted, epoch, (BitSet) lost.clone());
-        live().stream().filter(i -> !paused.get(i)).forEach(i -> out.send(i, grant));
+        live().stream().filter(i -> !paused.has(i)).forEach(i -> out.send(i, grant));
     }
 
     /** Begins a new epoch, if peers return or were lost. */
@@ -347,7 +325,7 @@ public final class LoopCoordinatorNode extends Coordinator {
                 (peer, source) -> calls.prepareReturn(peer, ++orders, epoch.number(), granted, source),
                 () -> out.wakeAfter(0, PREPARED));
         if (live.isEmpty()
-                && copying == null
+                && admission == null
                 && !reachable.isEmpty()
                 && returns.preparedFrom(0).equals(reachable)) {
             onAllPrepared(out);
@@ -414,25 +392,21 @@ public final class LoopCoordinatorNode extends Coordinator {
     }
 
     private void onStatus(int peer, Message.PeerStatus status, Outbox out) {
-        if (status.tick() == granted && !paused.get(peer) && live().get(peer)) {
+        if (status.tick() == granted && !paused.has(peer) && live().get(peer)) {
             statuses[peer] = PeerCounts.of(status).status(granted, mean, status.wireBytes());
-            sketches.put(peer, status.model());
-            paused.set(peer);
+            paused.add(peer, status.model());
             closeIfComplete(out);
         }
     }
 
     private void closeIfComplete(Outbox out) {
         BitSet live = live();
-        boolean isBusy = hub.isEvaluating() || means.isOpen() || copying != null;
-        if (isBusy || live.isEmpty() || !live.stream().allMatch(paused::get)) {
+        boolean isBusy = hub.isEvaluating() || means.isOpen() || admission != null;
+        if (isBusy || live.isEmpty() || !live.stream().allMatch(paused::has)) {
             return;
         }
         if (granted % Sketch.EVERY == 0) {
-            List<Consumer<double[]>> all = sketches.values().stream()
-                    .<Consumer<double[]>>map(each -> sum -> Vectors.add(each, sum))
-                    .toList();
-            spread = Spread.of(all, new double[Sketch.BUCKETS]);
+            spread = paused.spread();
         }
         out.report(new Report.RoundClosed(granted - 1, plan.n(), live.stream().toArray(), 0, 0, gossipBits()));
         if (means.isDue(granted)) {
@@ -465,7 +439,7 @@ public final class LoopCoordinatorNode extends Coordinator {
     private void followOrders(boolean mayRetry, Outbox out) {
         if (means.isOpen()) {
             followMean(mayRetry, out);
-        } else if (copying != null) {
+        } else if (admission != null) {
             followCopies(out);
         }
     }
@@ -489,18 +463,13 @@ public final class LoopCoordinatorNode extends Coordinator {
     @Override
     void end(Outbox out) {
         if (!model.isRequested) {
-            copying = null;
+            admission = null;
             granted--;
             evaluators().stream()
-                    .filter(peer -> endsWithRun(statuses[peer].tick(), granted))
+                    .filter(peer -> FinalMean.endsWithRun(statuses[peer].tick(), granted))
                     .forEach(last::set);
             evaluate(out);
         }
-    }
-
-    /** Whether a peer that has left at a tick counts at the end. A peer that returns just too late outlasts the others by a few ticks. */
-    static boolean endsWithRun(long tick, long lastTick) {
-        return lastTick - tick <= LAST_TICKS;
     }
 
     @Override

@@ -105,7 +105,7 @@ public final class LoopPeerNode extends PeerNode {
     /** The script saves its last state under the run's last round. */
     @Override
     public boolean keepModel(long rounds, Outbox out) {
-        tick = commonTick == rounds || LoopCoordinatorNode.endsWithRun(tick, rounds) ? rounds : tick;
+        tick = commonTick == rounds || FinalMean.endsWithRun(tick, rounds) ? rounds : tick;
         return super.keepModel(rounds, out);
     }
 

@@ -7,12 +7,9 @@ import java.util.stream.IntStream;
 import laconic.compress.NonFiniteException;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.SavedState;
-import laconic.compress.coding.StateReader;
-import laconic.compress.coding.StateWriter;
 import laconic.math.Ranges;
 import laconic.math.StateVector;
 import laconic.method.RangedMethod;
-import laconic.method.Responders;
 import laconic.method.ServerMethod;
 import laconic.node.Message;
 import laconic.node.Node;
@@ -34,25 +31,23 @@ import laconic.replica.Replica;
  *
  * <p>Once a round is open, its messages never change: a retry sends the same bytes. When the round closes, all uplinks are applied in the
  * order of workers. A worker that lost its state sends a {@link Message.Join} and gets the state with its next downlink.
+ *
+ * <p>This class handles the events. {@link ServerState} has the arithmetic of a round, {@link Downlinks} the requests, and
+ * {@link ServerCheckpoints} the stored formats.
  */
 public final class ServerNode implements Node {
 
     private final Plan plan;
     private final RoundPolicy policy;
-    private final ServerStreams ends;
-    private final ServerMethod.ServerHalf half;
+    private final ServerState state;
+    private final ServerCheckpoints checkpoints;
+    private final Downlinks downlinks;
     private final Uplinks uplinks;
     private final Hub hub;
     private final Round round;
     private final boolean restarted;
 
     private final RoundHistory history;
-    private final boolean ranged;
-
-    /** Whether the method has opened the next round under an earlier server. Some methods take their step then. */
-    private boolean wasOpened;
-
-    private int[] asked = {};
 
     private boolean retryArmed;
     /** The number of closed rounds. */
@@ -77,16 +72,14 @@ public final class ServerNode implements Node {
             ServerMethod.Scratch scratch) {
         this.plan = plan;
         this.policy = policy;
-        ends = new ServerStreams(plan, method.streams(), scratch);
-        half = method.server(ends);
-        uplinks = new Uplinks(plan, ends, term);
-
-        ranged = method instanceof RangedMethod;
-
-        round = new Round(plan.n(), method.firstRound() - 1);
+        state = new ServerState(method, plan, policy, term, scratch);
+        uplinks = state.uplinks;
+        round = state.round;
+        history = state.history;
+        downlinks = new Downlinks(state);
         restarted = term > 0;
-        history = new RoundHistory(plan.n(), round.number());
-        hub = new Hub(plan, schedule, new SharedModel(method, half, policy, round, uplinks), this::absent);
+        hub = new Hub(plan, schedule, new SharedModel(method, state.half, policy, round, uplinks), this::absent);
+        checkpoints = new ServerCheckpoints(state, hub, method instanceof RangedMethod);
     }
 
     /** The workers that do not take part. If the run ends because workers have left, those are not among them. */
@@ -101,12 +94,12 @@ public final class ServerNode implements Node {
 
     /** The method's current model, in one array. */
     public double[] model() {
-        return half.model();
+        return state.half.model();
     }
 
     /** The current model in ranges, without a copy. */
     public Ranges ranges() {
-        return half.ranges();
+        return state.half.ranges();
     }
 
     /** How many rounds have closed. */
@@ -121,24 +114,24 @@ public final class ServerNode implements Node {
 
     /** Replaces a lost server, before {@link #onStart}: continues in round {@code next} from a worker's replicas. */
     public void takeOver(long next, List<Replica> replicas) {
-        ends.adopt(replicas);
+        state.ends.adopt(replicas);
         IntStream.range(0, plan.n()).forEach(i -> uplinks.link(i).assumeCurrent());
         round.restore(Math.max(round.number(), next - 1), new BitSet());
     }
 
     /** The method's private vectors, such as the residual. They are not copies. */
     public List<StateVector> vectors() {
-        return ends.vectors();
+        return state.ends.vectors();
     }
 
     /** The reachable workers whose answers the open round lacks. */
     public IntStream awaited() {
-        return round.waiting().stream().filter(round.reachable()::get);
+        return state.awaited();
     }
 
     /** The server's copy of stream {@code s} that {@code worker} shares, for invariant checks. */
     public Replica shared(int s, int worker) {
-        return ends.shared(s, worker);
+        return state.ends.shared(s, worker);
     }
 
     /** The round in which the workers have left is open. A longer run asks for that round again. */
@@ -146,48 +139,18 @@ public final class ServerNode implements Node {
     public boolean keepModel(long rounds, Outbox out) {
         return rounds == closedRounds
                 && !policy.isAsynchronous()
-                && hub.checkpointer().atEnd(rounds, () -> stateAfter(round.next() - 1), out);
+                && hub.checkpointer().atEnd(rounds, () -> checkpoints.stateAfter(round.next() - 1), out);
     }
 
     /** The state between two rounds. */
     @Override
     public SavedState save() {
-        return stateAfter(round.number());
-    }
-
-    private SavedState stateAfter(long last) {
-        StateWriter out = new StateWriter().borrowing(ranged).number(last);
-        history.save(out);
-        hub.save(out);
-        uplinks.save(out);
-        ends.save(out);
-        if (wasOpened || last < round.number()) {
-            out.flag(true);
-        }
-        return out.saved();
+        return checkpoints.stateAfter(round.number());
     }
 
     @Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
-        StateReader in = new StateReader(snapshot);
-        long last;
-        if (in.isBefore(3)) {
-            last = loadLegacy(in);
-        } else {
-            last = in.number();
-            history.load(in);
-        }
-        hub.load(in, last + 1);
-        uplinks.load(in);
-        ends.load(in);
-        wasOpened = in.hasMore() && in.flag();
-        in.end();
-        BitSet since = new BitSet();
-        since.set(0, policy.isAsynchronous() ? plan.n() : 0);
-        round.restore(last, since);
-        for (SavedState entry : entries) {
-            restore(new StateReader(entry));
-        }
+        checkpoints.restore(snapshot, entries);
         if (restarted && hub.checkpointer().losesRounds()) {
             uplinks.renewAll();
         }
@@ -197,46 +160,6 @@ public final class ServerNode implements Node {
     @Override
     public void recall(List<Row> rows) {
         hub.restoreRows(rows);
-    }
-
-    /**
-     * Reads the rounds from a checkpoint of a format before 3, and returns the last round's number. That format does not store when each
-     * worker last counted, so all workers count as present until then.
-     */
-    private long loadLegacy(StateReader in) throws DecodeException {
-        long last = in.number() - (policy.isAsynchronous() ? 1 : 0);
-        history.loadLegacy(in, last, policy.isAsynchronous());
-        uplinks.attendance.onRoundClosed(last, IntStream.range(0, plan.n()).toArray(), new int[0]);
-        return last;
-    }
-
-    /** Replays one round from its log entry, with the uplinks that counted then. */
-    private void restore(StateReader entry) throws DecodeException {
-        long expected = entry.number();
-        boolean first = entry.isBefore(3);
-        double median = first && policy.isAsynchronous() ? 0 : entry.real();
-        int[] declined = first && policy.isAsynchronous() ? entry.workers(plan.n()) : new int[0];
-        int[] lost = first ? new int[0] : entry.workers(plan.n());
-        boolean result = !entry.isBefore(4) && entry.flag();
-        begin();
-        if (round.number() != expected) {
-            throw new DecodeException(
-                    "a log entry of round " + expected + " where round " + round.number() + " is due");
-        }
-        for (int i : uplinks.loadAnswers(entry, !result)) {
-            round.answer(i, uplinks.counts(i));
-        }
-        Arrays.stream(declined).filter(i -> !uplinks.counts(i)).forEach(i -> round.answer(i, false));
-        Responders weighted = count(lost);
-        if (!result) {
-            apply(weighted);
-        }
-        history.medianNanos(median);
-        uplinks.loadChanges(entry);
-        if (result) {
-            ends.loadResult(entry);
-        }
-        entry.end();
     }
 
     @Override
@@ -251,19 +174,6 @@ public final class ServerNode implements Node {
             return round.evaluators().isEmpty();
         }
         return !hub.finished() && round.isOpen() && awaited().findAny().isEmpty();
-    }
-
-    /** The log entry of the round just closed: its uplinks, or their effect on the server's state if that is smaller. */
-    private SavedState entry() {
-        StateWriter out =
-                new StateWriter().borrowing(ranged).number(round.number()).real(history.medianNanos());
-        boolean result = ends.resultBytes() < uplinks.bytes(history.answered());
-        out.workers(uplinks.attendance.lost()).flag(result);
-        uplinks.saveRound(history.answered(), !result, out);
-        if (result) {
-            ends.saveResult(out);
-        }
-        return out.saved();
     }
 
     @Override
@@ -285,83 +195,24 @@ public final class ServerNode implements Node {
             hub.checkpointer().atStart(closedRounds, this::save, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
-            askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
+            downlinks.askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
         } else {
             hub.checkpointer().ifDue(closedRounds, this::save, out);
             open(out);
         }
     }
 
-    /** Begins the next round: samples workers and lets the method write its downlinks. */
-    private void begin() {
-        round.begin();
-
-        lastFailure = null;
-        ends.clearCoins();
-        asked = policy.next(round.number(), history.answered(), half);
-        if (!wasOpened) {
-            half.open(round.number(), asked);
-        }
-        wasOpened = false;
-        round.needsEveryone(half.needsEveryone(round.number()));
-        for (int i : asked) {
-            uplinks.forget(i);
-            history.begin(i, round.number());
-            round.ask(i);
-        }
-    }
-
     private void open(Outbox out) {
+        lastFailure = null;
         try {
-            begin();
+            state.begin();
         } catch (NonFiniteException e) {
             diverged(e, out);
             return;
         }
         history.open(out.nanos());
-        askAll(Arrays.stream(asked).distinct(), false, out);
+        downlinks.askAll(Arrays.stream(state.asked).distinct(), false, out);
         startTimer(out);
-    }
-
-    private void ask(int worker, Outbox out) {
-        if (mustFetch(worker)) {
-            uplinks.callToFetch(worker, round.number(), out);
-        } else {
-            uplinks.ask(worker, policy.number(round.number(), history.number(worker)), out);
-        }
-    }
-
-    /** One downlink with a whole slice would need several copies of that slice. */
-    private boolean mustFetch(int worker) {
-        return policy.fetchesInPlace()
-                && round.waiting().get(worker)
-                && uplinks.link(worker).lacksMuch(round.number());
-    }
-
-    /** A worker in the rounds gets the last of what it lacks by a downlink. */
-    private void onRangesRequest(int worker, SliceMessage.RangesRequest request, Outbox out) {
-        boolean takesPart = round.reachable().get(worker);
-        if (takesPart && !mustFetch(worker)) {
-            return;
-        }
-        uplinks.link(worker).onRangesRequest(request);
-        if (takesPart && !mustFetch(worker)) {
-            ask(worker, out);
-        } else {
-            uplinks.sendRanges(worker, nextRound(), request, out);
-        }
-    }
-
-    /**
-     * Sends downlinks to workers whose answers are missing. A worker that still computes an earlier round is left out, so that a slow
-     * worker does not work through a queue of closed rounds. It gets its downlink when it answers, or after a time-out.
-     *
-     * @param again whether to include such workers
-     */
-    private void askAll(IntStream workers, boolean again, Outbox out) {
-        workers.filter(round.reachable()::get)
-                .filter(i -> again || !uplinks.link(i).replyOutstanding(out.nanos()))
-                .forEach(i -> ask(i, out));
     }
 
     /** Starts the timer of the round's deadline. Without a deadline, one timer for all rounds triggers retries. */
@@ -399,31 +250,15 @@ public final class ServerNode implements Node {
             close(out);
             return;
         }
-        retryOverdue(out);
+        downlinks.retryOverdue(out);
         startTimer(out);
-    }
-
-    /** Resends the downlink to workers whose time-out has expired. Their downlink or uplink may be lost. */
-    private void retryOverdue(Outbox out) {
-        BitSet late = round.waiting().stream()
-                .filter(i -> !uplinks.link(i).replyOutstanding(out.nanos()))
-                .collect(BitSet::new, BitSet::set, BitSet::or);
-        // While reachable workers compute in time, the round does not wait for the unreachable ones.
-        if (late.intersects(round.reachable())
-                || !late.isEmpty() && awaited().findAny().isEmpty()) {
-            String detail = round.counted() + " of " + round.open().cardinality() + " uplinks";
-            if (awaited().noneMatch(this::mustFetch)) {
-                out.report(new Report.Incident(Report.Incident.Kind.ASKED_AGAIN, plan.hub(), round.number(), detail));
-            }
-            askAll(late.stream(), true, out);
-        }
     }
 
     /** The time-out is four times the slowest recent round, which may be minutes. */
     @Override
     public void onNewRelay(Outbox out) {
-        if (!hub.finished() && !hub.isEvaluating() && asked.length > 0) {
-            askAll(round.waiting().stream(), true, out);
+        if (!hub.finished() && !hub.isEvaluating() && state.asked.length > 0) {
+            downlinks.askAll(round.waiting().stream(), true, out);
         }
     }
 
@@ -433,8 +268,8 @@ public final class ServerNode implements Node {
         back.and(round.waiting());
         endIfOthersLeft(out);
         hub.onPeers(round.evaluators(), out);
-        if (!hub.finished() && asked.length > 0) {
-            back.stream().forEach(i -> ask(i, out));
+        if (!hub.finished() && state.asked.length > 0) {
+            back.stream().forEach(i -> downlinks.ask(i, out));
             closeIfOver(out);
         }
     }
@@ -448,7 +283,7 @@ public final class ServerNode implements Node {
             onUplink(from, uplink, out);
         } else if (message instanceof Message.Updated updated) {
             if (uplinks.link(from).updated(updated) && round.waiting().get(from) && !hub.isEvaluating()) {
-                ask(from, out);
+                downlinks.ask(from, out);
             }
         } else if (message instanceof Message.Heartbeat working) {
             uplinks.link(from).onHeartbeat(working, out.nanos());
@@ -462,7 +297,7 @@ public final class ServerNode implements Node {
         } else if (message instanceof Message.Join join) {
             join(from, join, out);
         } else if (message instanceof SliceMessage.RangesRequest request) {
-            onRangesRequest(from, request, out);
+            downlinks.onRangesRequest(from, request, out);
         } else if (Hub.isAnswer(message)) {
             if (hub.onAnswer(from, message, round.evaluators(), out)) {
                 continueRun(out);
@@ -506,7 +341,7 @@ public final class ServerNode implements Node {
         if (fresh && round.open().get(worker)) {
             round.awaitAgain(worker, counted);
             if (round.reachable().get(worker) || !policy.returnsInBackground()) {
-                ask(worker, out);
+                downlinks.ask(worker, out);
             }
         }
     }
@@ -526,7 +361,7 @@ public final class ServerNode implements Node {
         } else if (verdict == Uplinks.Verdict.LATE
                 && waited
                 && uplinks.link(worker).askedRound() < expected) {
-            ask(worker, out);
+            downlinks.ask(worker, out);
         }
     }
 
@@ -550,42 +385,10 @@ public final class ServerNode implements Node {
         }
     }
 
-    /** Folds the uplinks that count into the replicas, and returns their weights. {@code away} are the unreachable workers. */
-    private Responders count(int[] away) {
-        round.close();
-        BitSet arrived = (BitSet) round.open().clone();
-        arrived.andNot(round.waiting());
-        int[] answered = arrived.stream().toArray();
-        int[] workers = Arrays.stream(policy.isAsynchronous() ? answered : asked)
-                .filter(uplinks::counts)
-                .toArray();
-        Attendance attendance = uplinks.attendance;
-        attendance.onRoundClosed(round.number(), workers, away);
-        Responders weighted =
-                policy.weigh(workers, attendance.members(), i -> uplinks.link(i).responseRate());
-        int participants = answered.length;
-        if (!policy.isAsynchronous()) {
-            participants = round.open().cardinality();
-            round.open().stream().filter(i -> !attendance.isLost(i)).forEach(i -> uplinks.link(i)
-                    .recordResponse(uplinks.counts(i)));
-            round.dropMissing();
-        }
-        uplinks.fold(Arrays.stream(workers).distinct().toArray());
-        history.close(round.number(), participants, answered, workers);
-        return weighted;
-    }
-
-    /** Lets the method close the round. */
-    private void apply(Responders weighted) {
-        ends.beforeClose();
-        half.close(round.number(), weighted);
-        uplinks.releaseBuffers();
-    }
-
     private void close(Outbox out) {
-        history.measure(Arrays.stream(asked).filter(i -> !round.waiting().get(i)));
+        history.measure(Arrays.stream(state.asked).filter(i -> !round.waiting().get(i)));
         try {
-            apply(count(IntStream.range(0, plan.n())
+            state.apply(state.count(IntStream.range(0, plan.n())
                     .filter(i -> !round.reachable().get(i))
                     .toArray()));
         } catch (NonFiniteException e) {
@@ -594,7 +397,7 @@ public final class ServerNode implements Node {
         }
         uplinks.attendance.report(round.number(), round::absenceReason, out);
         closedRounds = Math.max(0, round.number() + 1);
-        hub.checkpointer().logRound(closedRounds, this::entry, this::save, out);
+        hub.checkpointer().logRound(closedRounds, checkpoints::entry, this::save, out);
         reportClosed(out);
         if (round.number() < 0) {
             hub.checkpointer().ifDue(closedRounds, this::save, out);

@@ -22,7 +22,6 @@ import laconic.node.Report;
 import laconic.node.SliceMessage;
 import laconic.node.StepGradients;
 import laconic.node.Timer;
-import laconic.replica.CatchUp;
 import laconic.replica.Increment;
 import laconic.replica.Local;
 import laconic.replica.Proposal;
@@ -42,19 +41,17 @@ public final class WorkerNode implements Node {
     private final Plan plan;
     private final int worker;
     private final StepGradients gradients;
+    private final ReplicaSync sync;
     private final long process;
     private final ServerMethod.Scratch scratch;
 
     private WorkerStreams streams;
     private ServerMethod.WorkerHalf half;
-    private ResidualFeed feed;
     private int term;
     private int incarnation;
     private long round;
     /** The newest round whose downlink or update the replicas have. */
     private long caughtUp;
-    /** Whether only the first replicas have that round, because the worker is fetching the model range by range. */
-    private boolean partial;
 
     private Message.Uplink sent;
     /** The message with which the worker left the run; null while it takes part. */
@@ -63,16 +60,8 @@ public final class WorkerNode implements Node {
     private int joins;
     private long nonce;
     private boolean joining;
-    /** Whether the server has replaced a lost one, and may have started from other replicas than this worker's. */
-    private boolean unverified;
 
-    /** Whether the replicas stay when the worker joins, so that it needs no second model and fetches only what it has missed. */
-    private boolean keepsReplicas;
-
-    private long lostBits;
-    private long repeatedBits;
-    private long lostBitsReported;
-    private long repeatedBitsReported;
+    private WastedBits wasted = new WastedBits();
 
     /**
      * @param worker the worker's number, 0 … n-1
@@ -93,6 +82,7 @@ public final class WorkerNode implements Node {
         this.plan = plan;
         this.worker = worker;
         gradients = new StepGradients(data, plan);
+        sync = new ReplicaSync(method, worker, gradients);
         this.process = process;
         joining = returning;
         reset();
@@ -100,7 +90,7 @@ public final class WorkerNode implements Node {
 
     /** Only for a method that has no state but the model's replicas. */
     public void keepReplicas() {
-        keepsReplicas = true;
+        sync.keepReplicas();
     }
 
     private void reset() {
@@ -108,13 +98,12 @@ public final class WorkerNode implements Node {
         round = Message.Downlink.NONE;
         caughtUp = Message.Downlink.NONE;
         sent = null;
-        if (keepsReplicas) {
+        if (sync.keepsReplicas()) {
             return;
         }
-        partial = false;
         streams = new WorkerStreams(plan, method.streams(), worker, scratch);
         half = method.worker(worker, streams);
-        feed = new ResidualFeed(method, streams, gradients);
+        sync.attach(streams);
     }
 
     @Override
@@ -122,7 +111,7 @@ public final class WorkerNode implements Node {
         StateWriter out = new StateWriter().borrowing(method instanceof RangedMethod);
         out.count(term).count(incarnation).number(sent == null ? Message.Downlink.NONE : round);
         out.count(streams.coins());
-        out.count(joins).number(nonce).flag(joining).count(lostBits).count(repeatedBits);
+        out.count(joins).number(nonce).flag(joining).count(wasted.lost).count(wasted.repeated);
         streams.ends().forEach(end -> end.save(out));
         streams.locals().forEach(local -> local.save(out));
         out.flag(sent != null);
@@ -145,10 +134,9 @@ public final class WorkerNode implements Node {
         joins = in.size();
         nonce = in.number();
         joining = in.flag();
-        lostBits = in.count();
-        repeatedBits = in.count();
-        lostBitsReported = lostBits;
-        repeatedBitsReported = repeatedBits;
+        wasted.lost = in.count();
+        wasted.repeated = in.count();
+        wasted.onReported();
         for (Replica end : streams.ends()) {
             end.load(in);
         }
@@ -186,12 +174,12 @@ public final class WorkerNode implements Node {
 
     /** The newest round whose downlink or update the replicas have; {@link Message.Downlink#NONE} for none. */
     public long caughtUp() {
-        return partial ? Message.Downlink.NONE : caughtUp;
+        return sync.isPartial() ? Message.Downlink.NONE : caughtUp;
     }
 
     /** Whether the replicas are of different rounds, because the worker is fetching the model. */
     public boolean isPartial() {
-        return partial;
+        return sync.isPartial();
     }
 
     /** @param held how many streams the last reply has covered */
@@ -215,7 +203,7 @@ public final class WorkerNode implements Node {
             return streams.ends().size();
         }
         acknowledge(ranges);
-        if (!catchUp(ranges, out)) {
+        if (!sync.catchUp(ranges, out)) {
             join(out);
             return 0;
         }
@@ -226,22 +214,13 @@ public final class WorkerNode implements Node {
     /** Switches to a replacement server, which has started from {@code replicas}: this worker's, or another's. */
     public void changeServer(List<Replica> replicas) {
         endStep(false);
-        if (replicas != streams.ends()) {
-            feed.beforeReplacing();
-            partial = false;
-        }
-        streams.adopt(replicas);
-        setSuspect(false);
+        sync.onNewServer(replicas);
         term = 0;
         incarnation = 0;
         round = Message.Downlink.NONE;
         caughtUp = Message.Downlink.NONE;
         joining = false;
-        unverified = true;
-        lostBits = 0;
-        repeatedBits = 0;
-        lostBitsReported = 0;
-        repeatedBitsReported = 0;
+        wasted = new WastedBits();
     }
 
     /** Whether the step waits for its gradient. */
@@ -287,15 +266,8 @@ public final class WorkerNode implements Node {
 
     private void join(Outbox out) {
         endStep(false);
-        if (!keepsReplicas) {
-            feed.beforeReplacing();
-        }
-        unverified = keepsReplicas && streams.ends().stream().noneMatch(Replica::isSuspect);
-        // The server has already counted the bits that an earlier uplink reported.
-        lostBits -= lostBitsReported;
-        repeatedBits -= repeatedBitsReported;
-        lostBitsReported = 0;
-        repeatedBitsReported = 0;
+        sync.onJoin();
+        wasted.onJoin();
         reset();
         joining = true;
         joins++;
@@ -374,7 +346,7 @@ public final class WorkerNode implements Node {
     private void update(Message.Downlink downlink, Outbox out) {
         if (downlink.round() > round) {
             acknowledge(downlink);
-            if (!catchUp(downlink, out)) {
+            if (!sync.catchUp(downlink, out)) {
                 join(out);
                 return;
             }
@@ -389,10 +361,10 @@ public final class WorkerNode implements Node {
 
     /** Commits or rolls back the last step. */
     private void endStep(boolean counted) {
-        lostBits += sent == null || counted ? 0 : sent.payloadBits();
+        wasted.lost += sent == null || counted ? 0 : sent.payloadBits();
         sent = null;
         leaveNotice = null;
-        feed.sent(counted);
+        sync.onStepEnd(counted);
         settle(counted);
         gradients.settle(counted);
     }
@@ -401,7 +373,7 @@ public final class WorkerNode implements Node {
         if (downlink.round() == round) {
             if (!gradients.isWaiting()) {
                 // A new server does not know the uplink, so sending it again is no repair.
-                repeatedBits += newTerm ? 0 : sent.payloadBits();
+                wasted.repeated += newTerm ? 0 : sent.payloadBits();
                 if (leaveNotice != null) {
                     out.send(plan.hub(), leaveNotice);
                 }
@@ -410,8 +382,8 @@ public final class WorkerNode implements Node {
             return;
         }
         acknowledge(downlink);
-        boolean whole = joins > 0 && round == Message.Downlink.NONE && !unverified;
-        if (catchUp(downlink, out)) {
+        boolean whole = joins > 0 && round == Message.Downlink.NONE && !sync.isUnverified();
+        if (sync.catchUp(downlink, out)) {
             round = downlink.round();
             caughtUp = round;
             streams.setCoins(downlink.coins());
@@ -430,51 +402,6 @@ public final class WorkerNode implements Node {
     private void settle(boolean counts) {
         streams.locals().forEach(local -> local.settle(counts));
         streams.uplinks().forEach(uplink -> uplink.settle(counts));
-    }
-
-    /** Brings every stream that has an offer to the server's version. Returns false if that fails; the worker must then join again. */
-    private boolean catchUp(Message.Downlink downlink, Outbox out) {
-        long digest = 0;
-        for (int s = 0; s < downlink.offers().size(); s++) {
-            Replica end = streams.ends().get(s);
-            CatchUp offer = downlink.offers().get(s);
-            try {
-                if (!end.accept(offer, payload -> feed.beforeChange(end, payload))
-                        || end.version() != offer.version()) {
-                    if (end.version() > offer.version()) {
-                        setSuspect(true);
-                    }
-                    return reportMismatch(
-                            Report.Incident.Kind.GAP, downlink, end.stream() + " is at version " + end.version(), out);
-                }
-            } catch (DecodeException e) {
-                return reportMismatch(Report.Incident.Kind.UNDECODABLE, downlink, e.getMessage(), out);
-            }
-            digest = Message.Downlink.digest(digest, end.digest());
-        }
-        if (digest != downlink.digest()) {
-            return reportMismatch(Report.Incident.Kind.DIGEST_MISMATCH, downlink, "one of " + method.streams(), out);
-        }
-        partial = downlink.offers().size() < streams.ends().size();
-        unverified &= partial;
-        return true;
-    }
-
-    private void setSuspect(boolean whether) {
-        if (keepsReplicas) {
-            streams.ends().forEach(each -> each.setSuspect(whether && !(each instanceof Proposal)));
-        }
-    }
-
-    /** Reports why the replicas differ from the server's, unless a change of server explains it. Returns false. */
-    private boolean reportMismatch(Report.Incident.Kind kind, Message.Downlink downlink, String detail, Outbox out) {
-        if (kind != Report.Incident.Kind.GAP) {
-            setSuspect(true);
-        }
-        if (!unverified) {
-            out.report(new Report.Incident(kind, worker, downlink.round(), detail));
-        }
-        return false;
     }
 
     /** Takes this round's step and sends the uplink. If the gradient is not ready, the step is undone. */
@@ -519,9 +446,8 @@ public final class WorkerNode implements Node {
     private void sendUplink(List<Increment> increments, Outbox out) {
         long[] versions = new long[streams.ends().size()];
         Arrays.setAll(versions, s -> replica(s).version());
-        sent = new Message.Uplink(incarnation, round, versions, increments, lostBits, repeatedBits);
-        lostBitsReported = lostBits;
-        repeatedBitsReported = repeatedBits;
+        sent = new Message.Uplink(incarnation, round, versions, increments, wasted.lost, wasted.repeated);
+        wasted.onReported();
         if (leaveNotice == null) {
             out.send(plan.hub(), sent);
         }

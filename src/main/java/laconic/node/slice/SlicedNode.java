@@ -5,11 +5,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import java.util.stream.IntStream;
 import laconic.compress.FragmentCompressor;
-import laconic.compress.coding.Chunks;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Ring;
 import laconic.compress.coding.SavedState;
@@ -28,16 +25,15 @@ import laconic.node.Report;
 import laconic.node.SliceMessage;
 import laconic.node.Timer;
 import laconic.node.WorkerDisk;
-import laconic.node.event.RunEvent;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
 import laconic.node.server.WorkerStreams;
-import laconic.replica.Outlet;
+import laconic.node.slice.SliceTimers.Owner;
 import laconic.replica.Replica;
 
 /**
  * A worker node that also serves parts of the model, in a run whose server is sharded into {@link Slices}. It has a {@link SliceWorker} for
- * each slice, and the {@link SliceServer}s that the hub assigns to it. The slice workers share one gradient.
+ * each slice, and the {@link HostedServers} that the hub assigns to it. The slice workers share one gradient.
  */
 public final class SlicedNode implements Node {
 
@@ -49,8 +45,6 @@ public final class SlicedNode implements Node {
 
         default void onReport(int slice, int term, ServerNode server, Report report) {}
     }
-
-    private static final Timer.Cause[] CAUSES = Timer.Cause.values();
 
     private final SliceSetup setup;
     private final Slices slices;
@@ -64,17 +58,12 @@ public final class SlicedNode implements Node {
     /** With fragments this node's own slice comes last, so that the other uplinks travel while it is encoded. */
     private final List<SliceWorker> sendingOrder;
 
-    private final SortedMap<Integer, SliceServer> servers = new TreeMap<>();
+    private final HostedServers servers;
+    private final SliceTimers timers;
 
     private final Fetches fetches;
     private final EarlyDownlinks early = new EarlyDownlinks();
     final SharedScratch scratch = new SharedScratch();
-
-    /** The old answers for machines that return; null for none. More than a model's bytes would save nothing. */
-    private final Ring answers;
-
-    /** The unfinished handover of each slice that has left this node. */
-    private final SortedMap<Integer, ResidualHandover> handovers = new TreeMap<>();
 
     private boolean leaving;
     /** The assignment for which this worker has last told the hub that it is ready, or leaving. */
@@ -123,7 +112,7 @@ public final class SlicedNode implements Node {
             }
         });
         boolean isLarge = slices.methods().get(0) instanceof RangedMethod; // Else a server's heap has the old answers.
-        answers = setup.fetchesInPlace() && isLarge ? disk.ring(setup.modelBytes()) : null;
+        Ring answers = setup.fetchesInPlace() && isLarge ? disk.ring(setup.modelBytes()) : null;
         for (int s = 0; s < slices.count(); s++) {
             ServerMethod method = slices.methods().get(s);
             Plan plan = setup.plans().apply(s);
@@ -143,20 +132,9 @@ public final class SlicedNode implements Node {
                         .mapToObj(workers::get)
                         .toList()
                 : workers;
-        IntStream.range(0, slices.count())
-                .filter(s -> !returning && slices.host(s) == self)
-                .forEach(s -> servers.put(s, newServer(s, 0)));
-    }
-
-    private SliceServer newServer(int slice, int term) {
-        SliceServer server = new SliceServer(this, setup, slice, term);
-        List<Replica> replicas = workers.get(slice).node.replicas();
-        for (int s = 0; s < replicas.size() && answers != null; s++) {
-            if (server.node.shared(s, self) instanceof Outlet outlet) {
-                outlet.replayFrom(replicas.get(s).keepHistory(answers));
-            }
-        }
-        return server;
+        timers = new SliceTimers(slices.count());
+        servers = new HostedServers(this, setup, workers, answers);
+        servers.create(IntStream.range(0, slices.count()).filter(s -> !returning && slices.host(s) == self));
     }
 
     public void observe(Observer by) {
@@ -176,13 +154,13 @@ public final class SlicedNode implements Node {
 
     /** A slice's server, for invariant checks; null if it is not here. */
     public ServerNode server(int slice) {
-        return servers.containsKey(slice) ? servers.get(slice).node : null;
+        return servers.node(slice);
     }
 
     private List<Node> nodes() {
         return java.util.stream.Stream.<Node>concat(
                         workers.stream().map(each -> each.node),
-                        servers.values().stream().map(each -> each.node))
+                        servers.all().stream().map(each -> each.node))
                 .toList();
     }
 
@@ -190,13 +168,8 @@ public final class SlicedNode implements Node {
     public SavedState save() {
         StateWriter state = new StateWriter();
         Slices.save(assignment, state);
-        state.flag(assigned)
-                .workers(servers.keySet().stream().mapToInt(Integer::intValue).toArray());
-        for (Node node : nodes()) {
-            SavedState saved = node.save();
-            state.borrowing(saved.borrowed()).count(saved.parts().size());
-            saved.chunks().all().forEach(state::blob);
-        }
+        state.flag(assigned).workers(servers.slices());
+        NestedStates.save(nodes(), state);
         return state.saved();
     }
 
@@ -206,17 +179,10 @@ public final class SlicedNode implements Node {
         assignment = slices.load(in);
         if (!in.isBefore(4)) {
             assigned = in.flag();
-            servers.clear();
-            Arrays.stream(in.workers(slices.count())).forEach(s -> servers.put(s, newServer(s, host(s).term())));
+            servers.create(Arrays.stream(in.workers(slices.count())));
         }
         gradient.restoring(true);
-        for (Node node : nodes()) {
-            List<Chunks.Chunk> chunks = new ArrayList<>();
-            for (int left = in.length(1); left > 0; left--) {
-                chunks.add(in.chunk());
-            }
-            node.restore(new SavedState(new Chunks(chunks), snapshot.format(), false), List.of());
-        }
+        NestedStates.restore(nodes(), in, snapshot.format());
         gradient.restoring(false);
         in.end();
     }
@@ -251,7 +217,7 @@ public final class SlicedNode implements Node {
         on(host, () -> {
             if (assigned) {
                 workers.forEach(each -> each.node.onStart(each));
-                servers.values().forEach(this::start);
+                servers.startAll();
             } else {
                 checkpoints.read(workers, out);
                 out.send(hub, new Message.Join(process));
@@ -261,12 +227,7 @@ public final class SlicedNode implements Node {
 
     @Override
     public void onNewRelay(Outbox host) {
-        on(host, () -> servers.values().forEach(each -> each.node.onNewRelay(each)));
-    }
-
-    private void start(SliceServer server) {
-        server.node.onPeers(assignment.reachable(), server);
-        server.node.onStart(server);
+        on(host, () -> servers.all().forEach(each -> each.node.onNewRelay(each)));
     }
 
     @Override
@@ -300,11 +261,11 @@ public final class SlicedNode implements Node {
         if (bare instanceof SliceMessage.RangesReply reply) {
             fetches.onReply(slice, reply, out.nanos());
         } else if (bare instanceof SliceMessage.ResidualReply reply) {
-            handovers.computeIfPresent(slice, (s, handover) -> handover.onReply(reply) ? null : handover);
+            servers.onResidualReply(slice, reply);
         } else if (down) {
             workers.get(slice).onMessage(from, bare);
-        } else if (servers.containsKey(slice)) {
-            servers.get(slice).onMessage(from, bare);
+        } else {
+            servers.ifHere(slice, server -> server.onMessage(from, bare));
         }
     }
 
@@ -325,7 +286,7 @@ public final class SlicedNode implements Node {
 
     /** A frozen slice moves when all have answered. So a node that still hands over that slice's residual answers only after that. */
     private void sendStatus() {
-        if (handovers.keySet().stream().noneMatch(assignment.frozen()::get)) {
+        if (!servers.handsOverAnyOf(assignment.frozen())) {
             statusSent = status();
             out.send(hub, statusSent);
         }
@@ -352,43 +313,11 @@ public final class SlicedNode implements Node {
         assignment = next;
         announcedRound = next.round();
         for (int s : moved) {
-            SliceServer previous = servers.remove(s);
-            handovers.remove(s);
-            if (previous != null
-                    && before.frozen().get(s)
-                    && host(s).term() == before.hosts().get(s).term() + 1) {
-                handovers.put(s, new ResidualHandover(workers.get(s), previous.node, setup.plan()));
-            }
+            servers.onMoved(s, before);
             workers.get(s).changeServer();
             fetches.onNewServer(s);
         }
-        for (SliceServer server : servers.values()) {
-            if (moved.length > 0) {
-                server.resume();
-            }
-            server.node.onPeers(next.reachable(), server);
-        }
-        int[] taken = Arrays.stream(moved).filter(s -> host(s).worker() == self).toArray();
-        if (Arrays.stream(taken).anyMatch(s -> workers.get(s).node.isPartial())) {
-            warnOfPartialModel();
-        }
-        Arrays.stream(taken).forEach(this::takeOver);
-    }
-
-    /** A fetch overwrites the model in place, so this worker has neither its old model nor the lost one. */
-    private void warnOfPartialModel() {
-        String text = "Worker " + self + " had fetched only a part of a newer model when that model was lost."
-                + " The run goes on with a model whose parts may be of different rounds.";
-        out.report(new Report.Script(self, Math.max(0, assignment.round()), new RunEvent.Warning(text)));
-    }
-
-    private void takeOver(int slice) {
-        SliceWorker worker = workers.get(slice);
-        SliceServer server = newServer(slice, host(slice).term());
-        server.node.takeOver(Math.max(assignment.round(), worker.replicaRound()), worker.replicas());
-        observer.onTakeOver(slice, host(slice).term(), server.node.nextRound(), worker.replicas());
-        servers.put(slice, server);
-        start(server);
+        servers.follow(next, moved);
     }
 
     /** The highest round of any slice, as far as this node knows. */
@@ -397,7 +326,7 @@ public final class SlicedNode implements Node {
         for (SliceWorker each : workers) {
             newest = Math.max(newest, each.node.caughtUp());
         }
-        for (SliceServer each : servers.values()) {
+        for (SliceServer each : servers.all()) {
             newest = Math.max(newest, each.node.nextRound());
         }
         return newest;
@@ -406,43 +335,32 @@ public final class SlicedNode implements Node {
     @Override
     public void onTimer(Timer timer, Outbox host) {
         on(host, () -> {
-            int timerOwner = (int) Math.floorMod(timer.number(), ownTimerOwner() + 1L);
-            long encoded = Math.floorDiv(timer.number(), ownTimerOwner() + 1L);
-            Timer.Cause cause = CAUSES[(int) Math.floorMod(encoded, (long) CAUSES.length)];
-            Timer inner = new Timer(cause, Math.floorDiv(encoded, (long) CAUSES.length));
-            SliceServer server = servers.get(timerOwner - slices.count());
-            if (timerOwner < slices.count()) {
-                workers.get(timerOwner).node.onTimer(inner, workers.get(timerOwner));
-            } else if (server != null) {
-                server.node.onTimer(inner, server);
-            } else if (timerOwner == ownTimerOwner() && cause == Timer.Cause.FUTURE_DONE) {
-                awaitsGradient = false;
-                if (gradient.isPending()) {
-                    gradient.request();
-                }
-            } else if (timerOwner == ownTimerOwner()) {
-                retry();
+            SliceTimers.Owned owned = timers.unwrap(timer);
+            switch (owned.owner()) {
+                case WORKER -> workers.get(owned.slice()).node.onTimer(owned.timer(), workers.get(owned.slice()));
+                case SERVER -> servers.ifHere(owned.slice(), server -> server.node.onTimer(owned.timer(), server));
+                case NODE -> onOwnTimer(owned.timer());
             }
         });
     }
 
-    /** The owner number of this node's own timers. Lower numbers belong to the slices' workers, then to their servers. */
-    private int ownTimerOwner() {
-        return 2 * slices.count();
-    }
-
-    /** Wraps a timer for the host: the new number encodes the owner, the cause and the original number. */
-    private Timer timer(int timerOwner, Timer timer) {
-        long encoded = timer.number() * CAUSES.length + timer.cause().ordinal();
-        return new Timer(Timer.Cause.STEP, encoded * (ownTimerOwner() + 1L) + timerOwner);
+    private void onOwnTimer(Timer timer) {
+        if (timer.cause() == Timer.Cause.FUTURE_DONE) {
+            awaitsGradient = false;
+            if (gradient.isPending()) {
+                gradient.request();
+            }
+        } else {
+            retry();
+        }
     }
 
     void wakeWorker(int slice, long nanos, Timer timer) {
-        out.wakeAfter(nanos, timer(slice, timer));
+        out.wakeAfter(nanos, timers.wrap(Owner.WORKER, slice, timer));
     }
 
     void wakeServer(int slice, long nanos, Timer timer) {
-        out.wakeAfter(nanos, timer(slices.count() + slice, timer));
+        out.wakeAfter(nanos, timers.wrap(Owner.SERVER, slice, timer));
     }
 
     /** Resends what the hub has not answered. If no round has begun since the last retry, announces the newest round: a slice may lag. */
@@ -451,15 +369,15 @@ public final class SlicedNode implements Node {
         if (!assigned || broken != null) {
             out.send(hub, assigned ? broken : new Message.Join(process));
         }
-        servers.values().forEach(SliceServer::retry);
+        servers.all().forEach(SliceServer::retry);
         fetches.retry();
-        handovers.values().forEach(ResidualHandover::retry);
+        servers.handovers().forEach(ResidualHandover::retry);
         presenceSent = -1;
         long newest = newestRound();
         if (mayDrift() && newest == newestAtRetry) {
             IntStream.concat(
                             assignment.hosts().stream().mapToInt(SliceMessage.Host::worker),
-                            servers.values().stream()
+                            servers.all().stream()
                                     .filter(SliceServer::isOvertaken)
                                     .flatMapToInt(each -> each.node.awaited()))
                     .filter(i -> i != self && assignment.reachable().get(i))
@@ -483,25 +401,25 @@ public final class SlicedNode implements Node {
             long newest = newestRound();
             // All slice workers get the gradient before any of them can receive the next round.
             sendingOrder.forEach(each -> each.proceed(gradient, newest));
-            servers.values().forEach(SliceServer::proceed);
+            servers.all().forEach(SliceServer::proceed);
             if (assigned && setup.returnsInBackground()) {
                 comeOrGo();
             }
         }
         if (gradient.isPending() && !awaitsGradient) {
             awaitsGradient = true;
-            host.wakeWhenDone(data, timer(ownTimerOwner(), new Timer(Timer.Cause.FUTURE_DONE, 0)));
+            host.wakeWhenDone(data, timers.wrap(Owner.NODE, 0, new Timer(Timer.Cause.FUTURE_DONE, 0)));
         }
         if (!armed
                 && (!assigned
                         || broken != null
                         || mayDrift()
                         || fetches.isActive()
-                        || !handovers.isEmpty()
+                        || !servers.handovers().isEmpty()
                         || leaving && takesPart()
-                        || servers.values().stream().anyMatch(SliceServer::awaitsHub))) {
+                        || servers.all().stream().anyMatch(SliceServer::awaitsHub))) {
             armed = true;
-            out.wakeAfter(setup.plan().retryNanos(), timer(ownTimerOwner(), new Timer(Timer.Cause.RETRY, 0)));
+            out.wakeAfter(setup.plan().retryNanos(), timers.wrap(Owner.NODE, 0, new Timer(Timer.Cause.RETRY, 0)));
         }
     }
 
@@ -512,7 +430,7 @@ public final class SlicedNode implements Node {
     /** Advances this worker's return or departure, and the moves of slices. */
     private void comeOrGo() {
         fetches.proceed(!takesPart() && !leaving, out.nanos());
-        handovers.values().forEach(ResidualHandover::proceed);
+        servers.handovers().forEach(ResidualHandover::proceed);
         if (presenceSent != assignment.number() && (leaving ? takesPart() : !takesPart() && isReady(fetches.round()))) {
             presenceSent = assignment.number();
             out.send(hub, new SliceMessage.Presence(assignment.number(), !leaving));
@@ -539,7 +457,8 @@ public final class SlicedNode implements Node {
             on(host, () -> {});
         }
         boolean isLast = assignment.reachable().stream().allMatch(i -> i == self);
-        return isLast || !takesPart() && servers.isEmpty() && handovers.isEmpty();
+        return isLast
+                || !takesPart() && servers.isEmpty() && servers.handovers().isEmpty();
     }
 
     SliceMessage.Assignment assignment() {

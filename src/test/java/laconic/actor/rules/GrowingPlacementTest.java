@@ -23,7 +23,7 @@ class GrowingPlacementTest extends RecordedEffects {
     private Placement<String, String> placement;
 
     private void start(int least, int most, int term) {
-        Placement.Terms terms = new Placement.Terms(
+        PlacementTerms terms = new PlacementTerms(
                 4, false, true, least, term, term > 0, most, new BitSet(), WIRES, Duration.ofMinutes(10), most);
         placement = new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
     }

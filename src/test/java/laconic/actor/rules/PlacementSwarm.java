@@ -256,7 +256,7 @@ public final class PlacementSwarm {
         public void changed() {}
     }
 
-    private final class Server implements Placement.Effects<Member, String> {
+    private final class Server implements PlacementEffects<Member, String> {
 
         private final String name;
         private final int term;
@@ -273,7 +273,7 @@ public final class PlacementSwarm {
             this.term = term;
             name = "hub-" + term;
             placement = new Placement<>(
-                    new Placement.Terms(
+                    new PlacementTerms(
                             n,
                             gossip,
                             true,

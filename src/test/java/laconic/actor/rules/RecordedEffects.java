@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import laconic.network.frame.FrameVersions;
 
 /** Records the effects of a {@link Placement} as text. A test overrides those that it answers or ignores. */
-abstract class RecordedEffects implements Placement.Effects<String, String> {
+abstract class RecordedEffects implements PlacementEffects<String, String> {
 
     static final FrameVersions WIRES = FrameVersions.OURS;
 

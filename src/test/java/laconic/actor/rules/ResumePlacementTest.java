@@ -22,8 +22,8 @@ class ResumePlacementTest extends RecordedEffects {
         for (int slot : lost) {
             slots.set(slot);
         }
-        Placement.Terms terms =
-                new Placement.Terms(4, false, true, 0, 1, true, known, slots, WIRES, Duration.ofSeconds(60), 0);
+        PlacementTerms terms =
+                new PlacementTerms(4, false, true, 0, 1, true, known, slots, WIRES, Duration.ofSeconds(60), 0);
         Placement<String, String> placement =
                 new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         placement.members("worker", Set.of("a", "b"), Set.of("a", "b"));
@@ -91,8 +91,8 @@ class ResumePlacementTest extends RecordedEffects {
 
     @Test
     void aContinuedRunGoesToTheMembersThatHaveItsFolder() {
-        Placement.Terms terms =
-                new Placement.Terms(2, false, true, 0, 1, true, 4, new BitSet(), WIRES, Duration.ofSeconds(60), 0);
+        PlacementTerms terms =
+                new PlacementTerms(2, false, true, 0, 1, true, 4, new BitSet(), WIRES, Duration.ofSeconds(60), 0);
         Placement<String, String> placement =
                 new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         List<String> members = List.of("a", "b", "c", "d");

@@ -19,7 +19,7 @@ class WirePlacementTest extends RecordedEffects {
     private Placement<String, String> placement;
 
     private void start(FrameVersions server, int term) {
-        Placement.Terms terms = new Placement.Terms(
+        PlacementTerms terms = new PlacementTerms(
                 2, true, true, 2, term, term > 0, 0, new BitSet(), server, Duration.ofSeconds(60), 0);
         placement = new Placement<>(terms, Comparator.naturalOrder(), member -> member, this, 0);
         placement.members("peer", Set.of("a", "b"), Set.of("a", "b"));

@@ -1,0 +1,41 @@
+package laconic.actor.rules;
+
+import java.util.BitSet;
+import java.util.Map;
+
+/** The actions that a {@link Placement} triggers. */
+public interface PlacementEffects<M, N> {
+
+    /** Sends or resends a request. */
+    void ask(M member, Placement.Request request);
+
+    /** Lets the member drop its nodes of this run. */
+    void release(M member);
+
+    /** Makes a member leave the cluster. It is repeated until the member is gone. */
+    default void refuse(M member, String reason) {}
+
+    /** Whether a member that is gone has left in order. */
+    default boolean hasLeft(M member) {
+        return false;
+    }
+
+    default Seating seating() {
+        return Seating.ANY;
+    }
+
+    /** Gives the hub these nodes' addresses. */
+    void connect(Map<Integer, N> nodes);
+
+    /** Starts the hub, once all nodes are hosted and have the address table. */
+    void begin();
+
+    /** Notifies the hub that only these slots are reachable. */
+    void reachable(BitSet slots);
+
+    /** Shows a progress message to the user. */
+    void notice(String text);
+
+    /** Ends a run that cannot start or continue. */
+    void end(int exitCode, String reason);
+}
