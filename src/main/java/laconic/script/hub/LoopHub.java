@@ -1,8 +1,6 @@
 package laconic.script.hub;
 
-import java.util.Arrays;
 import java.util.BitSet;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +19,6 @@ import laconic.node.Plan;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Timer;
-import laconic.node.event.Fault;
 import laconic.node.event.RunEvent;
 import laconic.node.gossip.Coordinator;
 import laconic.node.gossip.LoopCoordinatorNode;
@@ -50,9 +47,9 @@ public final class LoopHub extends NodeWrapper {
     private static final int REPORTS = 200;
 
     private final Plan plan;
-    private final int workersMin;
+    private final LowTurnout turnout;
     private final RemoteCalls calls;
-    private final Supplier<Chunks.Spool> spools;
+    private final ModelFiles files;
     private final Map<Integer, Long> kept = new HashMap<>();
     private final TimeMeter meter;
     private final Noticeboard board;
@@ -63,8 +60,6 @@ public final class LoopHub extends NodeWrapper {
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
-    private long lowTurnoutRounds;
-    private Report.RoundClosed firstLowTurnout;
     private volatile boolean hasStarted;
     private volatile Report.Finished end;
 
@@ -97,12 +92,12 @@ public final class LoopHub extends NodeWrapper {
             Calibration calibration,
             Supplier<Chunks.Spool> spools) {
         super(hub);
-        this.workersMin = workersMin;
+        turnout = new LowTurnout(workersMin);
         this.everyModel = everyModel;
         this.plan = plan;
-        this.spools = spools;
         calls = new RemoteCalls(
                 plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
+        files = new ModelFiles(plan.n(), calls, spools);
         silence = new SilenceWatch(plan.n());
         meter = new TimeMeter(plan.n());
         sites = new SiteWatch(hub instanceof SlicedHubNode || hub instanceof LoopCoordinatorNode, this::tell);
@@ -110,7 +105,7 @@ public final class LoopHub extends NodeWrapper {
         board = new Noticeboard(plan.n(), meter, calibration, sites, mixing, this::tell);
         earlier = new EarlierModel(
                 board.losses(),
-                worker -> fetchFile(worker, new LoopRequest.SoundModel()),
+                worker -> files.fetch(worker, new LoopRequest.SoundModel()),
                 file -> host().report(file),
                 this::tell);
         if (hub instanceof LoopCoordinatorNode coordinator) {
@@ -167,24 +162,13 @@ public final class LoopHub extends NodeWrapper {
      */
     private CompletableFuture<Report.ModelFile> exportPinned() {
         if (!(node instanceof LoopCoordinatorNode peers)) {
-            return export(workers(), new LoopRequest.Export(0, 0));
+            return files.export(new LoopRequest.Export(0, 0));
         }
         pinnedMean = RemotePeers.future(peers.wantMean(0));
         CompletableFuture<Report.ModelFile> file =
-                pinnedMean.thenCompose(taken -> export(liveFirst(peers.live()), new LoopRequest.Export(0, rounds)));
+                pinnedMean.thenCompose(taken -> files.exportLiveFirst(peers.live(), new LoopRequest.Export(0, rounds)));
         peers.holdMeanUntil(RemotePeers.reply(file));
         return file;
-    }
-
-    /** A peer that is about to return would answer with its own earlier model. */
-    private List<Integer> liveFirst(BitSet live) {
-        return workers().stream()
-                .sorted(Comparator.comparing(worker -> !live.get(worker)))
-                .toList();
-    }
-
-    private List<Integer> workers() {
-        return IntStream.range(0, plan.n()).boxed().toList();
     }
 
     private boolean reportPinned(Report.ModelFile file) {
@@ -282,12 +266,7 @@ public final class LoopHub extends NodeWrapper {
             meter.fill(evaluated.row());
         } else if (report instanceof Report.RoundClosed closed) {
             rounds = closed.round() + 1;
-            if (closed.missed()
-                    && 2 * Arrays.stream(closed.responders()).distinct().count()
-                            <= Math.min(workersMin, closed.participants())) {
-                lowTurnoutRounds++;
-                firstLowTurnout = firstLowTurnout == null ? closed : firstLowTurnout;
-            }
+            turnout.onRound(closed);
         }
         host().report(report);
     }
@@ -303,17 +282,8 @@ public final class LoopHub extends NodeWrapper {
                         Report.Outcome.DIVERGED,
                         "the weights of every worker were not finite, or far too large, three times or more")
                 : finished;
-        if (lowTurnoutRounds > 0 && !board.deals()) {
-            warn(
-                    "At most half of the workers trained in " + lowTurnoutRounds + " of " + rounds
-                            + " rounds, first in round "
-                            + firstLowTurnout.round() + " (only "
-                            + Fault.names(Arrays.stream(firstLowTurnout.responders())
-                                    .distinct()
-                                    .boxed()
-                                    .toList())
-                            + "), so the model follows their data."
-                            + " The others were lost or late, or had ended: by break, or because only they call run.average().");
+        if (!board.deals()) {
+            turnout.warning(rounds).ifPresent(this::warn);
         }
         if (end.outcome() == Report.Outcome.STOPPED) {
             pinnedFile = null;
@@ -344,7 +314,7 @@ public final class LoopHub extends NodeWrapper {
 
     /** A worker may have a round that this hub does not know, as with slices. */
     private void saveNewestModel() {
-        export(workers(), new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
+        files.export(new LoopRequest.Export(modelRound, rounds)).thenAccept(newest -> {
             if (newest != null && meter.hasSteps()) {
                 host().report(newest);
             } else {
@@ -377,28 +347,12 @@ public final class LoopHub extends NodeWrapper {
     /** Before a stop: a worker's newest model; null for none, or if an earlier model is pinned. Any thread may call this. */
     public CompletableFuture<Report.ModelFile> newestModel() {
         return isRunning() && pinnedFile == null
-                ? export(workers(), new LoopRequest.Export(0, 0))
+                ? files.export(new LoopRequest.Export(0, 0))
                 : CompletableFuture.completedFuture(null);
     }
 
     private boolean isRunning() {
         return hasStarted && end == null;
-    }
-
-    /** Requests a model file from these workers in turn. The result is null if none has one. */
-    private CompletableFuture<Report.ModelFile> export(List<Integer> workers, LoopRequest.Export request) {
-        if (workers.isEmpty()) {
-            return CompletableFuture.completedFuture(null);
-        }
-        List<Integer> others = workers.subList(1, workers.size());
-        return fetchFile(workers.get(0), request)
-                .thenCompose(file -> file == null ? export(others, request) : CompletableFuture.completedFuture(file));
-    }
-
-    private CompletableFuture<Report.ModelFile> fetchFile(int worker, LoopRequest<LoopRequest.Bulk> request) {
-        Chunks.Spool file = spools.get();
-        return calls.call(worker, request, file::append)
-                .thenApply(model -> model == null ? null : new Report.ModelFile(model.round(), file.chunks()));
     }
 
     private void endScripts(LoopRequest<LoopRequest.Ended> how) {
@@ -409,8 +363,9 @@ public final class LoopHub extends NodeWrapper {
         long ended = nanos();
         silence.forgiveAll(); // The rounds could not wait for a silent worker, but the end can.
         followReachable();
-        List<CompletableFuture<LoopRequest.Ended>> exits =
-                workers().stream().map(worker -> calls.call(worker, how)).toList();
+        List<CompletableFuture<LoopRequest.Ended>> exits = IntStream.range(0, plan.n())
+                .mapToObj(worker -> calls.call(worker, how))
+                .toList();
         CompletableFuture.allOf(exits.toArray(CompletableFuture[]::new)).thenRun(() -> {
             SortedMap<Integer, String> errors = new TreeMap<>();
             for (int worker = 0; worker < plan.n(); worker++) {

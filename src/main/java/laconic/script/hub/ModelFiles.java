@@ -1,0 +1,55 @@
+package laconic.script.hub;
+
+import java.util.BitSet;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import laconic.compress.coding.Chunks;
+import laconic.node.Report;
+import laconic.script.message.LoopRequest;
+import laconic.script.message.RemoteCalls;
+
+/** Fetches model files from the workers' scripts. A result is null if no worker that was asked has a model. */
+final class ModelFiles {
+
+    private final List<Integer> all;
+    private final RemoteCalls calls;
+    private final Supplier<Chunks.Spool> spools;
+
+    ModelFiles(int workers, RemoteCalls calls, Supplier<Chunks.Spool> spools) {
+        all = IntStream.range(0, workers).boxed().toList();
+        this.calls = calls;
+        this.spools = spools;
+    }
+
+    CompletableFuture<Report.ModelFile> export(LoopRequest.Export request) {
+        return export(all, request);
+    }
+
+    /** A peer that is about to return would answer with its own earlier model. */
+    CompletableFuture<Report.ModelFile> exportLiveFirst(BitSet live, LoopRequest.Export request) {
+        return export(
+                all.stream()
+                        .sorted(Comparator.comparing(worker -> !live.get(worker)))
+                        .toList(),
+                request);
+    }
+
+    /** Requests a model file from these workers in turn. */
+    private CompletableFuture<Report.ModelFile> export(List<Integer> workers, LoopRequest.Export request) {
+        if (workers.isEmpty()) {
+            return CompletableFuture.completedFuture(null);
+        }
+        List<Integer> others = workers.subList(1, workers.size());
+        return fetch(workers.get(0), request)
+                .thenCompose(file -> file == null ? export(others, request) : CompletableFuture.completedFuture(file));
+    }
+
+    CompletableFuture<Report.ModelFile> fetch(int worker, LoopRequest<LoopRequest.Bulk> request) {
+        Chunks.Spool file = spools.get();
+        return calls.call(worker, request, file::append)
+                .thenApply(model -> model == null ? null : new Report.ModelFile(model.round(), file.chunks()));
+    }
+}
