@@ -25,14 +25,14 @@ public final class Outlet extends WritingReplica {
      */
     private record Retained(Increment increment, long bits, double theoryBits) {}
 
-    /** With a {@link History}, the heap has only so many increments. */
+    /** With {@link AppliedIncrements}, the heap has only so many increments. */
     private static final int RETAINED_BESIDE_HISTORY = 4;
 
     private final ArrayDeque<Retained> log = new ArrayDeque<>();
     private final int minRetained;
     private long logBits;
     /** Null for none. */
-    private History older;
+    private AppliedIncrements older;
 
     private CatchUp.Replay replayed;
 
@@ -90,8 +90,8 @@ public final class Outlet extends WritingReplica {
     }
 
     /** Takes older increments from a reader on this node. */
-    public void replayFrom(History history) {
-        older = history;
+    public void replayFrom(AppliedIncrements applied) {
+        older = applied;
     }
 
     /** The oldest version from which the retained increments lead to the present one. */
@@ -99,7 +99,7 @@ public final class Outlet extends WritingReplica {
         return version() - log.size();
     }
 
-    /** Drops the retained increments up to a version, which no reader will request any more, and those that the history has. */
+    /** Drops the retained increments up to a version, which no reader will request any more, and those that {@link #older} has. */
     public void forget(long version) {
         while (log.size() > version() - version || older != null && log.size() > RETAINED_BESIDE_HISTORY) {
             logBits -= log.removeFirst().bits();

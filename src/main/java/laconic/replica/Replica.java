@@ -57,7 +57,7 @@ public class Replica implements Reader {
     private long[] pieceDigests;
 
     /** Null unless the increments are kept. */
-    private History history;
+    private AppliedIncrements applied;
 
     /** Runs before the state next changes; null for nothing. */
     private Runnable recall;
@@ -99,9 +99,9 @@ public class Replica implements Reader {
     }
 
     /** Keeps the increments from now on. */
-    public final History keepHistory(Ring ring) {
-        history = history == null ? new History(ring) : history;
-        return history;
+    public final AppliedIncrements keepIncrements(Ring ring) {
+        applied = applied == null ? new AppliedIncrements(ring) : applied;
+        return applied;
     }
 
     /** Lets another thread read a borrowed {@link #save}. The action must end that reading, and runs before the state next changes. */
@@ -208,8 +208,8 @@ public class Replica implements Reader {
                 beforeChange();
                 move(payload, touched);
             }
-            if (history != null) {
-                history.add(version, increment);
+            if (applied != null) {
+                applied.add(version, increment);
             }
             version++;
         }
@@ -482,8 +482,8 @@ public class Replica implements Reader {
 
     private void beforeReplacing() {
         beforeChange();
-        if (history != null) {
-            history.clear();
+        if (applied != null) {
+            applied.clear();
         }
         suspect = false;
         shared.clear();

@@ -53,7 +53,7 @@ public final class RunLog implements Closeable {
     public record LogRecord(long done, byte[] frame) {}
 
     /** All logged reports, and how many of them were added since this log was created or opened. */
-    public record History(List<LogRecord> logged, long sinceOpen) {}
+    public record LoggedReports(List<LogRecord> logged, long sinceOpen) {}
 
     /** The {@link LogRecord#done} of the report that ends a run. */
     public static final long END = Long.MAX_VALUE;
@@ -240,10 +240,10 @@ public final class RunLog implements Closeable {
     }
 
     /** All reports so far. Any thread may call this. */
-    public synchronized History history() throws IOException {
+    public synchronized LoggedReports history() throws IOException {
         List<LogRecord> all = RunRecords.reported(directory.file(RunRecords.REPORTS));
         all.addAll(recent);
-        return new History(all, sinceOpen);
+        return new LoggedReports(all, sinceOpen);
     }
 
     /** 0 for the run's first server, then 1, 2, … */

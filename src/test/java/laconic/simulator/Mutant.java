@@ -151,15 +151,16 @@ enum Mutant {
             "uplink, uplink.round(), waited"),
     NO_DEDUPE_WITHOUT_A_BARRIER(
             Target.ASYNCHRONOUS, "node/server/ServerNode.java", "uplink, expected, waited", "uplink, expected, true"),
-    SAME_EXCHANGE_FOR_EVER(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "numbers[worker]++;", ""),
+    SAME_EXCHANGE_FOR_EVER(Target.ASYNCHRONOUS, "node/server/RoundStatistics.java", "numbers[worker]++;", ""),
     NEVER_ASKED_AGAIN_WITHOUT_A_BARRIER(
             Target.ASYNCHRONOUS, "node/server/Downlinks.java", "askAll(late.stream(), true, out);", ""),
     CLOSED_BEFORE_THE_BUFFER_IS_FULL(
             "node/server/BufferedRounds.java", "round.counted() < size", "round.counted() < 1"),
-    STALENESS_FROM_THE_BEGINNING(Target.ASYNCHRONOUS, "node/server/RoundHistory.java", "askedAt[worker] = round;", ""),
+    STALENESS_FROM_THE_BEGINNING(
+            Target.ASYNCHRONOUS, "node/server/RoundStatistics.java", "askedAt[worker] = round;", ""),
     STALENESS_NOT_COUNTED(
             Target.ASYNCHRONOUS,
-            "node/server/RoundHistory.java",
+            "node/server/RoundStatistics.java",
             "stalenessMax = Math.max(stalenessMax, (int) (round - askedAt[i]));",
             ""),
     DIGEST_IGNORED("node/server/ReplicaSync.java", "digest != downlink.digest()", "false"),

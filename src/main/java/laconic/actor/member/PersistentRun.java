@@ -303,7 +303,7 @@ final class PersistentRun implements NodeActor.StateStore {
         if (log == null) {
             return 0;
         }
-        RunLog.History history = log.history();
+        RunLog.LoggedReports history = log.history();
         try {
             long earlier = history.logged().size() - history.sinceOpen();
             for (RunLog.LogRecord one : history.logged()) {

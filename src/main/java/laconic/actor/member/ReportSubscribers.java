@@ -24,7 +24,7 @@ import laconic.node.Report;
 final class ReportSubscribers {
 
     /** The reports from before a client subscribed. */
-    interface History {
+    interface PastReports {
 
         /** Replays the reports. Returns the number of the first report that is still to come. */
         long deliver(Consumer<Report> receiver) throws IOException;
@@ -87,7 +87,7 @@ final class ReportSubscribers {
     }
 
     /** Subscribes a client that has been sent {@code started}, and replays the history to it. */
-    void add(ActorRef<Commands.Submit> client, Control.Started started, History earlier) throws IOException {
+    void add(ActorRef<Commands.Submit> client, Control.Started started, PastReports earlier) throws IOException {
         Subscriber subscriber = new Subscriber(numbers++, started, client);
         all.put(client, subscriber);
         subscriber.next = earlier.deliver(subscriber::deliver);

@@ -23,7 +23,7 @@ final class Downlinks {
         if (mustFetch(worker)) {
             uplinks.callToFetch(worker, round.number(), out);
         } else {
-            uplinks.ask(worker, state.policy.number(round.number(), state.history.number(worker)), out);
+            uplinks.ask(worker, state.policy.number(round.number(), state.statistics.number(worker)), out);
         }
     }
 

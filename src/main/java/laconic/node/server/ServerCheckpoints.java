@@ -16,7 +16,7 @@ final class ServerCheckpoints {
 
     private final ServerState state;
     private final Round round;
-    private final RoundHistory history;
+    private final RoundStatistics statistics;
     private final Uplinks uplinks;
     private final Hub hub;
 
@@ -28,13 +28,13 @@ final class ServerCheckpoints {
         this.hub = hub;
         this.ranged = ranged;
         round = state.round;
-        history = state.history;
+        statistics = state.statistics;
         uplinks = state.uplinks;
     }
 
     SavedState stateAfter(long last) {
         StateWriter out = new StateWriter().borrowing(ranged).number(last);
-        history.save(out);
+        statistics.save(out);
         hub.save(out);
         uplinks.save(out);
         state.ends.save(out);
@@ -47,10 +47,10 @@ final class ServerCheckpoints {
     /** The log entry of the round just closed: its uplinks, or their effect on the server's state if that is smaller. */
     SavedState entry() {
         StateWriter out =
-                new StateWriter().borrowing(ranged).number(round.number()).real(history.medianNanos());
-        boolean result = state.ends.resultBytes() < uplinks.bytes(history.answered());
+                new StateWriter().borrowing(ranged).number(round.number()).real(statistics.medianNanos());
+        boolean result = state.ends.resultBytes() < uplinks.bytes(statistics.answered());
         out.workers(uplinks.attendance.lost()).flag(result);
-        uplinks.saveRound(history.answered(), !result, out);
+        uplinks.saveRound(statistics.answered(), !result, out);
         if (result) {
             state.ends.saveResult(out);
         }
@@ -65,7 +65,7 @@ final class ServerCheckpoints {
             last = loadLegacy(in);
         } else {
             last = in.number();
-            history.load(in);
+            statistics.load(in);
         }
         hub.load(in, last + 1);
         uplinks.load(in);
@@ -86,7 +86,7 @@ final class ServerCheckpoints {
      */
     private long loadLegacy(StateReader in) throws DecodeException {
         long last = in.number() - (state.policy.isAsynchronous() ? 1 : 0);
-        history.loadLegacy(in, last, state.policy.isAsynchronous());
+        statistics.loadLegacy(in, last, state.policy.isAsynchronous());
         uplinks.attendance.onRoundClosed(
                 last, IntStream.range(0, state.plan.n()).toArray(), new int[0]);
         return last;
@@ -113,7 +113,7 @@ final class ServerCheckpoints {
         if (!result) {
             state.apply(weighted);
         }
-        history.medianNanos(median);
+        statistics.medianNanos(median);
         uplinks.loadChanges(entry);
         if (result) {
             state.ends.loadResult(entry);

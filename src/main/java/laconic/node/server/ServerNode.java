@@ -47,7 +47,7 @@ public final class ServerNode implements Node {
     private final Round round;
     private final boolean restarted;
 
-    private final RoundHistory history;
+    private final RoundStatistics statistics;
 
     private boolean retryArmed;
     /** The number of closed rounds. */
@@ -75,7 +75,7 @@ public final class ServerNode implements Node {
         state = new ServerState(method, plan, policy, term, scratch);
         uplinks = state.uplinks;
         round = state.round;
-        history = state.history;
+        statistics = state.statistics;
         downlinks = new Downlinks(state);
         restarted = term > 0;
         hub = new Hub(plan, schedule, new SharedModel(method, state.half, policy, round, uplinks), this::absent);
@@ -179,7 +179,7 @@ public final class ServerNode implements Node {
     @Override
     public void onStart(Outbox out) {
         closedRounds = Math.max(0, round.number() + 1);
-        if (restored && restarted && history.participants() > 0) {
+        if (restored && restarted && statistics.participants() > 0) {
             reportClosed(out);
         }
         continueRun(out);
@@ -195,7 +195,7 @@ public final class ServerNode implements Node {
             hub.checkpointer().atStart(closedRounds, this::save, out);
             open(out);
             // Workers that were asked in an earlier round must learn of this server, too.
-            downlinks.askAll(round.waiting().stream().filter(i -> history.askedAt(i) < round.number()), true, out);
+            downlinks.askAll(round.waiting().stream().filter(i -> statistics.askedAt(i) < round.number()), true, out);
         } else {
             hub.checkpointer().ifDue(closedRounds, this::save, out);
             open(out);
@@ -210,14 +210,14 @@ public final class ServerNode implements Node {
             diverged(e, out);
             return;
         }
-        history.open(out.nanos());
+        statistics.open(out.nanos());
         downlinks.askAll(Arrays.stream(state.asked).distinct(), false, out);
         startTimer(out);
     }
 
     /** Starts the timer of the round's deadline. Without a deadline, one timer for all rounds triggers retries. */
     private void startTimer(Outbox out) {
-        long deadline = policy.deadline(round, history.medianNanos());
+        long deadline = policy.deadline(round, statistics.medianNanos());
         if (deadline != RoundPolicy.NEVER) {
             out.wakeAfter(deadline, new Timer(Timer.Cause.DEADLINE, round.number()));
         } else if (!retryArmed) {
@@ -241,7 +241,7 @@ public final class ServerNode implements Node {
             return;
         }
         if (timer.number() != round.number() && !policy.isAsynchronous()) {
-            if (retry && policy.deadline(round, history.medianNanos()) == RoundPolicy.NEVER) {
+            if (retry && policy.deadline(round, statistics.medianNanos()) == RoundPolicy.NEVER) {
                 startTimer(out);
             }
             return;
@@ -351,12 +351,12 @@ public final class ServerNode implements Node {
             return; // The empty uplink only repeats that the worker has left.
         }
         round.markPresent(worker);
-        long expected = policy.number(round.number(), history.number(worker));
+        long expected = policy.number(round.number(), statistics.number(worker));
         boolean waited = round.waiting().get(worker);
         Uplinks.Verdict verdict = uplinks.accept(worker, uplink, expected, waited, round.number(), out);
         if (verdict == Uplinks.Verdict.TAKEN) {
             round.answer(worker, uplinks.counts(worker));
-            history.answer(worker, out.nanos());
+            statistics.answer(worker, out.nanos());
             closeIfOver(out);
         } else if (verdict == Uplinks.Verdict.LATE
                 && waited
@@ -386,7 +386,8 @@ public final class ServerNode implements Node {
     }
 
     private void close(Outbox out) {
-        history.measure(Arrays.stream(state.asked).filter(i -> !round.waiting().get(i)));
+        statistics.measure(
+                Arrays.stream(state.asked).filter(i -> !round.waiting().get(i)));
         try {
             state.apply(state.count(IntStream.range(0, plan.n())
                     .filter(i -> !round.reachable().get(i))
@@ -411,8 +412,8 @@ public final class ServerNode implements Node {
         Row counts = counts(out);
         out.report(new Report.RoundClosed(
                 round.number(),
-                history.participants(),
-                history.responders(),
+                statistics.participants(),
+                statistics.responders(),
                 counts.upBits(),
                 counts.downBits(),
                 counts.gossipBits()));
@@ -420,9 +421,9 @@ public final class ServerNode implements Node {
 
     /** The run's current counters. */
     public Row counts(Outbox out) {
-        int active = policy.isAsynchronous() ? round.open().cardinality() : history.participants();
-        int responders = (int) Arrays.stream(history.responders()).distinct().count();
-        return uplinks.counts(active, responders, history.stalenessMax(), out);
+        int active = policy.isAsynchronous() ? round.open().cardinality() : statistics.participants();
+        int responders = (int) Arrays.stream(statistics.responders()).distinct().count();
+        return uplinks.counts(active, responders, statistics.stalenessMax(), out);
     }
 
     private void diverged(NonFiniteException e, Outbox out) {

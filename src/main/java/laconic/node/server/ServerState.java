@@ -19,7 +19,7 @@ final class ServerState {
     final ServerMethod.ServerHalf half;
     final Uplinks uplinks;
     final Round round;
-    final RoundHistory history;
+    final RoundStatistics statistics;
 
     /** Whether the method has opened the next round under an earlier server. Some methods take their step then. */
     boolean wasOpened;
@@ -34,7 +34,7 @@ final class ServerState {
         half = method.server(ends);
         uplinks = new Uplinks(plan, ends, term);
         round = new Round(plan.n(), method.firstRound() - 1);
-        history = new RoundHistory(plan.n(), round.number());
+        statistics = new RoundStatistics(plan.n(), round.number());
     }
 
     /** The reachable workers whose answers the open round lacks. */
@@ -46,7 +46,7 @@ final class ServerState {
     void begin() {
         round.begin();
         ends.clearCoins();
-        asked = policy.next(round.number(), history.answered(), half);
+        asked = policy.next(round.number(), statistics.answered(), half);
         if (!wasOpened) {
             half.open(round.number(), asked);
         }
@@ -54,7 +54,7 @@ final class ServerState {
         round.needsEveryone(half.needsEveryone(round.number()));
         for (int i : asked) {
             uplinks.forget(i);
-            history.begin(i, round.number());
+            statistics.begin(i, round.number());
             round.ask(i);
         }
     }
@@ -80,7 +80,7 @@ final class ServerState {
             round.dropMissing();
         }
         uplinks.fold(Arrays.stream(workers).distinct().toArray());
-        history.close(round.number(), participants, answered, workers);
+        statistics.close(round.number(), participants, answered, workers);
         return weighted;
     }
 

@@ -74,7 +74,7 @@ final class HostedServers {
         List<Replica> replicas = workers.get(slice).node.replicas();
         for (int s = 0; s < replicas.size() && answers != null; s++) {
             if (server.node.shared(s, owner.self) instanceof Outlet outlet) {
-                outlet.replayFrom(replicas.get(s).keepHistory(answers));
+                outlet.replayFrom(replicas.get(s).keepIncrements(answers));
             }
         }
         return server;

@@ -121,7 +121,7 @@ public final class SlicedNode implements Node {
                 node.keepReplicas();
             }
             if (answers != null && slices.layout().hasShare(self)) { // This node may inherit any slice.
-                SliceWorker.model(node.replicas()).forEach(each -> each.keepHistory(answers));
+                SliceWorker.model(node.replicas()).forEach(each -> each.keepIncrements(answers));
             }
             workers.add(new SliceWorker(
                     this, s, node, returning, () -> new WorkerStreams(plan, method.streams(), self).ends()));

@@ -208,7 +208,7 @@ public final class Page {
     }
 
     private static void putAxis(ObjectNode json, Plot.Axis axis) {
-        String key = axis.equals(LoopReport.TIME)
+        String key = axis.equals(LoopSection.TIME)
                 ? Column.TIME_S.key()
                 : axis.label().replaceAll("\\W+", "_");
         json.put("key", key).put("label", axis.label()).put("unit", axis.unit()).put("log", axis.log());

@@ -53,8 +53,8 @@ public final class RunReport {
             throws IOException {
         List<Run> runs = List.of(run);
         List<?> names = run.summary().get(WORKER_NAMES) instanceof List<?> known ? known : List.of();
-        LoopReport loops = new LoopReport(progress, validations, names);
-        LoggedReport logged = new LoggedReport(numbers, names);
+        LoopSection loops = new LoopSection(progress, validations, names);
+        LoggedSection logged = new LoggedSection(numbers, names);
         String body = header(run, loops)
                 + "<main>\n"
                 + lossRises(run)
@@ -150,7 +150,7 @@ public final class RunReport {
         }
     }
 
-    private static String header(Run run, LoopReport loops) {
+    private static String header(Run run, LoopSection loops) {
         String accuracy = run.hasValues(Column.ACCURACY)
                 ? Tables.tile("Accuracy" + ofSite(run), NumberText.number(100 * run.last(Column.ACCURACY), 4) + " %")
                 : "";

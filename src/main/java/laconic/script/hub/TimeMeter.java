@@ -52,7 +52,7 @@ final class TimeMeter {
     /** The round trip is the shortest of this many calls, because a call may queue behind the model's messages. */
     private static final int ROUND_TRIPS = 12;
 
-    private static final class Worker {
+    private static final class WorkerTimes {
         private TimeSpent total = TimeSpent.NONE;
         private TimeSpent unreported = TimeSpent.NONE;
         private TimeSpent reported = TimeSpent.NONE;
@@ -80,14 +80,14 @@ final class TimeMeter {
     }
 
     private final LinkClock link = new LinkClock();
-    private final List<Worker> workers;
-    /** The hub's end of the workers' {@link Worker#links}. */
+    private final List<WorkerTimes> workers;
+    /** The hub's end of the workers' {@link WorkerTimes#links}. */
     private Map<Integer, LinkClock.Sum> links = Map.of();
 
     private long arrivedRound = -1;
 
     TimeMeter(int workers) {
-        this.workers = Stream.generate(Worker::new).limit(workers).toList();
+        this.workers = Stream.generate(WorkerTimes::new).limit(workers).toList();
     }
 
     LinkClock link() {
@@ -123,13 +123,13 @@ final class TimeMeter {
     }
 
     void onLost(int number) {
-        Worker worker = workers.get(number);
+        WorkerTimes worker = workers.get(number);
         worker.round = -1;
         worker.isLost = true;
     }
 
     void add(int number, Note.Meter meter) {
-        Worker worker = workers.get(number);
+        WorkerTimes worker = workers.get(number);
         worker.roundTrips.addLast(meter.roundTrip());
         if (worker.roundTrips.size() > ROUND_TRIPS) {
             worker.roundTrips.removeFirst();
@@ -155,7 +155,7 @@ final class TimeMeter {
                 .mapToDouble(line -> line.steps() / line.get(WINDOW_S))
                 .sum();
         for (LoopProgress.Line line : lines) {
-            Worker worker = workers.get(line.worker());
+            WorkerTimes worker = workers.get(line.worker());
             double seconds = line.get(WINDOW_S);
             line.set(STEP_SHARE, isDealt ? line.steps() / seconds / rates : Double.NaN);
             if (worker.unreported.isEmpty()) {
@@ -174,7 +174,7 @@ final class TimeMeter {
                     .set(ROUND, worker.round < 0 ? Double.NaN : worker.round)
                     .set(ROUND_TRIP_S, Collections.min(worker.roundTrips));
         }
-        for (Worker each : workers) {
+        for (WorkerTimes each : workers) {
             each.unreported = TimeSpent.NONE;
             each.bitsBeganNanos = each.bits.equals(LinkClock.Bits.NONE) ? nanos : each.bitsBeganNanos;
         }
@@ -189,7 +189,7 @@ final class TimeMeter {
 
     /** With slices a worker has a link to every other worker. The median prevents another worker's slow link from counting as its own. */
     private void measureLink(int number) {
-        Worker worker = workers.get(number);
+        WorkerTimes worker = workers.get(number);
         double[] seconds = worker.links.entrySet().stream()
                 .filter(each -> each.getKey() != number)
                 .mapToDouble(each ->
@@ -215,7 +215,7 @@ final class TimeMeter {
         }
     }
 
-    private List<LoopProgress.Line> lines(Function<Worker, TimeSpent> time) {
+    private List<LoopProgress.Line> lines(Function<WorkerTimes, TimeSpent> time) {
         double shortest = workers.stream()
                 .map(time)
                 .filter(spent -> !spent.isEmpty())

@@ -7,7 +7,7 @@ import laconic.compress.coding.StateReader;
 import laconic.compress.coding.StateWriter;
 
 /** The server's statistics of past rounds: when each worker was asked, which workers answered, response times and staleness. */
-final class RoundHistory {
+final class RoundStatistics {
 
     private static final double MEDIAN_DECAY = 0.9;
 
@@ -25,7 +25,7 @@ final class RoundHistory {
     private int stalenessMax;
 
     /** @param last the first round's number minus one */
-    RoundHistory(int n, long last) {
+    RoundStatistics(int n, long last) {
         numbers = new long[n];
         askedAt = new long[n];
         responseNanos = new long[n];

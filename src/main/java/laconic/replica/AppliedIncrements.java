@@ -6,7 +6,7 @@ import java.util.List;
 import laconic.compress.coding.Ring;
 
 /** The increments that a worker's replica has applied lately. A server on the same node replays them to a machine that returns. */
-public final class History {
+public final class AppliedIncrements {
 
     /** The increment that was applied to {@code version}. */
     private record Kept(long version, long round, int length, Ring.Entry entry) {}
@@ -22,7 +22,7 @@ public final class History {
     private long newest;
     private long newestRound;
 
-    History(Ring ring) {
+    AppliedIncrements(Ring ring) {
         this.ring = ring;
     }
 

@@ -12,7 +12,7 @@ import laconic.report.directory.LoggedCurves;
 import laconic.report.directory.NumberText;
 
 /** Builds the section of a run's HTML report on the numbers that its scripts have logged. */
-final class LoggedReport {
+final class LoggedSection {
 
     private static final int PLOTS_MAX = 40;
     private static final int CURVES_MAX = 8;
@@ -25,7 +25,7 @@ final class LoggedReport {
     private final List<String> curved;
 
     /** @param workerNames as {@link RunReport#WORKER_NAMES}; empty for none */
-    LoggedReport(LoggedCurves logged, List<?> workerNames) {
+    LoggedSection(LoggedCurves logged, List<?> workerNames) {
         this.logged = logged;
         this.workerNames = workerNames;
         curved = logged.byName().keySet().stream()

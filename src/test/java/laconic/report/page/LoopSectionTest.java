@@ -9,7 +9,7 @@ import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
 import org.junit.jupiter.api.Test;
 
-class LoopReportTest {
+class LoopSectionTest {
 
     private static LoopProgress.Line line(double seconds, int worker, double share) {
         return new LoopProgress.Line()
@@ -21,7 +21,7 @@ class LoopReportTest {
                 .set(Field.WINDOW_S, 5);
     }
 
-    private final LoopReport report = new LoopReport(
+    private final LoopSection report = new LoopSection(
             new LoopProgress(List.of(line(5, 0, 0.75), line(5, 1, 0.25), line(6, 0, 1), line(6, 1, 0))),
             List.of(),
             Arrays.asList(null, "<Lima>"));
@@ -47,7 +47,7 @@ class LoopReportTest {
                 line(7, 0, 1).set(Field.STEP, 60),
                 line(7, 1, 0).set(Field.STEP, 58));
 
-        Plot shares = new LoopReport(new LoopProgress(lines), List.of(), List.of())
+        Plot shares = new LoopSection(new LoopProgress(lines), List.of(), List.of())
                 .plots()
                 .get(1);
 
@@ -60,7 +60,7 @@ class LoopReportTest {
                 List.of(line(5, 0, 0.5), line(5, 1, 0.5), line(8, 0, 1), line(10, 0, 0.5), line(10, 1, 0.5)));
 
         List<Plot.Curve> losses =
-                new LoopReport(progress, List.of(), List.of()).plots().get(0).curves();
+                new LoopSection(progress, List.of(), List.of()).plots().get(0).curves();
 
         assertThat(losses.get(0).y()).containsExactly(0.2, 0.125, 0.1);
         assertThat(losses.get(1).y()).containsExactly(0.2, Double.NaN, 0.1);
@@ -76,7 +76,7 @@ class LoopReportTest {
         LoopProgress progress = new LoopProgress(IntStream.range(0, 64)
                 .mapToObj(worker -> line(5, worker, 1.0 / 64).set(Field.TRAIN_LOSS, worker))
                 .toList());
-        LoopReport many = new LoopReport(progress, List.of(), List.of());
+        LoopSection many = new LoopSection(progress, List.of(), List.of());
 
         assertThat(many.plots().get(0).curves()).extracting(it -> it.y()[0]).containsExactly(31.0, 0.0, 63.0);
         assertThat(many.sections()).containsSubsequence("<details>", ">63</th>", "</details>");

@@ -18,7 +18,7 @@ import laconic.node.event.Validation;
 import laconic.report.directory.NumberText;
 
 /** Builds the section of a run's HTML report on its training loops; empty for a run without them. */
-final class LoopReport {
+final class LoopSection {
 
     static final Plot.Axis TIME = new Plot.Axis("time (s)", false);
 
@@ -38,7 +38,7 @@ final class LoopReport {
     private final List<?> names;
 
     /** @param names as {@link RunReport#WORKER_NAMES}; empty for none */
-    LoopReport(LoopProgress progress, List<Validation> validations, List<?> names) {
+    LoopSection(LoopProgress progress, List<Validation> validations, List<?> names) {
         this.names = names;
         this.validations = validations;
         this.progress = progress;
