@@ -425,8 +425,7 @@ public final class Experiment {
         }
         if (!faults().limits().isEmpty()) {
             throw settings.place(ExperimentKeys.FAULTS)
-                    .refuse("bandwidth is for laconic simulate; on a cluster limit the link itself"
-                            + " (src/test/system/rig)");
+                    .refuse("bandwidth is for laconic simulate; on a cluster limit the link itself, as with tc");
         }
     }
 

@@ -259,7 +259,7 @@ public final class ExperimentOptions {
         if (!experiment.faults().crashes().isEmpty()) {
             throw new BadInputException(
                     "faults.crash is for laconic simulate and laconic run, and for laconic join with a token; on another cluster kill a member's"
-                            + " process instead (src/test/system/rig), or --set faults.crash=[]");
+                            + " process instead, or --set faults.crash=[]");
         }
         return experiment;
     }
