@@ -6,7 +6,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -35,6 +34,8 @@ public final class Connection implements AutoCloseable {
      * @param terms the server endpoint's description of its run; empty except on its control connections
      */
     public record Welcome(String name, String terms) {}
+
+    public record Ports(int lower, int higher) {}
 
     /** The other end will never accept this endpoint. The message is a sentence for the user. */
     public static final class Refused extends IOException {
@@ -188,17 +189,16 @@ public final class Connection implements AutoCloseable {
     }
 
     /**
-     * The two ports of a connection on the loopback; empty for any other connection. Both ends get the same bytes, unless a tunnel or a
+     * The two ports of a connection on the loopback; empty for any other connection. Both ends get the same result, unless a tunnel or a
      * proxy lies between them.
      */
-    public Optional<byte[]> loopbackPorts() {
+    public Optional<Ports> loopbackPorts() {
         if (!plain.getInetAddress().isLoopbackAddress()) {
             return Optional.empty();
         }
-        return Optional.of(ByteBuffer.allocate(2 * Integer.BYTES)
-                .putInt(Math.min(plain.getPort(), plain.getLocalPort()))
-                .putInt(Math.max(plain.getPort(), plain.getLocalPort()))
-                .array());
+        int remote = plain.getPort();
+        int local = plain.getLocalPort();
+        return Optional.of(new Ports(Math.min(remote, local), Math.max(remote, local)));
     }
 
     /** Closes the plain socket: closing TLS would wait for a blocked writer. */

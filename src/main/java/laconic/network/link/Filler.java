@@ -58,8 +58,6 @@ public final class Filler {
     /** A window has this many packets, unless they would be shorter than {@link #PACKET_MIN}. */
     private static final int PACKETS = 32;
 
-    private static final int ACKNOWLEDGEMENT_BYTES = Integer.BYTES + 2 * Long.BYTES;
-
     /** In bits a second. */
     private record Rates(double sent, double received) {
 
@@ -77,7 +75,8 @@ public final class Filler {
     }
 
     private final StripedStream bulk;
-    private final Consumer<Packet> link;
+    private final Consumer<Packet> packets;
+    private final Consumer<Signal> signals;
     private CompletableFuture<Double> measurement;
     private volatile boolean isLocal;
     private int window = WINDOW_MIN;
@@ -88,9 +87,10 @@ public final class Filler {
     /** The shortest time from a packet's timestamp to its arrival. It includes the difference of the two clocks. */
     private long transitMin = Long.MAX_VALUE;
 
-    Filler(StripedStream bulk, Consumer<Packet> link) {
+    Filler(StripedStream bulk, Consumer<Packet> packets, Consumer<Signal> signals) {
         this.bulk = bulk;
-        this.link = link;
+        this.packets = packets;
+        this.signals = signals;
     }
 
     /** Sends filler, once. The result is the bits a second that have arrived from the other end. */
@@ -191,33 +191,26 @@ public final class Filler {
         while (unacknowledged < window && measurement != null && !measurement.isDone()) {
             int length = Math.max(PACKET_MIN, window / PACKETS);
             unacknowledged += length;
-            send(Packet.Kind.FILLER, ByteBuffer.allocate(length).putLong(System.nanoTime()));
+            byte[] content =
+                    ByteBuffer.allocate(length).putLong(System.nanoTime()).array();
+            packets.accept(new Packet(Packet.Kind.FILLER, "", "", content));
         }
     }
 
-    private void send(Packet.Kind kind, ByteBuffer content) {
-        link.accept(new Packet(kind, "", "", content.array()));
-    }
-
-    /** An acknowledgement is a heartbeat with a content, which an earlier release ignores. */
     public synchronized void onFiller(byte[] content) {
         long stamp = ByteBuffer.wrap(content).getLong();
         long transit = System.nanoTime() - stamp;
         transitMin = Math.min(transitMin, transit);
-        ByteBuffer out = ByteBuffer.allocate(ACKNOWLEDGEMENT_BYTES);
-        send(Packet.Kind.HEARTBEAT, out.putInt(content.length).putLong(stamp).putLong(transit - transitMin));
+        signals.accept(new Signal.FillerReceipt(content.length, stamp, transit - transitMin));
     }
 
-    public synchronized void onHeartbeat(byte[] content) {
-        if (content.length == ACKNOWLEDGEMENT_BYTES) {
-            ByteBuffer in = ByteBuffer.wrap(content);
-            int length = in.getInt();
-            unacknowledged -= length;
-            acknowledged += length;
-            roundTrip = Math.min(roundTrip, (System.nanoTime() - in.getLong()) / 1e9);
-            window += in.getLong() < QUEUED_NANOS_MAX ? length : -length / 2;
-            window = Math.max(WINDOW_MIN, Math.min(WINDOW_MAX, window));
-            fill();
-        }
+    synchronized void onReceipt(Signal.FillerReceipt receipt) {
+        int length = receipt.length();
+        unacknowledged -= length;
+        acknowledged += length;
+        roundTrip = Math.min(roundTrip, (System.nanoTime() - receipt.sentNanos()) / 1e9);
+        window += receipt.queuedNanos() < QUEUED_NANOS_MAX ? length : -length / 2;
+        window = Math.max(WINDOW_MIN, Math.min(WINDOW_MAX, window));
+        fill();
     }
 }

@@ -4,7 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -50,15 +50,8 @@ public final class Link {
     /** On a slow link Akka's packets wait so long for others. TLS, TCP and the acknowledgement add 170 bytes to a heartbeat of 30. */
     private static final long GATHER_NANOS = 300_000_000;
 
-    private static final Packet HEARTBEAT = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[0]);
-
-    /** Heartbeats are told apart by their lengths. */
-    private static final Packet PING = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[2]);
-
-    private static final Packet PONG = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[3]);
-
-    /** @param done is told whether the packet was written */
-    private record Outgoing(Packet packet, Consumer<Boolean> done) {}
+    /** @param done is told whether the message was written */
+    private record Outgoing<M extends LinkMessage>(M message, Consumer<Boolean> done) {}
 
     private record Unsent(String from, String to, ByteBuffer content) {}
 
@@ -77,8 +70,8 @@ public final class Link {
     private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
     private final Semaphore pongs = new Semaphore(1);
     private final AtomicInteger bulkConnections = new AtomicInteger();
-    private final BlockingQueue<Outgoing> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
-    private final BlockingQueue<Outgoing> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
+    private final BlockingQueue<Outgoing<LinkMessage>> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
+    private final BlockingQueue<Outgoing<Packet>> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
 
     private Outage outage;
 
@@ -94,10 +87,9 @@ public final class Link {
         smallWriter = new Pump(threads, this::writeSmall);
         largeWriter = new Pump(threads, largeWriting());
         largeReader = new Pump(threads, largeReading());
-        filler = new Filler(bulk, packet -> send(packet, sent -> {}));
-        send(PacketCodec.OFFER, sent -> {});
-        // They travel as a heartbeat, which an earlier release ignores.
-        control.loopbackPorts().ifPresent(ports -> send(new Packet(Packet.Kind.HEARTBEAT, "", "", ports), sent -> {}));
+        filler = new Filler(bulk, packet -> send(packet, sent -> {}), this::signal);
+        signal(new Signal.Offer());
+        control.loopbackPorts().map(Signal.Loopback::new).ifPresent(this::signal);
         threads.onEnd(control::close);
         threads.onEnd(this::dropQueued);
     }
@@ -105,7 +97,7 @@ public final class Link {
     public void start(Outage ofEndpoint) {
         outage = ofEndpoint;
         smallWriter.start();
-        smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> send(HEARTBEAT, sent -> {}));
+        smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> signal(new Signal.Heartbeat()));
         largeWriter.start();
         largeReader.start();
         threads.startOrEnd(this::readSmall);
@@ -152,8 +144,10 @@ public final class Link {
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
         if (isLarge && bulk.isSlow() && packet.content().length() <= COMPARED_MAX) {
             queueOnce(packet, done);
+        } else if (isLarge) {
+            queue(large, largeWriter, packet, done);
         } else {
-            queue(isLarge ? large : small, packet, done);
+            queue(small, smallWriter, packet, done);
         }
     }
 
@@ -162,27 +156,32 @@ public final class Link {
         byte[] bytes = packet.content().toBytes();
         Unsent key = new Unsent(packet.from(), packet.to(), ByteBuffer.wrap(bytes));
         if (unsent.add(key)) {
-            queue(large, packet, done.andThen(written -> unsent.remove(key)));
+            queue(large, largeWriter, packet, done.andThen(written -> unsent.remove(key)));
         } else {
             done.accept(true);
         }
     }
 
-    private void queue(BlockingQueue<Outgoing> queue, Packet packet, Consumer<Boolean> done) {
-        if (!queue.offer(new Outgoing(packet, done))) {
+    private void signal(Signal signal) {
+        queue(small, smallWriter, signal, sent -> {});
+    }
+
+    private <M extends LinkMessage> void queue(
+            BlockingQueue<Outgoing<M>> queue, Pump writer, M message, Consumer<Boolean> done) {
+        if (!queue.offer(new Outgoing<>(message, done))) {
             done.accept(false);
         }
-        (queue == small ? smallWriter : largeWriter).wake();
+        writer.wake();
         if (threads.ended().isDone()) {
             dropQueued();
         }
     }
 
     private void dropQueued() {
-        for (Outgoing lost = small.poll(); lost != null; lost = small.poll()) {
+        for (Outgoing<?> lost = small.poll(); lost != null; lost = small.poll()) {
             lost.done.accept(false);
         }
-        for (Outgoing lost = large.poll(); lost != null; lost = large.poll()) {
+        for (Outgoing<?> lost = large.poll(); lost != null; lost = large.poll()) {
             lost.done.accept(false);
         }
     }
@@ -190,11 +189,11 @@ public final class Link {
     private void writeSmall() throws IOException, InterruptedException {
         long flushAt = System.nanoTime() + GATHER_NANOS;
         boolean gathers = bulk.isSlow();
-        Outgoing next = small.poll();
+        Outgoing<LinkMessage> next = small.poll();
         while (next != null) {
-            Packet packet = next.packet;
-            write(next, () -> codec.write(packet, control.out()));
-            gathers &= packet.kind() == Packet.Kind.AKKA;
+            LinkMessage message = next.message;
+            write(next, () -> codec.write(message, control.out()));
+            gathers &= message instanceof Packet packet && packet.kind() == Packet.Kind.AKKA;
             next = small.poll(gathers ? flushAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
         }
         control.out().flush();
@@ -204,21 +203,21 @@ public final class Link {
         DataOutputStream out = new DataOutputStream(bulk.output());
         CompositeBufferWriter frames = new CompositeBufferWriter(out);
         return () -> {
-            for (Outgoing next = large.poll(); next != null; next = large.poll()) {
+            for (Outgoing<Packet> next = large.poll(); next != null; next = large.poll()) {
                 writeLarge(next, out, frames);
             }
             out.flush();
         };
     }
 
-    private void writeLarge(Outgoing next, DataOutputStream out, CompositeBufferWriter frames)
+    private void writeLarge(Outgoing<Packet> next, DataOutputStream out, CompositeBufferWriter frames)
             throws IOException, InterruptedException {
-        bulk.expect(next.packet.content().length());
+        bulk.expect(next.message.content().length());
         write(next, () -> {
-            next.packet.writeHeader(out);
-            frames.write(next.packet.content(), () -> {
-                Outgoing after = large.peek();
-                return after == null ? null : after.packet.content();
+            next.message.writeHeader(out);
+            frames.write(next.message.content(), () -> {
+                Outgoing<Packet> after = large.peek();
+                return after == null ? null : after.message.content();
             });
         });
     }
@@ -229,18 +228,23 @@ public final class Link {
      */
     private void paceChunk() throws IOException, InterruptedException {
         if (codec.hasOffer()) {
-            send(PING, sent -> {});
+            signal(new Signal.Ping());
             if (!pongs.tryAcquire(1, TimeUnit.MINUTES)) {
                 throw new IOException("a ping got no answer");
             }
         }
     }
 
-    private void onHeartbeat(int length) {
-        if (length == PING.content().length()) {
-            send(PONG, sent -> {});
-        } else if (length == PONG.content().length()) {
+    private void onSignal(Signal signal) {
+        if (signal instanceof Signal.Ping) {
+            signal(new Signal.Pong());
+        } else if (signal instanceof Signal.Pong) {
             pongs.release();
+        } else if (signal instanceof Signal.FillerReceipt receipt) {
+            filler.onReceipt(receipt);
+        } else if (signal instanceof Signal.Loopback other
+                && control.loopbackPorts().equals(Optional.of(other.ports()))) {
+            filler.assumeLocal(); // Both ends see the same connection, so they run on one computer.
         }
     }
 
@@ -250,7 +254,7 @@ public final class Link {
         }
     }
 
-    private void write(Outgoing next, Threads.Work writing) throws IOException, InterruptedException {
+    private void write(Outgoing<?> next, Threads.Work writing) throws IOException, InterruptedException {
         boolean written = false;
         try {
             awaitNetwork();
@@ -266,26 +270,17 @@ public final class Link {
         WaitingFrames waiting = new WaitingFrames(budget);
         control.expectHeartbeats(SILENCE_MILLIS);
         while (true) {
-            Packet packet = codec.read(control.in());
+            LinkMessage message = codec.read(control.in());
             awaitNetwork();
-            if (packet.kind() == Packet.Kind.HEARTBEAT) {
-                onHeartbeat(packet.content().length());
-                if (showsOwnPorts(packet)) {
-                    filler.assumeLocal();
+            if (message instanceof Signal signal) {
+                onSignal(signal);
+            } else if (message instanceof Packet packet) {
+                Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
+                if (taken != null) {
+                    receiver.onPacket(this, packet, taken);
                 }
             }
-            Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
-            if (taken != null) {
-                receiver.onPacket(this, packet, taken);
-            }
         }
-    }
-
-    /** Whether the other end sees the same connection on the loopback, and so runs on this computer. */
-    private boolean showsOwnPorts(Packet heartbeat) {
-        return control.loopbackPorts()
-                .filter(ports -> Arrays.equals(ports, heartbeat.content().toBytes()))
-                .isPresent();
     }
 
     private Threads.Work largeReading() {

@@ -10,11 +10,12 @@ import laconic.network.frame.CompositeBuffer;
  * @param from the endpoint that has made it. A receiver believes this only if the packet comes from the server endpoint, which relays
  * @param to the endpoint; for Akka's bytes followed by {@code :port}, and for a frame also by a space and the actor
  */
-public record Packet(Kind kind, String from, String to, CompositeBuffer content) {
+public record Packet(Kind kind, String from, String to, CompositeBuffer content) implements LinkMessage {
 
     /** The order is the format on a link. */
     public enum Kind {
-        HEARTBEAT,
+        /** Only in {@link PacketCodec}: a {@link Signal}. */
+        SIGNAL,
         /** Akka's stream number, and whole frames of Akka. */
         AKKA,
         /** A frame for a node. */

@@ -13,7 +13,7 @@ import java.util.zip.Inflater;
 import laconic.network.connection.Connection;
 
 /**
- * The packets on one end of a control connection. One thread may write while another reads.
+ * The packets and signals on one end of a control connection. One thread may write while another reads.
  *
  * <p>Addresses, Akka's heartbeats and notes repeat, and would fill a slow link. So all packets of a direction go through one deflate stream.
  * A long frame has compressed numbers, so only its header is deflated. A long text is deflated whole: at a meeting
@@ -25,9 +25,6 @@ import laconic.network.connection.Connection;
  * </pre>
  */
 final class PacketCodec {
-
-    /** Says that its sender reads deflated packets. An earlier release ignores the content, and gets plain packets. */
-    static final Packet OFFER = new Packet(Packet.Kind.HEARTBEAT, "", "", new byte[] {1});
 
     private static final int DEFLATED = 0xff;
     private static final int CONTENT_MAX = 2 << 20;
@@ -42,12 +39,15 @@ final class PacketCodec {
     private final byte[] inflated = new byte[2 * DEFLATED_CONTENT_MAX];
     private volatile boolean deflates;
 
-    /** False for an earlier release. */
+    /** Whether a {@link Signal.Offer} has come. False for an earlier release, which gets plain packets. */
     boolean hasOffer() {
         return deflates;
     }
 
-    void write(Packet packet, DataOutputStream out) throws IOException {
+    void write(LinkMessage message, DataOutputStream out) throws IOException {
+        Packet packet = message instanceof Signal signal
+                ? new Packet(Packet.Kind.SIGNAL, "", "", SignalCodec.encode(signal))
+                : (Packet) message;
         byte[] content = packet.content().toBytes();
         ByteArrayOutputStream header = new ByteArrayOutputStream();
         DataOutputStream fields = new DataOutputStream(header);
@@ -77,7 +77,7 @@ final class PacketCodec {
     }
 
     /** @param in must support {@code mark} */
-    Packet read(DataInputStream in) throws IOException {
+    LinkMessage read(DataInputStream in) throws IOException {
         DataInputStream beginning = beginning(in);
         Packet.Kind kind = Connection.readKind(beginning, Packet.Kind.values());
         String from = beginning.readUTF();
@@ -85,10 +85,14 @@ final class PacketCodec {
         byte[] content = new byte[Connection.readLength(beginning, CONTENT_MAX)];
         int read = beginning.readNBytes(content, 0, content.length);
         in.readFully(content, read, content.length - read);
-        if (kind == OFFER.kind() && content.length == OFFER.content().length()) {
+        if (kind != Packet.Kind.SIGNAL) {
+            return new Packet(kind, from, to, content);
+        }
+        Signal signal = SignalCodec.decode(content);
+        if (signal instanceof Signal.Offer) {
             deflates = true;
         }
-        return new Packet(kind, from, to, content);
+        return signal;
     }
 
     private DataInputStream beginning(DataInputStream in) throws IOException {

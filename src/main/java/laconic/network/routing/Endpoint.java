@@ -191,8 +191,6 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         }
         if (packet.kind() == Packet.Kind.FILLER) {
             link.filler().onFiller(packet.content().toBytes());
-        } else if (packet.kind() == Packet.Kind.HEARTBEAT) {
-            link.filler().onHeartbeat(packet.content().toBytes());
         } else if (!isMembers) {
             onOwnPacket(packet);
         }

@@ -10,7 +10,10 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.Map;
 import java.util.Random;
+import laconic.network.connection.Connection;
 import org.junit.jupiter.api.Test;
 
 class PacketCodecTest {
@@ -19,9 +22,9 @@ class PacketCodecTest {
     private final PacketCodec receiver = new PacketCodec();
     private final Random random = new Random(1);
 
-    private static byte[] written(PacketCodec codec, Packet packet) throws IOException {
+    private static byte[] written(PacketCodec codec, LinkMessage message) throws IOException {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        codec.write(packet, new DataOutputStream(bytes));
+        codec.write(message, new DataOutputStream(bytes));
         return bytes.toByteArray();
     }
 
@@ -30,7 +33,7 @@ class PacketCodecTest {
     }
 
     private void offer() throws IOException {
-        sender.read(stream(written(receiver, PacketCodec.OFFER)));
+        sender.read(stream(written(receiver, new Signal.Offer())));
     }
 
     private Packet packet(Packet.Kind kind, int length) {
@@ -43,7 +46,7 @@ class PacketCodecTest {
     private int carry(Packet packet) throws IOException {
         byte[] bytes = written(sender, packet);
         DataInputStream in = stream(bytes);
-        Packet arrived = receiver.read(in);
+        Packet arrived = (Packet) receiver.read(in);
         assertThat(arrived).isEqualTo(new Packet(packet.kind(), packet.from(), packet.to(), arrived.content()));
         assertThat(arrived.content().toBytes()).isEqualTo(packet.content().toBytes());
         assertThat(in.available()).isZero();
@@ -67,6 +70,24 @@ class PacketCodecTest {
 
         assertThat(written(sender, new Packet(Packet.Kind.FRAME, "a", "b", new byte[] {9})))
                 .containsExactly(2, 0, 1, 'a', 0, 1, 'b', 0, 0, 0, 1, 9);
+    }
+
+    @Test
+    void signalsHaveTheBytesOfEarlierReleases() throws IOException {
+        Map<Signal, String> contents = Map.of(
+                new Signal.Heartbeat(), "",
+                new Signal.Offer(), "01",
+                new Signal.Ping(), "0000",
+                new Signal.Pong(), "000000",
+                new Signal.Loopback(new Connection.Ports(1, 2)), "0000000100000002",
+                new Signal.FillerReceipt(1, 2, 3), "0000000100000000000000020000000000000003");
+        for (var each : contents.entrySet()) {
+            byte[] bytes = HexFormat.of()
+                    .parseHex("0000000000%08x%s".formatted(each.getValue().length() / 2, each.getValue()));
+
+            assertThat(written(sender, each.getKey())).isEqualTo(bytes);
+            assertThat(receiver.read(stream(bytes))).isEqualTo(each.getKey());
+        }
     }
 
     @Test

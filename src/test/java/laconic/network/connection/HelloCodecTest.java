@@ -1,0 +1,43 @@
+package laconic.network.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.HexFormat;
+import laconic.network.connection.Hello.Purpose;
+import org.junit.jupiter.api.Test;
+
+class HelloCodecTest {
+
+    private static final String SECRET = "00112233445566778899aabbccddeeff";
+
+    @Test
+    void greetingsHaveTheBytesOfEarlierReleases() throws IOException {
+        byte[] secret = HexFormat.of().parseHex(SECRET);
+
+        assertBytes(
+                new Hello.Link(secret, Purpose.BULK, "a", 7, 9, null), "4c737401", "000161 01 0000000000000007 0009");
+        assertBytes(
+                new Hello.Election(secret, "a", 7, "b", 2), "4c737402", "000161 03 0000000000000007 0000 000162 02");
+        assertBytes(
+                new Hello.Call(secret, Purpose.STOP, new Hello.Route("b", -1)),
+                "4c737402",
+                "0000 05 0000000000000000 0000 000162 ff");
+    }
+
+    private static void assertBytes(Hello hello, String version, String fields) throws IOException {
+        byte[] expected = HexFormat.of().parseHex(version + SECRET + fields.replace(" ", ""));
+        ByteArrayOutputStream written = new ByteArrayOutputStream();
+        HelloCodec.write(hello, new DataOutputStream(written));
+
+        assertThat(written.toByteArray()).isEqualTo(expected);
+        assertThat(HelloCodec.read(new DataInputStream(new ByteArrayInputStream(expected)))
+                        .orElseThrow())
+                .usingRecursiveComparison()
+                .isEqualTo(hello);
+    }
+}
