@@ -202,6 +202,22 @@ class ArchitectureTest {
     }
 
     @Test
+    void oneClassOpensThePrivatePartsOfAkka() {
+        Set<String> openers = Set.of("setAccessible", "trySetAccessible", "privateLookupIn");
+        noClasses()
+                .that()
+                .haveNameNotMatching("laconic\\.actor\\.wire\\.AkkaInternals(\\$.*)?")
+                .should()
+                .accessTargetWhere(describe(
+                        "a way to a private member",
+                        access -> openers.contains(access.getTarget().getName())))
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching("akka\\..*\\.(ActorCell|RemoteActorRefProvider|ArteryTcpTransport)")
+                .check(MAIN);
+    }
+
+    @Test
     void jacksonStaysWhereJsonIsSpoken() {
         onlyIn(
                 List.of("actor", "command", "job", "report", "script.process", "script.channel", "research.advise"),

@@ -1,7 +1,6 @@
 package laconic.actor.member;
 
 import akka.actor.AbstractActorWithTimers;
-import akka.actor.ActorSelection;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.receptionist.Receptionist;
@@ -10,6 +9,7 @@ import akka.cluster.ClusterEvent;
 import java.time.Duration;
 import java.util.List;
 import laconic.actor.protocol.Services;
+import laconic.actor.wire.AkkaInternals;
 
 /**
  * Speeds up Akka's membership gossip for a few seconds after the members or their services change. Akka has one fixed interval, and a short
@@ -21,21 +21,10 @@ final class FastGossip extends AbstractActorWithTimers {
     private static final int TICKS = 20;
 
     private final Cluster cluster = Cluster.get(getContext().getSystem());
-    private final ActorSelection replicator = getContext().actorSelection("/system/clusterReceptionist/replicator");
-    private final Object membersTick = scalaObject("akka.cluster.InternalClusterAction$GossipTick$");
-    private final Object servicesTick = scalaObject("akka.cluster.ddata.Replicator$Internal$GossipTick$");
     private int ticksLeft;
 
     static Props props() {
         return Props.create(FastGossip.class, FastGossip::new);
-    }
-
-    private static Object scalaObject(String name) {
-        try {
-            return Class.forName(name).getField("MODULE$").get(null);
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
-        }
     }
 
     @Override
@@ -58,8 +47,7 @@ final class FastGossip extends AbstractActorWithTimers {
     private void gossip() {
         if (ticksLeft > 0) {
             ticksLeft--;
-            cluster.clusterCore().tell(membersTick, getSelf());
-            replicator.tell(servicesTick, getSelf());
+            AkkaInternals.gossip(getContext().getSystem(), getSelf());
         }
     }
 }

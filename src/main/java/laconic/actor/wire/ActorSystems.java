@@ -51,6 +51,7 @@ public final class ActorSystems {
         }
         checkTransport(settings, host, bindHost);
         AkkaSettings.versions(settings);
+        AkkaInternals.check();
         CompletableFuture<Void> attached = new CompletableFuture<>();
         Behavior<Void> first = Behaviors.setup(context -> {
             attached.join();
@@ -62,8 +63,6 @@ public final class ActorSystems {
             if (endpoint != null) {
                 EndpointTransport.attach(created, endpoint);
             }
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
         } finally {
             attached.complete(null);
         }

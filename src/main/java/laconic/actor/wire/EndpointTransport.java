@@ -1,9 +1,6 @@
 package laconic.actor.wire;
 
-import akka.NotUsed;
 import akka.actor.AbstractActor;
-import akka.actor.ActorCell;
-import akka.actor.ActorRefWithCell;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.Props;
 import akka.actor.typed.ActorRef;
@@ -14,17 +11,12 @@ import akka.actor.typed.ExtensionId;
 import akka.actor.typed.javadsl.Adapter;
 import akka.actor.typed.javadsl.Receive;
 import akka.io.Tcp;
-import akka.japi.pf.ReceiveBuilder;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.BoundedSourceQueue;
 import akka.stream.QueueOfferResult;
 import akka.stream.javadsl.Keep;
 import akka.stream.javadsl.Sink;
 import akka.stream.javadsl.Source;
-import akka.stream.scaladsl.Flow;
 import akka.util.ByteString;
-import java.lang.reflect.Field;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
@@ -34,11 +26,9 @@ import java.util.function.Consumer;
 import laconic.actor.protocol.Addresses;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.routing.Endpoint;
-import scala.Option;
-import scala.concurrent.Future;
 
 /**
- * Carries an actor system's remote messages through a {@link Endpoint} instead of TCP, so that the system has no open port.
+ * Carries an actor system's remote messages through an {@link Endpoint} instead of TCP, so that the system has no open port.
  *
  * <p>Akka 2.8.5 has no interface for a transport. So this class takes over from the actor that opens its TCP connections, and feeds the flow that
  * serves its accepted ones. Akka writes whole frames and expects that some are lost, so the endpoint needs no state for a connection.
@@ -63,13 +53,11 @@ public final class EndpointTransport implements Extension, Endpoint.Receiver {
     private record Stream(String from, byte number) {}
 
     private final ActorSystem<?> system;
-    private final Object artery;
     private final Map<Stream, BoundedSourceQueue<ByteString>> streams = new ConcurrentHashMap<>();
     private volatile Endpoint endpoint;
 
     private EndpointTransport(ActorSystem<?> system) {
         this.system = system;
-        artery = ((RemoteActorRefProvider) ((ExtendedActorSystem) Adapter.toClassic(system)).provider()).transport();
     }
 
     /** Null unless the system is attached to an endpoint. */
@@ -78,29 +66,16 @@ public final class EndpointTransport implements Extension, Endpoint.Receiver {
     }
 
     /** Call it before the system sends its first message. */
-    static void attach(ActorSystem<?> system, Endpoint endpoint) throws ReflectiveOperationException {
+    static void attach(ActorSystem<?> system, Endpoint endpoint) {
         EndpointTransport transport = system.registerExtension(ID);
         transport.endpoint = endpoint;
         ExtendedActorSystem classic = (ExtendedActorSystem) Adapter.toClassic(system);
-        Option<?> binding =
-                (Option<?>) field(ArteryTcpTransport.class, "serverBinding").get(transport.artery);
-        ((akka.stream.scaladsl.Tcp.ServerBinding) binding.get()).unbind();
+        AkkaInternals.unbindPort(classic);
         akka.actor.ActorRef connector = classic.systemActorOf(
                 Props.create(Connector.class, () -> new Connector(endpoint)), "endpoint-connector");
-        // Akka holds its TCP manager in a final field, so the manager stays, and forwards. It is idle: the port is
-        // bound, and
-        // nothing is sent yet.
-        ActorCell manager = (ActorCell) ((ActorRefWithCell) Tcp.get(classic).manager()).underlying();
-        manager.become(ReceiveBuilder.create()
-                .matchAny(command -> connector.forward(command, manager))
-                .build());
+        // The manager is idle: the port is bound, and nothing is sent yet.
+        AkkaInternals.replaceTcpManager(classic, connector);
         classic.registerOnTermination(endpoint.attach(Addresses.hostPort(system.address()), transport));
-    }
-
-    private static Field field(Class<?> owner, String name) throws NoSuchFieldException {
-        Field field = owner.getDeclaredField(name);
-        field.setAccessible(true);
-        return field;
     }
 
     public Endpoint endpoint() {
@@ -138,27 +113,22 @@ public final class EndpointTransport implements Extension, Endpoint.Receiver {
     }
 
     /** Null while Akka restarts its inbound streams, or has ended. */
-    @SuppressWarnings("unchecked")
     private BoundedSourceQueue<ByteString> open(Stream stream) {
         try {
-            Future<?> flow = (Future<?>)
-                    field(ArteryTcpTransport.class, "inboundConnectionFlow").get(artery);
-            if (!flow.isCompleted()) {
+            var flow = AkkaInternals.inboundFlow(Adapter.toClassic(system));
+            if (flow.isEmpty()) {
                 return null;
             }
             var started = Source.<ByteString>queue(QUEUE)
                     .idleTimeout(IDLE)
                     .prepend(Source.single(MAGIC.concat(ByteString.fromArray(new byte[] {stream.number}))))
-                    .via((Flow<ByteString, ByteString, NotUsed>)
-                            flow.value().get().get())
+                    .via(flow.get())
                     .toMat(Sink.ignore(), Keep.both())
                     .run(system);
             started.second().whenCompleteAsync((done, e) -> streams.remove(stream, started.first()));
             return started.first();
         } catch (IllegalStateException e) {
             return null;
-        } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("this is not the Akka that Laconic is built with", e);
         }
     }
 

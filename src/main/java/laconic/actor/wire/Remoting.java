@@ -1,19 +1,12 @@
 package laconic.actor.wire;
 
 import akka.NotUsed;
-import akka.actor.ActorRef;
 import akka.actor.ActorSystem;
 import akka.actor.CoordinatedShutdown;
-import akka.actor.ExtendedActorSystem;
-import akka.actor.PoisonPill;
-import akka.remote.RemoteActorRefProvider;
-import akka.remote.artery.tcp.ArteryTcpTransport;
 import akka.stream.javadsl.Flow;
 import akka.util.ByteString;
 import com.typesafe.config.Config;
-import java.lang.reflect.Field;
 import java.time.Duration;
-import scala.concurrent.Future;
 
 /** Patches two defects of Akka 2.8.5's remoting: it closes connections with malformed frames, and TLS connections left open at shutdown. */
 public final class Remoting {
@@ -23,23 +16,18 @@ public final class Remoting {
     private static final Duration FLUSH_DELAY = Duration.ofSeconds(2);
 
     private final ActorSystem system;
-    private final Object transport;
     private final FrameCheck check;
-    private final Field accepting;
-    private Future<?> checked;
+    private akka.stream.scaladsl.Flow<ByteString, ByteString, NotUsed> checked;
 
-    private Remoting(ActorSystem system) throws ReflectiveOperationException {
+    private Remoting(ActorSystem system) {
         this.system = system;
-        transport = ((RemoteActorRefProvider) ((ExtendedActorSystem) system).provider()).transport();
         Config limits = system.settings().config().getConfig("akka.remote.artery.advanced");
         check = new FrameCheck(
                 (int) Math.max(limits.getBytes("maximum-frame-size"), limits.getBytes("maximum-large-frame-size")));
-        accepting = ArteryTcpTransport.class.getDeclaredField("inboundConnectionFlow");
-        accepting.setAccessible(true);
     }
 
     /** Applies the patches for the lifetime of a system. */
-    static void patch(ActorSystem system) throws ReflectiveOperationException {
+    static void patch(ActorSystem system) {
         Remoting remoting = new Remoting(system);
         remoting.checkFrames();
         // Akka recreates the flow after one of its streams fails.
@@ -54,18 +42,10 @@ public final class Remoting {
 
     /** Inserts {@link FrameCheck} before Akka's framing, in the flow of all accepted connections. */
     private void checkFrames() {
-        try {
-            Future<?> now = (Future<?>) accepting.get(transport);
-            if (now != checked && now.isCompleted()) {
-                @SuppressWarnings("unchecked")
-                var flow = (akka.stream.scaladsl.Flow<ByteString, ByteString, NotUsed>)
-                        now.value().get().get();
-                checked = Future.successful(Flow.fromGraph(check).via(flow).asScala());
-                accepting.set(transport, checked);
-            }
-        } catch (IllegalAccessException e) {
-            throw new IllegalStateException(e);
-        }
+        AkkaInternals.inboundFlow(system).filter(flow -> flow != checked).ifPresent(flow -> {
+            checked = Flow.fromGraph(check).via(flow).asScala();
+            AkkaInternals.setInboundFlow(system, checked);
+        });
     }
 
     /**
@@ -73,6 +53,6 @@ public final class Remoting {
      * one is first, it completes the outbound one instead, and a completed TLS stream waits forever for the other end to close.
      */
     private void endTls() {
-        system.actorSelection("/system/Materializers/*/TLS-*").tell(PoisonPill.getInstance(), ActorRef.noSender());
+        AkkaInternals.stopTlsActors(system);
     }
 }
