@@ -20,7 +20,7 @@ public record Packet(Kind kind, String from, String to, CompositeBuffer content)
         AKKA,
         /** A frame for a node. */
         FRAME,
-        /** From the server endpoint: a {@link laconic.network.routing.EndpointDirectory}. */
+        /** From the server endpoint: the directory of all endpoints. */
         DIRECTORY,
         /** A sentence for the user. To the server endpoint: why the sender is refused. */
         NOTICE,

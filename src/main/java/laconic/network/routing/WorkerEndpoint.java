@@ -237,6 +237,9 @@ public final class WorkerEndpoint extends Endpoint {
             } catch (IOException e) {
                 LOG.debug("frames to {} pass the first machine", peer, e);
                 pause = e instanceof Proxy.Denied ? DENIED_RETRY_MILLIS : PEER_RETRY_MILLIS;
+            } catch (RuntimeException | OutOfMemoryError e) {
+                Threads.warn("the connection to " + peer + " has failed", e);
+                pause = PEER_RETRY_MILLIS;
             }
             Thread.sleep(pause);
         }
