@@ -1,147 +1,116 @@
 package laconic.experiment;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigParseOptions;
-import com.typesafe.config.ConfigValue;
-import java.util.List;
-import java.util.Map;
-import java.util.OptionalDouble;
-import java.util.Set;
-import java.util.stream.Stream;
-import laconic.script.choice.AutomaticChoice;
-import laconic.script.choice.GossipRule;
+import laconic.compress.Wire;
+import laconic.method.ChocoSgd;
+import laconic.node.Plan;
+import laconic.node.gossip.CoordinatorNode;
 import laconic.script.choice.ServerRule;
 
-/** Fills in the automatic settings for a script's experiment that names no method, or has {@code local.steps = auto}. */
-final class AutomaticSettings {
+/**
+ * The settings of a script's experiment that names no method, or has {@code local.steps = auto}. {@link AutomaticRules} selects them. The
+ * compressors here only stand for those that the run chooses later.
+ */
+sealed interface AutomaticSettings {
 
-    /** Evaluations are rare because they stall the short rounds. A lost worker must not shrink the others' steps. */
-    private static final String KEYS =
-            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 20, participation.lost = leave\n";
+    /** An empty section. */
+    Defaults NONE = Defaults.of("the automatic settings");
 
-    /** The settings for a single worker, which exchanges nothing. */
-    private static final String ALONE = "local.steps = 16, method.type = sgd";
+    /** The experiment with these settings. */
+    ConfigObject fill(ConfigObject file);
 
-    /** The only key of {@code method} that leaves the other settings automatic. */
-    private static final String AGGREGATION = AggregationConfig.KEY.name();
-
-    /** In gossip this one does, too. */
-    private static final String CONSENSUS_STEP = MethodKeys.CONSENSUS_STEP.name();
-
-    /** In one JVM a checkpoint has the whole state of all peers. On a cluster each peer writes its model more often. */
-    private static final String GOSSIP_KEYS =
-            "local { steps = auto, delay = auto }, evaluate.every = 500, durability.every = 200\n";
-
-    private AutomaticSettings() {}
-
-    static ConfigObject completed(ConfigObject root, Place place) {
-        Object steps = value(root, "local", "steps");
-        boolean auto = "auto".equals(steps);
-        boolean script = ProcessProblem.NAME.equals(value(root, "problem", "type"));
-        boolean gossips = value(root, "topology") != null;
-        boolean method = value(root, "method") != null
-                && !(value(root, "method") instanceof Map<?, ?> keys
-                        && !keys.isEmpty()
-                        && (gossips ? Set.of(AGGREGATION, CONSENSUS_STEP) : Set.of(AGGREGATION))
-                                .containsAll(keys.keySet()));
-        if (!auto && (method || steps != null || !script)) {
-            return root;
+    /** A single worker, which exchanges nothing. */
+    record Alone() implements AutomaticSettings {
+        @Override
+        public ConfigObject fill(ConfigObject file) {
+            Config kept = file.withoutKey(ExperimentKeys.METHOD.name())
+                    .withoutKey(ExperimentKeys.FRAGMENTS.name())
+                    .toConfig()
+                    .withoutPath(ExperimentKeys.PRECISION.name() + "." + ExperimentKeys.MODEL.name())
+                    .withoutPath(ExperimentKeys.PARTICIPATION.name() + "." + ParticipationConfig.SENDERS.name());
+            return NONE.withSection(ExperimentKeys.LOCAL, NONE.with(LocalConfig.STEPS, 16L))
+                    .withSection(ExperimentKeys.METHOD, NONE.withType("sgd"))
+                    .section()
+                    .withFallback(kept);
         }
-
-        if (!script) {
-            throw inLocal(root, place, "steps").refuse("= auto is for a script's training loop; give a number");
-        }
-        if (method) {
-            throw inLocal(root, place, "steps")
-                    .refuse("= auto chooses the method, too: leave method out, or give a number");
-        }
-        Object delay = value(root, "local", "delay");
-        if (delay != null && !delay.equals("auto")) {
-            throw inLocal(root, place, "delay").refuse("= " + delay + " needs a number for local.steps, and a method");
-        }
-        boolean wide = "float64".equals(value(root, "precision", "wire"));
-        String fragments = "fragments = auto\n" + (wide ? "" : "precision.model = float32\n");
-        if (gossips) {
-            GossipRule rule = new GossipRule(OptionalDouble.empty(), 1, isOfGossipOption(root));
-            return root.withFallback(parsed(GOSSIP_KEYS + fragments + new AutomaticChoice(1, 1, 1).method(rule)));
-        }
-        boolean splits = splits(root, place);
-        Config file = root.toConfig().withoutPath("method");
-        long workers = WorkerRange.number(root, ExperimentKeys.WORKERS, 1);
-        if (workers == 1) { // A count of 1 may also mean an invalid key; parsing reports that later.
-            return parsed(ALONE)
-                    .withFallback(file.withoutPath("fragments")
-                            .withoutPath("precision.model")
-                            .withoutPath("participation.senders"))
-                    .root();
-        }
-        for (String key : List.of("participation.fraction", "participation.deadline", "mode")) {
-            String section = key.replaceFirst("\\..*", "");
-            if (value(root, "slices") == null && value(root, key.split("\\.")) != null) {
-                throw place.inside(key, root.get(section).origin())
-                        .refuse(
-                                "needs a method, such as method.type = sgd with local.steps = 16: the automatic settings wait for all workers");
-            }
-        }
-        // A run with known layers but without fragments was begun by release 024cb729.
-        boolean earlier = value(root, "problem", "layers") != null && value(root, "fragments") == null;
-        int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
-        ServerRule rule = splits ? ServerRule.SPLIT : earlier ? new ServerRule(false, 1) : ServerRule.mean(least);
-        String chosen = (earlier ? "" : fragments) + new AutomaticChoice(1, 1, 1).method(rule);
-        boolean sliced = value(root, "slices") != null || value(root, "slice-shares") != null;
-        return (sliced ? file : parsed("slices = " + workers).withFallback(file))
-                .withFallback(parsed(KEYS + chosen))
-                .root();
     }
 
-    /** Whether the command line asks for gossip. An experiment file or a stored run has Choco-SGD as published, unless it names a rule. */
-    private static boolean isOfGossipOption(ConfigObject root) {
-        return Stream.of("local.steps", "topology.type")
-                .allMatch(path -> root.toConfig().hasPath(path)
-                        && root.toConfig().getValue(path).origin().description().startsWith(Place.SET));
-    }
+    /** What a round sends of the model. */
+    enum Sent {
+        /** Only in a run that release 024cb729 has begun. */
+        WHOLE,
+        FRAGMENTS,
+        /** Fragments, of a model that is rounded to float32. */
+        ROUNDED_FRAGMENTS;
 
-    /** A run with known layers but without the key has begun with the mean, perhaps in an earlier release. */
-    private static boolean splits(ConfigObject root, Place place) {
-        if (value(root, "method", AGGREGATION) == null) {
-            return value(root, "problem", "layers") == null;
+        Defaults addTo(Defaults keys) {
+            Defaults inFragments = keys.with(ExperimentKeys.FRAGMENTS, LocalConfig.AUTO);
+            return switch (this) {
+                case WHOLE -> keys;
+                case FRAGMENTS -> inFragments;
+                case ROUNDED_FRAGMENTS ->
+                    inFragments.withSection(ExperimentKeys.PRECISION, NONE.with(ExperimentKeys.MODEL, Wire.FLOAT32));
+            };
         }
-        ConfigValue given = ((ConfigObject) root.get("method")).get(AGGREGATION);
-        Place at = place.inside("method", given.origin()).inside(AGGREGATION, given.origin());
-        return AggregationConfig.KEY.kind().parse(given, at) != AggregationConfig.Rule.MEAN;
     }
 
-    /** What an experiment's text must say of its automatic method: the consensus step, and the rule unless the text gives it without the key. */
-    static String methodText(Experiment experiment) {
-        if (experiment.gossips()) {
-            return "method." + CONSENSUS_STEP + " = "
-                    + experiment.method().settings().textOf(CONSENSUS_STEP) + "\n"
-                    + (AggregationConfig.splits(experiment) ? AggregationConfig.SPLIT_LINE : "");
+    /**
+     * DoubleSqueeze, with a server in slices.
+     *
+     * @param slices 0 if the experiment has its own
+     */
+    record WithServer(ServerRule rule, long slices, Sent sent) implements AutomaticSettings {
+        @Override
+        public ConfigObject fill(ConfigObject file) {
+            Defaults method = NONE.withType("double-squeeze")
+                    .with(LocalConfig.RESIDUAL_IN_MODEL, true)
+                    .withSection(MethodKeys.UP, signs())
+                    .withSection(MethodKeys.DOWN, signs());
+            method = rule.splits()
+                    ? method.with(AggregationConfig.KEY, AggregationConfig.Rule.SPLIT)
+                    : method.with(MethodKeys.STEP, StepConfig.constant(rule.step()));
+            // A lost worker must not shrink the others' steps.
+            Defaults keys = common(method, sent, 20)
+                    .withSection(ExperimentKeys.PARTICIPATION, NONE.with(ParticipationConfig.LOST, Plan.Lost.LEAVE));
+            ConfigObject own = file.withoutKey(ExperimentKeys.METHOD.name());
+            return (slices == 0
+                            ? own
+                            : NONE.with(ExperimentKeys.SLICES, slices).section().withFallback(own))
+                    .withFallback(keys.section());
         }
-        boolean splits = AggregationConfig.splits(experiment);
-        return splits == experiment.needsScript()
-                ? ""
-                : "method." + AGGREGATION + (splits ? " = split\n" : " = mean\n");
     }
 
-    private static Place inLocal(ConfigObject root, Place place, String key) {
-        ConfigObject local = (ConfigObject) root.get("local");
-        return place.inside("local", local.origin()).inside(key, local.get(key).origin());
-    }
-
-    private static Config parsed(String keys) {
-        return ConfigFactory.parseString(
-                keys, ConfigParseOptions.defaults().setOriginDescription("the automatic settings"));
-    }
-
-    /** Null if the file has no such value. */
-    private static Object value(ConfigObject root, String... path) {
-        ConfigValue value = root;
-        for (String key : path) {
-            value = value instanceof ConfigObject section ? section.get(key) : null;
+    /** Choco-SGD. */
+    record Gossip(boolean splits, Sent sent) implements AutomaticSettings {
+        @Override
+        public ConfigObject fill(ConfigObject file) {
+            Defaults method = NONE.withType("choco-sgd")
+                    .with(MethodKeys.ORDER, ChocoSgd.Order.COMPRESS_FIRST)
+                    .withSection(MethodKeys.GOSSIP, signs());
+            method = splits ? method.with(AggregationConfig.KEY, AggregationConfig.Rule.SPLIT) : method;
+            // In one JVM a checkpoint has the whole state of all peers. On a cluster each peer writes its model more
+            // often.
+            return file.withFallback(common(method, sent, 200)
+                    .withSection(
+                            ExperimentKeys.MEMBERSHIP,
+                            NONE.with(ExperimentKeys.DIVIDED, CoordinatorNode.Divided.CONTINUE))
+                    .section());
         }
-        return value == null ? null : value.unwrapped();
+    }
+
+    /** Evaluations are rare because they stall the short rounds. */
+    private static Defaults common(Defaults method, Sent sent, long checkpointEvery) {
+        return sent.addTo(NONE)
+                .withSection(ExperimentKeys.METHOD, method)
+                .withSection(
+                        ExperimentKeys.LOCAL,
+                        NONE.with(LocalConfig.STEPS, LocalConfig.AUTO).with(LocalConfig.DELAY, LocalConfig.AUTO))
+                .withSection(ExperimentKeys.EVALUATE, NONE.with(ExperimentKeys.EVERY, 500L))
+                .withSection(ExperimentKeys.DURABILITY, NONE.with(ExperimentKeys.DURABILITY_EVERY, checkpointEvery));
+    }
+
+    private static Defaults signs() {
+        return NONE.withType("block-signs").with(CompressorKeys.BITS, 1L);
     }
 }

@@ -87,7 +87,10 @@ public final class Experiment {
         if (root.get("method") instanceof ConfigObject method) {
             ExperimentKeys.checkKind(method, place.inside("method", method.origin()));
         }
-        ConfigObject completed = AutomaticSettings.completed(WorkerRange.completed(root), place);
+        ConfigObject written = WorkerRange.completed(root);
+        ConfigObject completed = AutomaticRules.settingsOf(written, place)
+                .map(automatic -> automatic.fill(written))
+                .orElse(written);
         Settings settings = Settings.read(completed, place, ExperimentKeys.ALL, "an experiment");
         if (!settings.given(ExperimentKeys.NAME)) {
             String allowed = name.replaceAll("[^A-Za-z0-9._-]", "-")
@@ -196,7 +199,7 @@ public final class Experiment {
         // Earlier releases refuse the section beside slices.
         boolean left = slices() > 0 && !settings.given(ExperimentKeys.PARTICIPATION);
         return (left ? written.without(ExperimentKeys.PARTICIPATION) : written).text()
-                + (isAutomatic() ? AutomaticSettings.methodText(this) : "");
+                + (isAutomatic() ? AutomaticRules.methodText(this) : "");
     }
 
     public String name() {

@@ -130,7 +130,7 @@ public final class ExperimentKeys {
             "mode",
             Kind.choice(Durability.class),
             "strict saves each round before sending its result; relaxed takes snapshots; default strict on a cluster, else relaxed");
-    private static final Key<Long> DURABILITY_EVERY = Key.of(
+    static final Key<Long> DURABILITY_EVERY = Key.of(
             "every",
             Kind.whole(1, Long.MAX_VALUE),
             100L,

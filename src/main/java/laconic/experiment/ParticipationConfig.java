@@ -27,8 +27,7 @@ public record ParticipationConfig(double fraction, Rule rule, double quorum, Dea
         WITH_REPLACEMENT
     }
 
-    private static final Key<Double> FRACTION =
-            Key.of("fraction", Kind.share(), 1.0, "share of workers sampled in a round");
+    static final Key<Double> FRACTION = Key.of("fraction", Kind.share(), 1.0, "share of workers sampled in a round");
     private static final Key<Rule> SAMPLING = Key.of(
             "sampling",
             Kind.choice(Rule.class),
@@ -40,14 +39,14 @@ public record ParticipationConfig(double fraction, Rule rule, double quorum, Dea
             Kind.share(),
             0.5,
             "share of sampled workers that must answer before the deadline; otherwise the server asks again");
-    private static final Key<Deadline> DEADLINE = Key.of(
+    static final Key<Deadline> DEADLINE = Key.of(
             "deadline",
             deadlines(),
             Deadline.NONE,
             "when a round closes without all answers; none: waits for all reachable workers; auto: 3 times "
                     + "the running median response time");
 
-    private static final Key<Plan.Lost> LOST = Key.of(
+    static final Key<Plan.Lost> LOST = Key.of(
             "lost",
             Kind.choice(Plan.Lost.class),
             Plan.Lost.STAND_IN,

@@ -41,6 +41,10 @@ public record Place(String path, String source) {
         return line > 0 && !file.startsWith(SET) && !file.endsWith(".py") ? file + ", line " + line : file;
     }
 
+    static boolean isOverride(ConfigOrigin origin) {
+        return origin.description().startsWith(SET);
+    }
+
     Place inside(String key, ConfigOrigin origin) {
         return of(inside(key), origin);
     }
