@@ -102,8 +102,8 @@ public final class Recorder implements Consumer<Report> {
     private static RoundsCsv createFiles(Path directory, Trial trial) throws IOException {
         Files.writeString(
                 directory.resolve("experiment.conf"), trial.experiment().text());
-        if (trial.rows() != null) {
-            SplitFile.write(trial.rows(), directory.resolve("split.txt"));
+        if (trial.rows().isPresent()) {
+            SplitFile.write(trial.rows().orElseThrow(), directory.resolve("split.txt"));
         }
         return RoundsCsv.create(directory.resolve("rounds.csv"));
     }

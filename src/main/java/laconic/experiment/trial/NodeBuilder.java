@@ -69,7 +69,7 @@ final class NodeBuilder {
     NodeBuilder(Trial trial) {
         this.trial = trial;
         problem = trial.sharedProblem();
-        script = trial.script();
+        script = trial.script().orElse(null);
         experiment = trial.experiment();
         method = trial.method();
         slices = trial.slices();
@@ -89,7 +89,7 @@ final class NodeBuilder {
                 n,
                 choices,
                 experiment.wire(),
-                trial.retry(),
+                trial.host().retry(),
                 experiment.participation().lost());
     }
 
@@ -138,7 +138,7 @@ final class NodeBuilder {
                 method instanceof ServerMethod server ? server.firstRound() : 0,
                 trial.durability().keeps() && trial.keepsEnd(),
                 trial.hasLoopCheckpoints(),
-                trial.storage().folder().get(),
+                trial.host().storage().folder().get(),
                 nanos -> experiment.faults().spoiling(number, nanos));
         return new LoopNode(
                 node,
@@ -156,13 +156,14 @@ final class NodeBuilder {
         Gradients data = watch.apply(weighted(number, own));
         Node node;
         if (slices != null) {
-            WorkerDisk disk = trial.storage().disks().apply(number);
+            WorkerDisk disk = trial.host().storage().disks().apply(number);
             node = new SlicedNode(sliceSetup(), number, data, process, returning, disk);
         } else if (method instanceof ServerMethod server) {
             node = new WorkerNode(server, plan(), number, data, process, returning, new SharedScratch());
         } else {
             Peer<?> peer = peer((GossipMethod) method, number, process, returning, data);
-            WorkerDisk disk = experiment.hasLoop() ? trial.storage().disks().apply(number) : WorkerDisk.NONE;
+            WorkerDisk disk =
+                    experiment.hasLoop() ? trial.host().storage().disks().apply(number) : WorkerDisk.NONE;
             if (disk != WorkerDisk.NONE) {
                 peer.storeOn(
                         disk,
@@ -249,7 +250,7 @@ final class NodeBuilder {
                                 && trial.dimension()
                                         <= RangeRules.LARGE, // The report compares the model with the peers' distance.
                         OpenFile::temporary,
-                        trial.cancelled()::get,
+                        trial.host().cancelled()::get,
                         false);
     }
 

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -44,35 +43,22 @@ import laconic.script.process.child.MachineResources;
 /**
  * An experiment that is ready to run: the problem with its data, the method, and a factory of the run's nodes. Every {@code theory} of
  * the file is a number here. One trial can make any number of runs, also at the same time, because nodes share immutable data only.
- *
- * @param experiment with every number that was computed. Its {@link Experiment#text} gives the same bits elsewhere
- * @param sharedProblem the problem that all nodes copy from. To compute with it, take {@link #problem}
- * @param script null if no script runs on this machine
- * @param rows for each node the numbers of its training samples, in its order; read only. Null if this process has no data
- * @param slices the servers that share the coordinates; null if there is one server, or none
- * @param mixing the mixing weights of a method without a server; null if there is one
- * @param optimumNote how exact the optimum is, or why there is none, in one sentence
- * @param memory null for a built-in problem
- * @param durability when the hub stores its state
- * @param cancelled set by {@link #cancelSoon}
- * @param storage where the workers store their state
  */
-public record Trial(
-        Experiment experiment,
-        Problem sharedProblem,
-        ScriptModel script,
-        int[][] rows,
-        Method method,
-        Slices slices,
-        Mixing mixing,
-        Randomness randomness,
-        String optimumNote,
-        MemoryPlan memory,
-        RetryBounds retry,
-        Durable.Policy durability,
-        AtomicBoolean cancelled,
-        WorkerStorage storage)
-        implements NodeFactory {
+public final class Trial implements NodeFactory {
+
+    private final Experiment experiment;
+    private final Workload workload;
+    private final Algorithm algorithm;
+    private final Randomness randomness;
+    private final HostChoices host;
+
+    Trial(Experiment experiment, Workload workload, Algorithm algorithm, Randomness randomness, HostChoices host) {
+        this.experiment = experiment;
+        this.workload = workload;
+        this.algorithm = algorithm;
+        this.randomness = randomness;
+        this.host = host;
+    }
 
     /** Assembles an experiment without a cache of optima. */
     public static Trial of(Experiment experiment) {
@@ -114,12 +100,12 @@ public record Trial(
 
     /** The same trial with a fixed time-out for retries, for a host that knows how long an answer takes at most. */
     public Trial retryingAfter(long nanos) {
-        return with(RetryBounds.fixed(nanos), durability, storage);
+        return with(host.with(RetryBounds.fixed(nanos)));
     }
 
     /** The same trial whose hub stores its state as {@code durability} says, for hosts with a disk. */
     public Trial withCheckpoints() {
-        return with(retry, experiment.durability(Durable.Mode.RELAXED), storage);
+        return with(host.with(experiment.durability(Durable.Mode.RELAXED)));
     }
 
     /** Like {@link #withCheckpoints} in one JVM: a checkpoint has all nodes, and {@code strict} means as often as the disk allows. */
@@ -130,12 +116,10 @@ public record Trial(
     /** @param now whether the next round gets a checkpoint in any case */
     public Trial withSnapshots(BooleanSupplier now) {
         Durable.Policy configured = experiment.durability(Durable.Mode.RELAXED);
-        return with(
-                retry,
+        return with(host.with(
                 configured.mode() == Durable.Mode.STRICT
                         ? new Durable.Policy(Durable.Mode.RELAXED, 1, now)
-                        : new Durable.Policy(configured.mode(), configured.every(), now),
-                storage);
+                        : new Durable.Policy(configured.mode(), configured.every(), now)));
     }
 
     /**
@@ -144,35 +128,75 @@ public record Trial(
      */
     public Trial withLog() {
         Durable.Policy configured = experiment.durability(Durable.Mode.STRICT);
-        return with(
-                retry,
-                experiment.gossips() || slices != null
+        return with(host.with(
+                experiment.gossips() || isSliced()
                         ? new Durable.Policy(Durable.Mode.STRICT, configured.every())
-                        : configured,
-                storage);
+                        : configured));
     }
 
     /** The same trial whose workers store their state for a restart. */
     public Trial storing(WorkerStorage where) {
-        return with(retry, durability, where);
+        return with(host.with(where));
     }
 
-    private Trial with(RetryBounds again, Durable.Policy policy, WorkerStorage where) {
-        return new Trial(
-                experiment,
-                sharedProblem,
-                script,
-                rows,
-                method,
-                slices,
-                mixing,
-                randomness,
-                optimumNote,
-                memory,
-                again,
-                policy,
-                cancelled,
-                where);
+    private Trial with(HostChoices other) {
+        return new Trial(experiment, workload, algorithm, randomness, other);
+    }
+
+    /** With every number that was computed. Its {@link Experiment#text} gives the same bits elsewhere. */
+    public Experiment experiment() {
+        return experiment;
+    }
+
+    public Algorithm algorithm() {
+        return algorithm;
+    }
+
+    public Method method() {
+        return algorithm.method();
+    }
+
+    /** The servers that share the coordinates; null unless the algorithm is {@link Algorithm.Sliced}. */
+    public Slices slices() {
+        return algorithm instanceof Algorithm.Sliced sliced ? sliced.slices() : null;
+    }
+
+    /** The mixing weights; null unless the algorithm is {@link Algorithm.Gossip}. */
+    public Mixing mixing() {
+        return algorithm instanceof Algorithm.Gossip gossip ? gossip.mixing() : null;
+    }
+
+    public Randomness randomness() {
+        return randomness;
+    }
+
+    /** The problem that all nodes copy from. To compute with it, take {@link #problem}. */
+    public Problem sharedProblem() {
+        return workload.problem();
+    }
+
+    /** Empty if no script runs on this machine. */
+    public Optional<ScriptModel> script() {
+        return workload.script();
+    }
+
+    /** As {@link Workload#rows}. */
+    public Optional<int[][]> rows() {
+        return workload.rows();
+    }
+
+    /** How exact the optimum is, or why there is none, in one sentence. */
+    public String optimumNote() {
+        return workload.optimumNote();
+    }
+
+    /** When the hub stores its state. */
+    public Durable.Policy durability() {
+        return host.durability();
+    }
+
+    HostChoices host() {
+        return host;
     }
 
     /** Whether the final state is retained, if the host has a disk. */
@@ -211,22 +235,22 @@ public record Trial(
 
     /** What is minimised, with the data of all nodes. */
     public Problem problem() {
-        return sharedProblem.copy();
+        return sharedProblem().copy();
     }
 
     /** n: workers or peers; node n is the hub. */
     public int n() {
-        return sharedProblem.n();
+        return sharedProblem().n();
     }
 
     /** The number of the model's coordinates, d. */
     public int dimension() {
-        return sharedProblem.dimension();
+        return sharedProblem().dimension();
     }
 
     /** Warnings about the data or the file, one sentence each: what makes training slow, or its result meaningless. */
     public List<String> warnings() {
-        return TrialNotes.warnings(experiment, sharedProblem, method);
+        return TrialNotes.warnings(experiment, sharedProblem(), method());
     }
 
     /** f*, or NaN if it is unknown. */
@@ -244,9 +268,9 @@ public record Trial(
     /** Epochs in a round: the samples of its gradients, divided by all samples. Empty without samples, or if another process has them. */
     public OptionalDouble epochsPerRound() {
         double all = IntStream.range(0, n())
-                .mapToLong(i -> sharedProblem.local(i).rows())
+                .mapToLong(i -> sharedProblem().local(i).rows())
                 .sum();
-        if (script != null || all == 0) {
+        if (runsScripts() || all == 0) {
             return OptionalDouble.empty();
         }
         int batch = SampleKeys.batch(experiment.problem().settings());
@@ -264,12 +288,12 @@ public record Trial(
 
     /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
     public List<String> notes() {
-        return TrialNotes.computed(experiment, sharedProblem, script, memory, optimumNote);
+        return TrialNotes.computed(experiment, workload);
     }
 
     /** Without the need of memory. A stored experiment has the last choice as fixed settings, which need more than the run does. */
     public List<String> notesOfContinuedRun() {
-        return TrialNotes.computed(experiment, sharedProblem, script, null, optimumNote);
+        return TrialNotes.computed(experiment, workload.withoutMemory());
     }
 
     /**
@@ -280,31 +304,34 @@ public record Trial(
      * @throws BadInputException that says what would fit
      */
     public void planMemory(boolean hub, List<Integer> hosted) {
-        if (memory != null) {
-            MemoryPlan here = memory.hosting(hosted, experiment.sliceLayout());
-            int workers = hosted.size();
-            MemoryPlan.Scripts scripts = script == null || workers == 0
-                    ? MemoryPlan.Scripts.NONE
-                    : new MemoryPlan.Scripts(
-                            script.processes().count(workers),
-                            script.description().memory());
-            here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
-            if (scripts.count() > 0) {
-                here.checkWithLoops(
-                        hub, workers, scripts.count() * script.description().leastMemory(), MachineResources.MEMORY);
-            }
-            if (memory.packed() && dimension() > RangeRules.LARGE) {
-                MachineResources.keepHeapSteady();
-            } else if (memory.ranged() && dimension() > RangeRules.LARGE) {
-                MachineResources.keepHeapSmall(
-                        here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
-            }
+        workload.memory().ifPresent(memory -> planMemory(memory, hub, hosted));
+    }
+
+    private void planMemory(MemoryPlan memory, boolean hub, List<Integer> hosted) {
+        MemoryPlan here = memory.hosting(hosted, experiment.sliceLayout());
+        int workers = hosted.size();
+        MemoryPlan.Scripts scripts = script().filter(script -> workers > 0)
+                .map(script -> new MemoryPlan.Scripts(
+                        script.processes().count(workers), script.description().memory()))
+                .orElse(MemoryPlan.Scripts.NONE);
+        here.check(hub, workers, isAlone(), scripts, Runtime.getRuntime().maxMemory(), MachineResources.MEMORY);
+        if (scripts.count() > 0) {
+            here.checkWithLoops(
+                    hub,
+                    workers,
+                    scripts.count() * script().orElseThrow().description().leastMemory(),
+                    MachineResources.MEMORY);
+        }
+        if (memory.packed() && dimension() > RangeRules.LARGE) {
+            MachineResources.keepHeapSteady();
+        } else if (memory.ranged() && dimension() > RangeRules.LARGE) {
+            MachineResources.keepHeapSmall(here.transientShare(hub, workers, isAlone()), experiment.localDelay() != 0);
         }
     }
 
     /** Whether a script's model has all its nodes in this JVM. */
     boolean isAlone() {
-        return script != null && script.isAlone();
+        return script().filter(ScriptModel::isAlone).isPresent();
     }
 
     /** The settings that all nodes of a run share. */
@@ -314,7 +341,7 @@ public record Trial(
 
     /** The mean number of local steps in a round. */
     public double localSteps() {
-        double own = method instanceof ServerMethod server ? server.localSteps() : 1;
+        double own = method() instanceof ServerMethod server ? server.localSteps() : 1;
         return Math.max(own, experiment.localSteps());
     }
 
@@ -353,36 +380,40 @@ public record Trial(
         return experiment.keep();
     }
 
+    private boolean isSliced() {
+        return algorithm instanceof Algorithm.Sliced;
+    }
+
     /** Whether the hub's state is small, and the workers outlive that hub with the model. */
     public boolean hasHubWithoutModel() {
-        return experiment.hasLoop() && (slices != null ? workersHoldSlices() : experiment.gossipsInFragments());
+        return experiment.hasLoop() && (isSliced() ? workersHoldSlices() : experiment.gossipsInFragments());
     }
 
     /** Whether every worker has a replica of every slice, so that the slices send no model to their hub. */
     boolean workersHoldSlices() {
         return !experiment.sendsModel()
                 && experiment.participation().fraction() == 1
-                && !slices.methods().get(0).modelStreams().isEmpty();
+                && !slices().methods().get(0).modelStreams().isEmpty();
     }
 
     @Override
     public boolean hasLoopCheckpoints() {
-        return experiment.hasLoop() && (slices != null || experiment.gossips());
+        return experiment.hasLoop() && (isSliced() || experiment.gossips());
     }
 
     @Override
     public boolean cancelSoon() {
-        return !experiment.sendsModel() && !cancelled.getAndSet(true);
+        return !experiment.sendsModel() && !host.cancelled().getAndSet(true);
     }
 
     /** Whether the scripts run on this machine. */
     public boolean runsScripts() {
-        return script != null;
+        return script().isPresent();
     }
 
     /** The processes of this machine's scripts; empty if none runs here. */
     public Optional<ModelProcesses> processes() {
-        return Optional.ofNullable(script).map(ScriptModel::processes);
+        return script().map(ScriptModel::processes);
     }
 
     @Override

@@ -3,7 +3,7 @@ package laconic.experiment.trial;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import laconic.experiment.AggregationConfig;
 import laconic.experiment.Experiment;
@@ -13,7 +13,6 @@ import laconic.experiment.KeepConfig;
 import laconic.experiment.Key;
 import laconic.experiment.LocalConfig;
 import laconic.experiment.MeasureConfig;
-import laconic.experiment.MethodMaker;
 import laconic.experiment.OptimumCache;
 import laconic.experiment.OptimumConfig;
 import laconic.experiment.Part;
@@ -34,7 +33,6 @@ import laconic.method.ServerMethod;
 import laconic.method.SummedGossip;
 import laconic.method.topology.Mixing;
 import laconic.method.topology.MixingMatrix;
-import laconic.node.Durable;
 import laconic.node.Plan;
 import laconic.node.RetryBounds;
 import laconic.node.gossip.CoordinatorNode;
@@ -118,12 +116,36 @@ final class TrialAssembler {
         Problem problem = made.problem();
         RangeRules.check(experiment, problem.dimension());
         SliceRules.checkDimension(experiment, problem.dimension());
-        boolean ranged = RangeRules.applies(experiment, problem.dimension());
         Mixing mixing = experiment.gossips()
                 ? Topologies.mixing(
                         experiment.topology(),
                         new Topologies.Given(experiment.workers(), experiment.directory(), randomness))
                 : null;
+        Recipe recipe = recipe(experiment, made, mixing);
+        Method method = method(experiment, recipe, problem, mixing);
+        Settings settings = resolved(experiment, made, recipe);
+        String note = "as the experiment says";
+        if (experiment.optimum().sought()) {
+            OptimumCache.Found found = optimum(experiment, made, cache);
+            settings = withOptimum(settings, found);
+            note = found.note();
+        }
+        checkMeasures(settings, problem, experiment.gossips());
+        Experiment complete = experiment.with(settings);
+        Algorithm algorithm = algorithm(experiment, recipe, problem, method, mixing);
+        Workload workload = new Workload(
+                problem,
+                Optional.ofNullable(made.script()),
+                Optional.ofNullable(made.rows()),
+                experiment.hasScript()
+                        ? Optional.of(MemoryPlan.of(experiment, recipe, problem, method, mixing))
+                        : Optional.empty(),
+                note);
+        return new Trial(complete, workload, algorithm, randomness, HostChoices.of(retry(problem, experiment)));
+    }
+
+    /** Also refuses what needs a training loop, if there is none. */
+    private static ScriptKind scriptKind(Experiment experiment, Problems.Made made) {
         boolean loop =
                 experiment.hasScript() && Boolean.TRUE.equals(made.settings().get(ProcessProblem.LOOP));
         if (experiment.hasScript() && !loop) {
@@ -133,29 +155,39 @@ final class TrialAssembler {
             throw place(experiment, ExperimentKeys.FAULTS)
                     .refuse("has spoil, which needs a script with laconic.sync or laconic.prepare");
         }
-        Part<MethodMaker> how = experiment.method();
         RoundSettings automatic = made.script() == null
                 ? LocalConfig.rounds(experiment).changing(experiment.seed())
                 : made.script().processes().automatic();
+        return new ScriptKind(
+                loop, automatic, loop && Boolean.TRUE.equals(made.settings().get(ProcessProblem.OWN_DATA)));
+    }
+
+    private static Recipe recipe(Experiment experiment, Problems.Made made, Mixing mixing) {
+        Problem problem = made.problem();
+        ScriptKind script = scriptKind(experiment, made);
+        // A script's model has no theoretical constants, and may be too large for one more vector.
+        boolean takesPart = experiment.hasScript() && RangeRules.applies(experiment, problem.dimension());
         Recipe recipe = new Recipe(
-                how.name(),
-                how.settings(),
-                // A script's model has no theoretical constants, and may be too large for one more vector.
-                ranged && experiment.hasScript() ? problem.part(0, experiment.range()) : problem,
+                experiment.methodName(),
+                experiment.method().settings(),
+                takesPart ? problem.part(0, experiment.range()) : problem,
                 mixing,
                 experiment.participation().fraction(),
                 experiment.asynchronous(),
                 experiment.settings().get(ExperimentKeys.LOCAL),
-                new ScriptKind(
-                        loop,
-                        automatic,
-                        loop && Boolean.TRUE.equals(made.settings().get(ProcessProblem.OWN_DATA))));
+                script);
         if (experiment.fragments() != 0 || experiment.isAutomatic()) {
             recipe.sendIn(
-                    LocalConfig.rounds(experiment).fragments(problem.dimension(), automatic), experiment.roundsModel());
+                    LocalConfig.rounds(experiment).fragments(problem.dimension(), script.automatic()),
+                    experiment.roundsModel());
         }
-        Method method = how.entry().builder().maker().apply(recipe);
-        if (ranged) {
+        return recipe;
+    }
+
+    /** The method for all coordinates. Making it resolves the recipe's settings. */
+    private static Method method(Experiment experiment, Recipe recipe, Problem problem, Mixing mixing) {
+        Method method = experiment.method().entry().builder().maker().apply(recipe);
+        if (RangeRules.applies(experiment, problem.dimension())) {
             method = RangeRules.method(experiment, recipe, problem, 0, problem.dimension());
         }
         if (method instanceof ServerMethod server) {
@@ -163,51 +195,56 @@ final class TrialAssembler {
         } else {
             check(experiment, (GossipMethod) method, mixing);
         }
-        Part<Problems.Builder> part = experiment.problem().with(made.settings());
+        return method;
+    }
+
+    private static Algorithm algorithm(
+            Experiment experiment, Recipe recipe, Problem problem, Method method, Mixing mixing) {
+        if (!(method instanceof ServerMethod server)) {
+            return new Algorithm.Gossip((GossipMethod) method, mixing);
+        }
+        return experiment.slices() == 0
+                ? new Algorithm.OneServer(server)
+                : new Algorithm.Sliced(server, slices(experiment, recipe, problem));
+    }
+
+    /** The settings with the values that the problem, the method and the script have given. */
+    private static Settings resolved(Experiment experiment, Problems.Made made, Recipe recipe) {
         Settings settings = experiment
                 .settings()
-                .with(ExperimentKeys.PROBLEM, part, null)
-                .with(ExperimentKeys.METHOD, how.with(recipe.resolved()), null);
-        if (made.script() != null && made.script().description().ends()) {
-            settings =
-                    settings.with(ExperimentKeys.STOP, StopConfig.withScript(settings.get(ExperimentKeys.STOP)), null);
+                .with(ExperimentKeys.PROBLEM, experiment.problem().with(made.settings()), null)
+                .with(ExperimentKeys.METHOD, experiment.method().with(recipe.resolved()), null);
+        return made.script() != null && made.script().description().ends()
+                ? settings.with(ExperimentKeys.STOP, StopConfig.withScript(settings.get(ExperimentKeys.STOP)), null)
+                : settings;
+    }
+
+    private static OptimumCache.Found optimum(Experiment experiment, Problems.Made made, Path cache) {
+        Part<Problems.Builder> part = experiment.problem().with(made.settings());
+        return Problems.leavesOptimum(made.problem())
+                .map(why -> new OptimumCache.Found(Double.NaN, why))
+                .orElseGet(() -> OptimumCache.of(
+                        made.problem(), Problems.builtIn(part) ? cache : null, identity(experiment, part)));
+    }
+
+    private static Settings withOptimum(Settings settings, OptimumCache.Found found) {
+        boolean known = !Double.isNaN(found.value());
+        Settings stop = settings.get(ExperimentKeys.STOP);
+        if (!known && stop.get(StopConfig.GAP) != null) {
+            throw stop.place(StopConfig.GAP)
+                    .refuse("needs an optimum, but optimum = auto finds none: " + found.note()
+                            + StopConfig.LOSS_AS_GAP);
         }
-        String note = "as the experiment says";
-        if (experiment.optimum().sought()) {
-            Path optimumCache = Problems.builtIn(part) ? cache : null;
-            OptimumCache.Found found = Problems.leavesOptimum(problem)
-                    .map(why -> new OptimumCache.Found(Double.NaN, why))
-                    .orElseGet(() -> OptimumCache.of(problem, optimumCache, identity(experiment, part)));
-            note = found.note();
-            boolean known = !Double.isNaN(found.value());
-            Settings stop = settings.get(ExperimentKeys.STOP);
-            if (!known && stop.get(StopConfig.GAP) != null) {
-                throw stop.place(StopConfig.GAP)
-                        .refuse("needs an optimum, but optimum = auto finds none: " + note + StopConfig.LOSS_AS_GAP);
-            }
-            OptimumConfig optimum = known ? new OptimumConfig(false, found.value()) : OptimumConfig.NONE;
-            settings = settings.with(ExperimentKeys.OPTIMUM, optimum, "auto: " + note);
-        }
+        OptimumConfig optimum = known ? new OptimumConfig(false, found.value()) : OptimumConfig.NONE;
+        return settings.with(ExperimentKeys.OPTIMUM, optimum, "auto: " + found.note());
+    }
+
+    private static void checkMeasures(Settings settings, Problem problem, boolean gossips) {
         if (!problem.type().equals(ProcessProblem.NAME)) {
             boolean gap = !Double.isNaN(settings.get(ExperimentKeys.OPTIMUM).value());
-            MeasureConfig.check(settings.get(ExperimentKeys.STOP), StopConfig.METRIC, problem, gap, mixing != null);
-            MeasureConfig.check(settings.get(ExperimentKeys.KEEP), KeepConfig.BEST, problem, gap, mixing != null);
+            MeasureConfig.check(settings.get(ExperimentKeys.STOP), StopConfig.METRIC, problem, gap, gossips);
+            MeasureConfig.check(settings.get(ExperimentKeys.KEEP), KeepConfig.BEST, problem, gap, gossips);
         }
-        return new Trial(
-                experiment.with(settings),
-                problem,
-                made.script(),
-                made.rows(),
-                method,
-                slices(experiment, recipe, problem),
-                mixing,
-                randomness,
-                note,
-                experiment.hasScript() ? MemoryPlan.of(experiment, recipe, problem, method, mixing) : null,
-                retry(problem, experiment),
-                Durable.Policy.NONE,
-                new AtomicBoolean(),
-                WorkerStorage.NONE);
     }
 
     private static Place place(Experiment experiment, Key<?> key) {
@@ -292,11 +329,8 @@ final class TrialAssembler {
         return text.replaceAll("\\s+", " ");
     }
 
-    /** The experiment's slices; null for none. {@code recipe} is that of the method for all coordinates. */
+    /** {@code recipe} is that of the method for all coordinates. */
     private static Slices slices(Experiment experiment, Recipe recipe, Problem problem) {
-        if (experiment.slices() == 0) {
-            return null;
-        }
         SliceLayout layout = experiment.sliceLayout();
         int[] bounds = layout.bounds(problem.dimension());
         List<ServerMethod> methods = new ArrayList<>();

@@ -42,14 +42,15 @@ final class TrialNotes {
     }
 
     /** As {@link Trial#notes}. */
-    static List<String> computed(
-            Experiment experiment, Problem problem, ScriptModel script, MemoryPlan memory, String optimumNote) {
+    static List<String> computed(Experiment experiment, Workload workload) {
+        Problem problem = workload.problem();
+        Optional<ScriptModel> script = workload.script();
         List<String> notes = new ArrayList<>();
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
             settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
         }
-        if (script != null && script.description().ownPace() && AggregationConfig.isLeftOut(experiment)) {
+        if (script.filter(it -> it.description().ownPace()).isPresent() && AggregationConfig.isLeftOut(experiment)) {
             notes.add(
                     "aggregation = mean (the method's default; with method.aggregation = split the workers' steps add up)");
         }
@@ -65,16 +66,13 @@ final class TrialNotes {
         if (mode != null) {
             notes.add("mode." + mode);
         }
-        if (script != null) {
-            notes.add("script = " + script.processes().describeResources());
-        }
+        script.ifPresent(it -> notes.add("script = " + it.processes().describeResources()));
         if (RangeRules.applies(experiment, problem.dimension())) {
             notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
         }
         Optional.ofNullable(RangeRules.note(experiment, problem.dimension())).ifPresent(notes::add);
-        if (memory != null) {
-            notes.add("memory = " + (script != null && script.isAlone() ? memory.inOneJvm() : memory.onCluster()));
-        }
+        boolean isAlone = script.filter(ScriptModel::isAlone).isPresent();
+        workload.memory().ifPresent(it -> notes.add("memory = " + (isAlone ? it.inOneJvm() : it.onCluster())));
         IntSummaryStatistics rows = IntStream.range(0, problem.n())
                 .map(i -> problem.local(i).rows())
                 .summaryStatistics();
@@ -86,8 +84,8 @@ final class TrialNotes {
         }
         double optimum = experiment.optimum().value();
         if (!Double.isNaN(optimum) || !experiment.hasScript()) { // Nobody expects the optimum of a script's model.
-            notes.add("optimum = " + (Double.isNaN(optimum) ? "unknown" : Decimal.exact(optimum)) + " (" + optimumNote
-                    + ")");
+            notes.add("optimum = " + (Double.isNaN(optimum) ? "unknown" : Decimal.exact(optimum)) + " ("
+                    + workload.optimumNote() + ")");
         }
         return notes;
     }

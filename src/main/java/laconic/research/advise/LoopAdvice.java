@@ -41,7 +41,7 @@ public record LoopAdvice(AutomaticChoice choice, int workers, double step, doubl
         double step = probe.gradientSeconds() / trial.localSteps();
         double fixed = 2 * link.latencySeconds() + link.lostSeconds(trial.n() * (trial.n() - 1.0), 2);
         double work = Math.max(0, probe.pathSeconds() - probe.gradientSeconds()); // for signs of the whole model
-        ModelDescription model = trial.script().description();
+        ModelDescription model = trial.script().orElseThrow().description();
         UplinkFactors factors = model.ownData()
                 ? UplinkFactors.of(model.unstacked(), equalSlices(trial.n(), trial.dimension()))
                 : UplinkFactors.NONE;
