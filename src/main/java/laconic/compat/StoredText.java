@@ -95,6 +95,7 @@ public final class StoredText {
         return switch (reason) {
             case Report.Finished.CANCELLED -> Cause.CANCELLED;
             case Report.Finished.NO_CHECKPOINT -> Cause.NO_CHECKPOINT;
+            case Wording.INTERRUPTED -> Cause.INTERRUPTED;
             default -> reason.startsWith(Wording.EARLY) ? Cause.EARLY : Cause.OTHER;
         };
     }

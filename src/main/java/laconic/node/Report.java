@@ -197,6 +197,8 @@ public sealed interface Report {
             FORMER_FIRST,
             /** A member has refused the automatic settings, because the script has no training loop. */
             NEEDS_LOOP,
+            /** A signal has ended the recording of the run. */
+            INTERRUPTED,
             OTHER;
 
             public boolean isByLeaving() {

@@ -1,5 +1,6 @@
 package laconic.report;
 
+import laconic.node.event.Wording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -353,7 +354,7 @@ public final class Recorder implements Consumer<Report> {
         if (model != null && model.round() > modelRound()) {
             accept(model);
         }
-        close("interrupted");
+        close(Wording.INTERRUPTED);
     }
 
     /** The last evaluated round; null if there is none. */

@@ -8,6 +8,7 @@ public final class Wording {
 
     public static final String LOOP_OVER = "its training loop is over";
     public static final String EARLY = "ended early";
+    public static final String INTERRUPTED = "interrupted";
     public static final String TRAINING_OVER = "the training is over and its model is saved";
     public static final String FIRST_STOPPED = "the first machine was stopped";
     public static final String ONLY_FOR_LOOPS = "a run chooses its settings only for a script";

@@ -15,6 +15,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.Column;
+import laconic.node.Report.Finished.Cause;
 import laconic.report.directory.NumberText;
 import laconic.report.directory.Run;
 import laconic.report.directory.ValidationCsv;
@@ -51,8 +52,7 @@ public final class Comparison {
 
     /** The run's outcome: stopped, diverged, interrupted or failed. */
     private static String end(Run run) {
-        boolean interrupted = run.text("stop_reason").equals("interrupted");
-        return interrupted ? "interrupted" : run.text("outcome");
+        return run.cause() == Cause.INTERRUPTED ? "interrupted" : run.text("outcome");
     }
 
     /** The table's columns for these runs; without time if none is modelled, and without validation if no trainer has any. */

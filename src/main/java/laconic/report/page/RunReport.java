@@ -170,7 +170,7 @@ public final class RunReport {
                         stopReason
                                 .map(reason -> switch (run.cause()) {
                                     case TRAINED -> " · finished";
-                                    case EARLY -> " · " + escape(reason);
+                                    case EARLY, INTERRUPTED -> " · " + escape(reason);
                                     default -> " · " + escape(ending(run.text("outcome"), reason));
                                 })
                                 .orElse(""),
@@ -186,7 +186,7 @@ public final class RunReport {
 
     private static String ending(String outcome, String reason) {
         return switch (outcome) {
-            case "diverged", "failed" -> reason.equals("interrupted") ? reason : outcome + ": " + reason;
+            case "diverged", "failed" -> outcome + ": " + reason;
             default -> "stopped by " + reason;
         };
     }
