@@ -1,6 +1,5 @@
 package laconic.report;
 
-import laconic.node.event.Wording;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.io.Writer;
@@ -30,6 +29,7 @@ import laconic.node.event.Limit;
 import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
 import laconic.node.event.Validation;
+import laconic.node.event.Wording;
 import laconic.node.event.WorkerNames;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.InvalidRunException;
@@ -86,7 +86,7 @@ public final class Recorder implements Consumer<Report> {
     private boolean isSimulated;
 
     /** Null unless a training loop is continued. */
-    private EarlierFiles earlier;
+    private FilesBeforeResume earlier;
 
     /** Begins a run directory. The directory must exist and contain no run. */
     public Recorder(Path directory, Trial trial) throws IOException {
@@ -151,7 +151,7 @@ public final class Recorder implements Consumer<Report> {
     }
 
     private static Recorder resume(Path directory, Trial trial, long round, long newest) throws IOException {
-        EarlierFiles earlier = trial.experiment().hasLoop() ? new EarlierFiles(directory) : null;
+        FilesBeforeResume earlier = trial.experiment().hasLoop() ? new FilesBeforeResume(directory) : null;
         Path file = directory.resolve("rounds.csv");
         SavedModels models = new SavedModels(directory, trial);
         rows(file).forEach(models::updateBest); // The models of dropped rows are still on disk.

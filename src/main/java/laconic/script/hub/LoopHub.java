@@ -56,7 +56,7 @@ public final class LoopHub extends NodeWrapper {
     private final SiteWatch sites;
     private final MixingWatch mixing;
     private final SilenceWatch silence;
-    private final EarlierModel earlier;
+    private final ModelBeforeJump earlier;
     private final boolean everyModel;
     private long rounds;
     private long modelRound;
@@ -103,7 +103,7 @@ public final class LoopHub extends NodeWrapper {
         sites = new SiteWatch(hub instanceof SlicedHubNode || hub instanceof LoopCoordinatorNode, this::tell);
         mixing = new MixingWatch(hub instanceof Coordinator peers ? peers::spread : () -> Spread.NONE, this::tell);
         board = new Noticeboard(plan.n(), meter, calibration, sites, mixing, this::tell);
-        earlier = new EarlierModel(
+        earlier = new ModelBeforeJump(
                 board.losses(),
                 worker -> files.fetch(worker, new LoopRequest.SoundModel()),
                 file -> host().report(file),

@@ -19,7 +19,7 @@ class LossWatchTest {
     private final List<RunEvent> events = new ArrayList<>();
     private final List<Report.ModelFile> files = new ArrayList<>();
     private final LossWatch watch = new LossWatch(events::add);
-    private final EarlierModel earlier = new EarlierModel(watch, LossWatchTest::fetch, files::add, events::add);
+    private final ModelBeforeJump earlier = new ModelBeforeJump(watch, LossWatchTest::fetch, files::add, events::add);
 
     /** Worker 9 is lost. */
     private static CompletableFuture<Report.ModelFile> fetch(int worker) {

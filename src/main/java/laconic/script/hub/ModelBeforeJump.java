@@ -7,7 +7,7 @@ import laconic.node.Report;
 import laconic.node.event.RunEvent;
 
 /** Fetches the model from before a jump when {@link LossWatch} finds a rise, and reports it beside the newest model. */
-final class EarlierModel {
+final class ModelBeforeJump {
 
     private final LossWatch losses;
     private final IntFunction<CompletableFuture<Report.ModelFile>> fetch;
@@ -19,7 +19,7 @@ final class EarlierModel {
     private Report.ModelFile ofLastJump;
 
     /** @param fetch asks a worker for that model. The result may be null */
-    EarlierModel(
+    ModelBeforeJump(
             LossWatch losses,
             IntFunction<CompletableFuture<Report.ModelFile>> fetch,
             Consumer<Report.ModelFile> files,

@@ -13,7 +13,7 @@ import laconic.report.directory.ParticipationCsv;
 import laconic.report.directory.RunDirectory;
 
 /** Remembers the tables and warnings of a run that is continued. Only its first round shows whether its scripts are refused. */
-final class EarlierFiles {
+final class FilesBeforeResume {
 
     private static final List<String> NAMES = List.of(
             "experiment.conf",
@@ -28,7 +28,7 @@ final class EarlierFiles {
     /** Null for a missing file. */
     private final Map<Path, byte[]> contents = new HashMap<>();
 
-    EarlierFiles(Path directory) throws IOException {
+    FilesBeforeResume(Path directory) throws IOException {
         for (String name : NAMES) {
             contents.put(directory.resolve(name), read(directory.resolve(name)));
         }
