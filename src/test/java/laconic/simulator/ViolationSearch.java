@@ -8,6 +8,7 @@ import java.util.function.LongFunction;
 import laconic.actor.rules.PlacementSwarm;
 import laconic.node.Report;
 import laconic.node.server.Participations;
+import laconic.simulator.job.MainJob;
 
 /** Searches for an invariant violation with one seed. The mutation tests run it inside a {@link MutatedSystem}. */
 final class ViolationSearch implements LongFunction<String> {

@@ -1,4 +1,4 @@
-package laconic.simulator;
+package laconic.simulator.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -94,7 +94,7 @@ class MainJobTest {
 
         assertThat(slow.violation()).isNull();
         assertThat(fast.violation()).isNull();
-        assertThat(slow.boards).isLessThan(fast.boards / 2);
+        assertThat(slow.scripts.boards).isLessThan(fast.scripts.boards / 2);
     }
 
     @Test

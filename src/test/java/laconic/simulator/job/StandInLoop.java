@@ -1,4 +1,4 @@
-package laconic.simulator;
+package laconic.simulator.job;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
@@ -12,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.compress.Payload;
@@ -23,12 +25,12 @@ import laconic.method.Oracle;
 import laconic.node.DeclinedException;
 import laconic.node.Gradients;
 import laconic.node.Report;
+import laconic.node.Timer;
 import laconic.node.event.Tally;
 import laconic.node.event.Wording;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.RoundSettings;
 import laconic.script.choice.SettingsSchedule;
-import laconic.script.choice.UplinkFactors;
 import laconic.script.deal.Hand;
 import laconic.script.deal.Ledger;
 import laconic.script.deal.Numbers;
@@ -50,7 +52,9 @@ import laconic.script.worker.Peers;
  */
 final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
-    static final int DIMENSION = 3001;
+    /** Wakes the node after its script has run. */
+    static final Timer TIMER = new Timer(Timer.Cause.CALL, -1);
+
     private static final int MEETINGS = 2;
 
     /** The script's state beside the model's checkpoint. */
@@ -75,10 +79,12 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     double[] finalModel;
     long lastState = -1;
 
-    private final MainJob job;
+    private final Scripts scripts;
+    private final Supplier<Saved> stateFile;
+    private final Consumer<Saved> saveState;
     private final long process;
     private final Peers peers;
-    private final double[] unsent = new double[DIMENSION];
+    private final double[] unsent;
     private final Deque<Long> travelling = new ArrayDeque<>();
     private CompletableFuture<double[]> report;
     private CompletableFuture<byte[]> gathered;
@@ -102,17 +108,21 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     private long publishedBefore;
 
-    StandInLoop(MainJob job, int worker, long process) {
-        this.job = job;
+    /** @param stateFile gives null before the first checkpoint */
+    StandInLoop(Scripts scripts, int worker, long process, Supplier<Saved> stateFile, Consumer<Saved> saveState) {
+        this.stateFile = stateFile;
+        this.saveState = saveState;
+        unsent = new double[scripts.dimension];
+        this.scripts = scripts;
         this.worker = worker;
         this.process = process;
-        settings = new SettingsSchedule(job.layout, DIMENSION, UplinkFactors.NONE, true);
-        settings.expectLinks(() -> job.links);
-        peers = new Peers(job.n, this, other -> other == worker ? this : null);
+        settings = scripts.settings();
+        settings.expectLinks(() -> scripts.links);
+        peers = new Peers(scripts.n, this, other -> other == worker ? this : null);
     }
 
-    static int coordinate(long step) {
-        return (int) (step * 997 % DIMENSION);
+    private int coordinate(long step) {
+        return Scripts.coordinate(step, scripts.dimension);
     }
 
     /** Does what the script does at this time. */
@@ -143,15 +153,15 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     private void tellSite() {
-        if (job.sites != null) {
+        if (scripts.sites != null) {
             boolean hasFinished = met + (isAtMeeting ? 1 : 0) == MEETINGS;
-            hand.onSite(new Hand.Site(job.sites.shares(worker), isAtMeeting, hasFinished ? job.steps : -1));
+            hand.onSite(new Hand.Site(scripts.sites.shares(worker), isAtMeeting, hasFinished ? scripts.steps : -1));
         }
     }
 
     private boolean step() {
-        long limit = (met + 1L) * job.steps / MEETINGS;
-        long number = job.hasEqualSteps ? drawEqual(limit) : hand.draw(0, limit);
+        long limit = (met + 1L) * scripts.steps / MEETINGS;
+        long number = scripts.hasEqualSteps ? drawEqual(limit) : hand.draw(0, limit);
         isAtMeeting = number == Hand.OVER;
         if (isAtMeeting) {
             hand.onEnded(limit, limit);
@@ -159,12 +169,12 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             hand.receive(number, now);
             position++;
             travelling.add(number);
-            if (job.sites != null) {
-                job.sites.onStep(worker, number);
+            if (scripts.sites != null) {
+                scripts.sites.onStep(worker, number);
             }
             unsent[coordinate(number)]--;
             taken++;
-            busyUntil = now + job.stepNanos[worker];
+            busyUntil = now + scripts.stepNanos[worker];
         }
         return number >= 0;
     }
@@ -186,37 +196,37 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             if (++met == 1) {
                 metInRound = round;
                 atMeeting = model.whole().clone();
-                if (job.graph != null) {
-                    meanRequest = peers.node().orElseThrow().call(job.n, new LoopRequest.WantMean(round + 1));
+                if (scripts.graph != null) {
+                    meanRequest = peers.node().orElseThrow().call(scripts.n, new LoopRequest.WantMean(round + 1));
                 }
             }
         }
     }
 
     void saveState(long of) {
-        job.saved.put(worker, new Saved(of, SiteChecks.saved(ledgerAtMerge)));
+        saveState.accept(new Saved(of, SiteChecks.saved(ledgerAtMerge)));
     }
 
     /** A round begins. */
     private void open(Ranges x) {
         if (hand == null) {
-            Saved saved = job.saved.get(worker);
+            Saved saved = stateFile.get();
             hand = new Hand(
                     process, Numbers.Lane.STEPS, saved != null && saved.round == asked ? saved.ledger : Ledger.EMPTY);
-            position = asked == 0 ? 0 : job.reachedStep();
+            position = asked == 0 ? 0 : scripts.reachedStep();
             tellSite();
         } else {
-            double trained = reportedSteps * job.stepNanos[worker] / 1e9;
+            double trained = reportedSteps * scripts.stepNanos[worker] / 1e9;
             settings.onRound(
                     worker, new RoundSettings.Times(round, reportedSteps, trained, 0, (now - reportedAt) / 1e9));
         }
         round = asked;
         model = x;
-        if (job.graph != null && met == 1 && round == metInRound + 1) {
+        if (scripts.graph != null && met == 1 && round == metInRound + 1) {
             atMeeting = x.whole().clone();
         }
         report = new CompletableFuture<>();
-        job.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
+        scripts.fragments.computeIfAbsent(round, absent -> new HashSet<>()).add(settings.fragments(round));
         while (!travelling.isEmpty() && unsent[coordinate(travelling.element())] == 0) {
             travelling.remove();
             hand.onMerged(++merged);
@@ -224,7 +234,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         ledgerAtMerge = hand.board().ledger();
         if (saves) {
             saves = false;
-            job.onCheckpoint(round, x);
+            scripts.checkpoints.put(round, x.whole().clone());
             saveState(round);
             checkpoints.onKept(new LoopCheckpoints.Kept(round, ledgerAtMerge.settled()));
         }
@@ -282,8 +292,8 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     /** A peer takes the whole fragment into its own model. */
     @Override
     public void settle(boolean counted) {
-        if (job.graph != null && counted) {
-            Span sent = job.gossipFragments(settings).spans(round).get(0);
+        if (scripts.graph != null && counted) {
+            Span sent = scripts.gossipFragments(settings).spans(round).get(0);
             for (int j = sent.from(); j < sent.to(); j++) {
                 unsent[j] -= report.join()[j];
             }
@@ -326,10 +336,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public Map<Integer, Hand.Note> takeNotes() {
-        if (job.hasEqualSteps && !hasStride) {
+        if (scripts.hasEqualSteps && !hasStride) {
             return Map.of();
         }
-        return hand.isDue(now) ? Map.of(job.hasEqualSteps ? Numbers.EQUAL_LANE : 0, hand.note(now)) : Map.of();
+        return hand.isDue(now) ? Map.of(scripts.hasEqualSteps ? Numbers.EQUAL_LANE : 0, hand.note(now)) : Map.of();
     }
 
     @Override
@@ -339,7 +349,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public void onBoards(Map<Integer, Hand.Board> boards) {
-        job.boards++;
+        scripts.boards++;
         boards.values().forEach(hand::onBoard);
         if (hand.isReported()) {
             reported.complete(null);
@@ -353,13 +363,13 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public Note.Status status() {
-        Tally tally = finalModel != null ? new Tally(job.steps, job.steps, 0, 1, false) : null;
+        Tally tally = finalModel != null ? new Tally(scripts.steps, scripts.steps, 0, 1, false) : null;
         return new Note.Status(checkpoints.newest().round(), 0, null, tally, null);
     }
 
     @Override
     public SiteNote site() {
-        return job.sites == null || hand == null ? null : job.sites.note(worker);
+        return scripts.sites == null || hand == null ? null : scripts.sites.note(worker);
     }
 
     @Override
@@ -379,8 +389,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public TimeSpent takeTimeSpent() {
-        // The hub gives up a silent worker only if it knows the turn.
-        return job.hasSilence() ? new TimeSpent(1, 0.5, 0, 0, Map.of(TimeSpent.Figure.TURNS, 1.0)) : TimeSpent.NONE;
+        return scripts.tellsTurns ? new TimeSpent(1, 0.5, 0, 0, Map.of(TimeSpent.Figure.TURNS, 1.0)) : TimeSpent.NONE;
     }
 
     @Override
@@ -414,44 +423,42 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         if (!hasTrained()) {
             return completedFuture(null);
         }
-        job.wantedCheckpoint = round + 2;
-        return peers.all(new LoopRequest.Checkpoint(job.wantedCheckpoint))
+        scripts.wantedCheckpoint = round + 2;
+        return peers.all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint))
                 .thenApply(rounds -> new LoopRequest.Stopped(null));
     }
 
     @Override
     public void saveLastState(long rounds) {
         lastState = rounds;
-        job.saved.put(
-                worker,
-                new Saved(
-                        rounds,
-                        new Ledger(
-                                job.steps,
-                                job.steps,
-                                0,
-                                SiteChecks.saved(hand.board().ledger()).sites())));
+        saveState.accept(new Saved(
+                rounds,
+                new Ledger(
+                        scripts.steps,
+                        scripts.steps,
+                        0,
+                        SiteChecks.saved(hand.board().ledger()).sites())));
     }
 
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
         owesLastState = hasTrained();
         finalModel = replica == null ? null : replica.whole().clone();
-        return replica != null || job.graph == null
+        return replica != null || scripts.graph == null
                 ? completedFuture(replica != null)
                 : peers.first(0, this::fetchFinalModel).thenApply(Objects::nonNull);
     }
 
     /** Null if that peer has none. */
     private CompletableFuture<double[]> fetchFinalModel(int peer) {
-        ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * DIMENSION).order(ByteOrder.LITTLE_ENDIAN);
+        ByteBuffer bytes = ByteBuffer.allocate(Float.BYTES * scripts.dimension).order(ByteOrder.LITTLE_ENDIAN);
         return peers.node()
                 .orElseThrow()
                 .call(peer, new LoopRequest.FinalModel(false), bytes::put)
                 .thenApply(whole -> {
                     finalModel = whole == null
                             ? null
-                            : IntStream.range(0, DIMENSION)
+                            : IntStream.range(0, scripts.dimension)
                                     .mapToDouble(j -> bytes.getFloat(Float.BYTES * j))
                                     .toArray();
                     return finalModel;
@@ -474,7 +481,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public CompletableFuture<Report.ModelFile> export(LoopRequest.Export request, Ranges replica) {
         return completedFuture(
-                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(MainJob.file(model.whole())))) : null);
+                round > 0 ? new Report.ModelFile(round, Chunks.of(List.of(JobNodes.file(model.whole())))) : null);
     }
 
     @Override

@@ -1,4 +1,4 @@
-package laconic.simulator;
+package laconic.simulator.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -124,7 +124,7 @@ class LoopNodesTest {
 
     @Test
     void aScriptThatTheHubHasEndedIsNotBlamedForItsOpenRound() {
-        StandInLoop loop = new StandInLoop(new MainJob(1), 1, 7);
+        StandInLoop loop = new MainJob(1).script(1, 7);
         LoopNode worker = new LoopNode(WITHOUT_ROUNDS, PLAN, 1, 7, true, true, Chunks::inMemory, (node, calls) -> loop);
         call(HUB, 1, worker, new LoopRequest.Abort());
 
@@ -135,7 +135,7 @@ class LoopNodesTest {
 
     @Test
     void aWorkerThatReturnsAfterTheLastRoundDoesNotHoldUpTheEnd() {
-        StandInLoop loop = new StandInLoop(new MainJob(1), 1, 7);
+        StandInLoop loop = new MainJob(1).script(1, 7);
         Node worker = new LoopNode(WITHOUT_ROUNDS, PLAN, 1, 7, true, true, Chunks::inMemory, (node, calls) -> loop);
         worker.onMessage(
                 HUB, new Message.Join(0), out); // A message of the hub does not mean that a slice knows the worker.
@@ -146,7 +146,7 @@ class LoopNodesTest {
 
     @Test
     void allCallersGatherTheSameListAlthoughAWorkerIsLostBetweenThem() {
-        Peers peers = new StandInLoop(new MainJob(1), 0, 7).peers();
+        Peers peers = new MainJob(1).script(0, 7).peers();
         RemoteCalls calls = new RemoteCalls(PLAN, 0, 7, null);
         peers.connect(calls);
         LoopRequest.Gather gather = new LoopRequest.Gather(new LoopRequest.Value("waiting", 3), true);

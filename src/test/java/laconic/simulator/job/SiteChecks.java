@@ -1,6 +1,6 @@
-package laconic.simulator;
+package laconic.simulator.job;
 
-import static laconic.simulator.MainJob.require;
+import static laconic.simulator.job.MainJob.require;
 
 import java.util.Collections;
 import java.util.List;
@@ -12,7 +12,7 @@ import laconic.script.deal.Ledger;
 import laconic.script.deal.Shares;
 import laconic.script.message.SiteNote;
 
-/** The sites of a {@link MainJob} with own data, and what must hold for them. A site's index differs from its worker's. */
+/** The sites of a simulated job with own data, and what must hold for them. A site's index differs from its worker's. */
 final class SiteChecks {
 
     /** In a site's own steps. A step takes at least 0.1 s, and a hand grows to about three seconds if notes are lost. */
@@ -76,14 +76,14 @@ final class SiteChecks {
     }
 
     private static boolean has(double[] model, int step) {
-        return model[StandInLoop.coordinate(step)] >= 1;
+        return model[Scripts.coordinate(step, model.length)] >= 1;
     }
 
     void checkUndisturbed(double[] model, SiteTable table) {
         require(lag <= LAG_MAX, "a site is " + lag + " steps behind");
         for (int step = 0; step < taken.length; step++) {
             require(
-                    taken[step] == 1 && model[StandInLoop.coordinate(step)] == 1,
+                    taken[step] == 1 && model[Scripts.coordinate(step, model.length)] == 1,
                     "step " + step + " is not trained once");
         }
         for (int site = 0; site < n; site++) {

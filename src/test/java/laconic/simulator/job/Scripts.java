@@ -1,0 +1,93 @@
+package laconic.simulator.job;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.DoublePredicate;
+import java.util.stream.IntStream;
+import laconic.compress.Fragments;
+import laconic.method.topology.Mixing;
+import laconic.node.event.MeasuredLinks;
+import laconic.node.slice.SliceLayout;
+import laconic.script.choice.RoundSettings;
+import laconic.script.choice.SettingsSchedule;
+import laconic.script.choice.UplinkFactors;
+
+/** What the {@link StandInLoop}s of one simulated job have in common, and what they have done. */
+final class Scripts {
+
+    final int n;
+    final int steps;
+
+    /** A prime number above the steps, so that each step has a coordinate of its own. */
+    final int dimension;
+
+    final long[] stepNanos;
+    final SliceLayout layout;
+
+    /** Null for common data. */
+    final SiteChecks sites;
+
+    /** Those of all processes, in the order of their start. */
+    final List<StandInLoop> loops = new ArrayList<>();
+
+    /** By round, the numbers of fragments that the machines have used. */
+    final TreeMap<Long, Set<Integer>> fragments = new TreeMap<>();
+
+    /** By round, the model of a checkpoint. */
+    final TreeMap<Long, double[]> checkpoints = new TreeMap<>();
+
+    MeasuredLinks links = MeasuredLinks.UNKNOWN;
+    boolean hasEqualSteps;
+
+    /** The hub gives up a silent worker only if it knows how long a turn takes. */
+    boolean tellsTurns;
+
+    /** Null with a server. */
+    Mixing graph;
+
+    int boards;
+    long wantedCheckpoint = -1;
+
+    Scripts(int steps, int dimension, long[] stepNanos, SliceLayout layout, SiteChecks sites) {
+        n = stepNanos.length;
+        this.steps = steps;
+        this.dimension = dimension;
+        this.stepNanos = stepNanos;
+        this.layout = layout;
+        this.sites = sites;
+    }
+
+    /** The time that the steps take without a failure. */
+    static double seconds(int steps, long[] stepNanos, SiteChecks sites) {
+        return sites != null
+                ? sites.seconds(stepNanos)
+                : steps
+                        / Arrays.stream(stepNanos)
+                                .mapToDouble(each -> 1e9 / each)
+                                .sum();
+    }
+
+    static int coordinate(long step, int dimension) {
+        return (int) (step * 997 % dimension);
+    }
+
+    /** The steps below {@code count} for which a model's coordinate passes the test. */
+    static IntStream stepsWith(double[] model, int count, DoublePredicate times) {
+        return IntStream.range(0, count).filter(step -> times.test(model[coordinate(step, model.length)]));
+    }
+
+    long reachedStep() {
+        return loops.stream().mapToLong(each -> each.position).max().orElseThrow();
+    }
+
+    SettingsSchedule settings() {
+        return new SettingsSchedule(layout, dimension, UplinkFactors.NONE, true);
+    }
+
+    Fragments gossipFragments(RoundSettings settings) {
+        return new Fragments(new int[] {0, dimension}, settings::fragments);
+    }
+}
