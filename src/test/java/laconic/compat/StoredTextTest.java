@@ -2,11 +2,14 @@ package laconic.compat;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import java.util.Map;
+import laconic.actor.protocol.Control;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
 import laconic.node.DismissalCause;
 import laconic.node.Report;
+import laconic.node.Report.Finished.Cause;
 import laconic.node.event.RunEvent;
 import laconic.node.event.RunEvent.WentBack;
 import org.junit.jupiter.api.Test;
@@ -59,6 +62,23 @@ class StoredTextTest {
 
         assertThat(new Report.Finished(Report.Outcome.STOPPED, reason, StoredText.cause(reason)).ending())
                 .startsWith("stopped because 2 of 3 workers have ended their training loops, and the rest were away");
+    }
+
+    @Test
+    void theCauseOfAnEndOrARejectionSurvivesAsItsSentence() {
+        Report.Finished end = new Report.Finished(Report.Outcome.STOPPED, "rounds", Cause.OTHER);
+        String refusal = "a declined: run 1a2b has gone on; --new on the first machine begins another run";
+        String served = "local is missing: a run chooses its settings only for a script's training loop";
+
+        for (Report.Finished each :
+                List.of(end, end.failedAfterTraining("worker 0: it has left: x"), end.endedEarly("y"))) {
+            assertThat(StoredText.cause(each.reason())).isEqualTo(each.cause());
+        }
+        assertThat(new Control.Rejected(2, refusal, false).exception().runCause())
+                .isEqualTo(Cause.FORMER_FIRST);
+        assertThat(new Control.Resolved(false, served).exception("a").runCause())
+                .isEqualTo(Cause.NEEDS_LOOP);
+        assertThat(StoredText.cause("interrupted")).isEqualTo(Cause.INTERRUPTED);
     }
 
     @Test
