@@ -18,7 +18,7 @@ final class FilesBeforeResume {
     private static final List<String> NAMES = List.of(
             "experiment.conf",
             "rounds.csv",
-            Recorder.INCIDENTS,
+            IncidentRecord.FILE,
             ParticipationCsv.NAME,
             RunDirectory.PROGRESS,
             LoggedCsv.NAME,

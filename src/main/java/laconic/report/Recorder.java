@@ -2,27 +2,20 @@ package laconic.report;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Clock;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.data.SplitFile;
 import laconic.experiment.trial.Trial;
-import laconic.math.Vectors;
-import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.event.Limit;
@@ -51,39 +44,22 @@ import laconic.report.page.RunReport;
  */
 public final class Recorder implements Consumer<Report> {
 
-    static final String INCIDENTS = "incidents.csv";
-    private static final int INCIDENTS_LOGGED = 10_000;
-    private static final int MARKS_MAX = 5_000;
-
     private final Path directory;
     private final Trial trial;
     private final RoundsCsv rounds;
-    private final Writer log;
+    private final TextLog log;
+    private final IncidentRecord incidents;
+    private final Verdict verdict;
     private ParticipationCsv participation;
     private EventFile events;
-    private final List<Warning> warnings = new ArrayList<>();
     private Row last;
     private MeanModel mean;
     private Report.Finished finished;
-    private boolean worse;
-    /** The nodes that were missing at the end, without workers that never came. */
-    private List<Report.Absent> absent = List.of();
 
-    private Setbacks setbacks;
-
-    /** Null unless the scripts have ended the run. */
-    private StepCount steps;
-
-    private int incidents;
-    private long declined;
-    private Report.Incident lastDeclined;
-    private int printed;
-    private final Set<IncidentMark> marks = new LinkedHashSet<>();
     private final SavedModels models;
     private final ScriptRecord script;
     private final LoggedCsv logged;
     private boolean closed;
-    private boolean isSimulated;
 
     /** Null unless a training loop is continued. */
     private FilesBeforeResume earlier;
@@ -116,18 +92,15 @@ public final class Recorder implements Consumer<Report> {
         this.models = models;
         script = new ScriptRecord(directory, trial);
         logged = new LoggedCsv(directory);
-        log = Files.newBufferedWriter(
-                directory.resolve("log.txt"), StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        log = new TextLog(directory);
+        incidents = new IncidentRecord(directory, trial, log);
+        verdict = new Verdict(directory, trial, script, incidents);
         if (trial.mixing() != null) {
             TopologyFile.of(trial.mixing()).write(directory.resolve("topology.json"));
         }
-        Experiment experiment = trial.experiment();
-        log("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + trial.headline());
+        log.add("laconic " + Version.text() + ", Java " + Runtime.version() + ": " + trial.headline());
         for (String note : trial.notes()) {
-            log(note);
-        }
-        if (Double.isNaN(trial.optimum()) && !experiment.hasScript()) { // A script's optimum is never known.
-            warnings.add(new Warning("The optimum is not known: " + trial.optimumNote() + "."));
+            log.add(note);
         }
     }
 
@@ -162,26 +135,14 @@ public final class Recorder implements Consumer<Report> {
         }
         Recorder recorder = new Recorder(directory, trial, rounds, models);
         recorder.earlier = earlier;
-        Path incidents = directory.resolve(INCIDENTS);
-        if (Files.exists(incidents)) {
-            // On a cluster, the loops of slices train on while their hub is at an earlier round. No hub repeats a
-            // vacancy.
-            boolean hasHappened = trial.slices() != null && trial.experiment().hasLoop() && !trial.runsScripts();
-            IncidentMark.read(incidents).stream()
-                    .filter(mark -> mark.round() < round
-                            || Double.isNaN(mark.round())
-                            || hasHappened
-                            || mark.kind().equals(Absences.VACANT))
-                    .forEach(recorder.marks::add);
-            IncidentMark.write(incidents, recorder.marks); // Later incidents may not happen again.
-        }
+        recorder.incidents.continueAfter(round);
         if (recordsParticipation(trial)) {
             recorder.participation =
                     ParticipationCsv.continueAfter(directory.resolve(ParticipationCsv.NAME), round - 1);
         }
         List<Row> before = recorder.rows();
         recorder.last = before.isEmpty() ? null : before.get(before.size() - 1);
-        recorder.log("resumed " + (round < 0 ? "from the beginning" : "after round " + round));
+        recorder.log.add("resumed " + (round < 0 ? "from the beginning" : "after round " + round));
         return recorder;
     }
 
@@ -247,7 +208,7 @@ public final class Recorder implements Consumer<Report> {
             } else if (report instanceof Report.ModelFile model) {
                 models.take(model);
             } else if (report instanceof Report.Incident incident) {
-                log(incident);
+                incidents.take(incident);
             } else if (report instanceof Report.Script told && told.event() instanceof Logged.Lines numbers) {
                 logged.add(numbers.lines());
                 if (events != null) {
@@ -257,10 +218,10 @@ public final class Recorder implements Consumer<Report> {
                 script.take(printed);
                 List<IncidentMark> ofFault = IncidentMark.of(printed.event());
                 for (IncidentMark each : ofFault) {
-                    mark(each);
+                    incidents.mark(each);
                 }
                 if (printed.event() instanceof RunEvent.News news) {
-                    log((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + names().in(news));
+                    log.add((ofFault.isEmpty() ? "round " + printed.round() + ": " : "") + names().in(news));
                 }
             } else if (report instanceof Report.Finished end) {
                 finished = end.named(names());
@@ -272,65 +233,12 @@ public final class Recorder implements Consumer<Report> {
 
     /** Marks the experiment's injected faults on the curves. */
     public synchronized void markInjectedFaults() {
-        isSimulated = true;
-        marks.addAll(IncidentMark.of(trial.experiment().faults()));
-    }
-
-    private void mark(IncidentMark mark) throws IOException {
-        if (marks.size() < MARKS_MAX && marks.add(mark)) {
-            IncidentMark.append(directory.resolve(INCIDENTS), mark);
-        }
+        incidents.markInjectedFaults();
     }
 
     /** For a training loop in real time: each injected fault with its cost. Valid once this recorder is closed. */
     public synchronized List<String> faultCosts() throws IOException {
-        return trial.experiment().hasLoop() && !isSimulated
-                ? new FaultSummary(marks, RunDirectory.progress(directory))
-                        .costs(trial.experiment().faults(), last)
-                : List.of();
-    }
-
-    private void log(Report.Incident incident) throws IOException {
-        if (incident.kind() == Report.Incident.Kind.DECLINED) {
-            declined++;
-            lastDeclined = incident;
-        }
-        boolean vacant = isVacancy(incident);
-        incidents += vacant ? 0 : 1;
-        IncidentMark mark = vacant
-                ? new IncidentMark(incident.round(), Double.NaN, Absences.VACANT, incident.node())
-                : incident.isEndOfLoop() ? null : IncidentMark.of(incident);
-        if (mark != null) { // A training loop's curves are over time.
-            mark(
-                    trial.experiment().hasLoop() && !isSimulated && !vacant && Absences.isChange(mark)
-                            ? mark.at(incident.nanos())
-                            : mark);
-        }
-        if (vacant) {
-            log(at(incident.nanos()) + "worker " + incident.node() + " has not come yet");
-        } else if (incidents <= INCIDENTS_LOGGED) {
-            log(at(incident.nanos()) + "round " + incident.round() + ", node " + incident.node() + ": "
-                    + incident.kind().name().toLowerCase(Locale.ROOT).replace('_', ' ') + ": " + incident.detail());
-        } else if (incidents == INCIDENTS_LOGGED + 1) {
-            log("further incidents are not logged");
-        }
-    }
-
-    private boolean isVacancy(Report.Incident incident) {
-        return (incident.kind() == Report.Incident.Kind.WORKER_LOST
-                        || incident.kind() == Report.Incident.Kind.PEER_LOST)
-                && !incident.isEndOfLoop()
-                && new Absences(marks).isVacancy(incident, trial.experiment().workersMin());
-    }
-
-    private void log(String line) throws IOException {
-        log.write(line + System.lineSeparator());
-        log.flush(); // The process may be killed.
-    }
-
-    /** Formats a time of the run's own clock. */
-    private static String at(long nanos) {
-        return String.format(Locale.ROOT, "%.3f s, ", nanos / 1e9);
+        return incidents.faultCosts(last);
     }
 
     /** The exit code of the first script that has failed; 0 if none has. */
@@ -404,7 +312,7 @@ public final class Recorder implements Consumer<Report> {
 
     /** The warnings that neither the run's start nor its end has printed. Valid once this recorder is closed. */
     public synchronized List<Warning> unprintedWarnings() {
-        return List.copyOf(warnings.subList(printed, warnings.size()));
+        return verdict.unprintedWarnings();
     }
 
     /** The digest of the final model; empty where the run did not get that far. */
@@ -426,19 +334,23 @@ public final class Recorder implements Consumer<Report> {
             events.close();
         }
         if (refusal() != null) {
-            log("refused: " + refusal());
+            log.add("refused: " + refusal());
             log.close();
             earlier.restore();
             return;
         }
         String why = finished == null ? reason : finished.reason();
         mean = last == null ? null : MeanModel.of(last, trial.problem());
-        warn(why);
+        boolean isWhole = finished != null && finished.outcome() == Report.Outcome.STOPPED;
+        verdict.judge(why, finished, isWhole ? rows() : List.of(), last, mean, modelRound());
+        for (Warning warning : verdict.warnings()) {
+            log.add("warning: " + warning.text());
+        }
         Reach reach = last == null ? null : Reach.of(last, modelRound(), RunDirectory.progress(directory));
         boolean isDeserted = finished != null && finished.cause() == Report.Finished.Cause.DESERTED;
-        log((last == null ? "" : at(Math.round(1e9 * reach.seconds()))) + "ended: "
+        log.add((last == null ? "" : TextLog.at(Math.round(1e9 * reach.seconds()))) + "ended: "
                 + (isDeserted ? finished.ending() : why)
-                + (incidents > 0 ? "; " + incidents + " incidents" : ""));
+                + (incidents.count() > 0 ? "; " + incidents.count() + " incidents" : ""));
         log.close();
         if (!digest().isEmpty()) {
             models.end(finished);
@@ -446,11 +358,11 @@ public final class Recorder implements Consumer<Report> {
         if (last == null) {
             return;
         }
-        if (marks.isEmpty()) {
-            Files.deleteIfExists(directory.resolve(INCIDENTS));
-        } else {
-            IncidentMark.write(directory.resolve(INCIDENTS), marks);
-        }
+        incidents.write();
+        writeSummaryAndPage(why, reach);
+    }
+
+    private void writeSummaryAndPage(String why, Reach reach) throws IOException {
         Experiment experiment = trial.experiment();
         Report.Outcome outcome = finished == null ? Report.Outcome.FAILED : finished.outcome();
         Map<String, Object> summary =
@@ -477,13 +389,11 @@ public final class Recorder implements Consumer<Report> {
         script.addTo(summary);
         LoggedCurves curves = LoggedCurves.of(logged.read());
         curves.addTo(summary);
-        if (steps != null) {
-            steps.addTo(summary);
-        }
-        summary.put("rows_trained", setbacks.rowsTrained());
+        verdict.steps().ifPresent(steps -> steps.addTo(summary));
+        summary.put("rows_trained", setbacks().rowsTrained());
         summary.put(RunReport.FAULTS, faultCosts());
-        summary.put("suffered", setbacks.suffered().stream().map(names()::in).toList());
-        summary.put("warnings", warnings);
+        summary.put("suffered", setbacks().suffered().stream().map(names()::in).toList());
+        summary.put("warnings", verdict.warnings());
         SummaryJson.write(directory.resolve("summary.json"), summary);
         RunReport.write(
                 RunDirectory.read(directory),
@@ -495,125 +405,11 @@ public final class Recorder implements Consumer<Report> {
 
     /** Whether a run that ended as planned is degraded: a node was absent, failures cost work, or the loss rose. Valid once closed. */
     public synchronized boolean isDegraded() {
-        return worse || !absent.isEmpty() || !setbacks.suffered().isEmpty();
+        return verdict.isDegraded();
     }
 
     /** What failures have cost the run. Valid once this recorder is closed. */
     public synchronized Setbacks setbacks() {
-        return setbacks;
-    }
-
-    /** Adds warnings about the whole run, including rows from before it was resumed. */
-    private void warnOfHistory() throws IOException {
-        List<Row> rows = rows();
-        if (rows.isEmpty()) {
-            return;
-        }
-        Row first = rows.get(0);
-        Row end = rows.get(rows.size() - 1);
-        // The directory of --continue has no row of the start. With own data a row has only one site's loss.
-        worse = first.round() == 0
-                && end.loss() > first.loss()
-                && sites().entries().isEmpty();
-        if (worse) {
-            warnings.add(new Warning("The loss is higher than at the start: a smaller step may help."));
-        }
-        // The hub of training loops warns by itself.
-        boolean grown = end.get(Column.CONSENSUS_DISTANCE) > first.get(Column.CONSENSUS_DISTANCE);
-        if (mean != null && grown && !trial.experiment().hasLoop() && finished.model().length > 0) {
-            Warning apart = mean.warning(
-                    Vectors.squaredDistance(finished.model(), trial.problem().start()));
-            if (apart != null) {
-                warnings.add(apart);
-            }
-        }
-    }
-
-    private void warn(String why) throws IOException {
-        if (finished == null || finished.outcome() == Report.Outcome.FAILED) {
-            warnings.add(new Warning("The run did not end: " + why + "."));
-        } else if (finished.outcome() == Report.Outcome.DIVERGED) {
-            warnings.add(new Warning("The run diverged: " + why + "."));
-        }
-        printed = warnings.size();
-        dropMarksAfterEnd();
-        if (finished != null && finished.outcome() == Report.Outcome.STOPPED) {
-            warnOfHistory();
-        }
-        trial.warnings().forEach(each -> warnings.add(new Warning(each)));
-        if (declined > 0 && !why.contains(lastDeclined.detail())) {
-            warnings.add(Warning.declined(trial, declined, lastDeclined));
-        }
-        List<Warning> named = script.warnings();
-        warnings.addAll(named);
-        if (last != null && modelRound() > last.round() && !Double.isNaN(Row.evaluatedLoss(last))) {
-            warnings.add(new Warning("model.safetensors has the model after round " + modelRound()
-                    + ". The last evaluation is of round " + last.round() + "."));
-        }
-        warnOfLosses();
-        warnings.replaceAll(each -> named.contains(each) ? each : new Warning(names().in(each.text()), each.nodes()));
-        for (Warning warning : warnings) {
-            log("warning: " + warning.text());
-        }
-    }
-
-    private void warnOfLosses() throws IOException {
-        Experiment experiment = trial.experiment();
-        Absences absences = new Absences(marks);
-        if (finished != null) {
-            absent = finished.absent().stream()
-                    .filter(each -> !absences.hasNeverCome(each.node()))
-                    .toList();
-        }
-        boolean isDealt =
-                experiment.hasLoop() && RunDirectory.progress(directory).isDealt();
-        boolean skips = experiment.hasLoop()
-                && last != null
-                && !isDealt
-                && (!absences.isEmpty() || experiment.workersMin() < trial.n());
-        setbacks = Setbacks.of(
-                script.troubles(),
-                skips ? absences.missedRounds(Math.max(last.round(), modelRound()), absent) : Map.of(),
-                skips ? Setbacks.rowsTrained(RunDirectory.progress(directory), trial.n()) : OptionalDouble.empty());
-        if (script.tally() != null && finished != null && finished.isDeserted()) {
-            steps = StepCount.of(
-                            script.tally(),
-                            script.untrained(),
-                            setbacks.rowsTrained(),
-                            finished.cause() == Report.Finished.Cause.EARLY)
-                    .without(script.sites());
-            setbacks = setbacks.and(steps.shortfall());
-        }
-        setbacks.suffered().forEach(each -> warnings.add(new Warning(each)));
-        setbacks = setbacks.withBatches(script.troubles()).withLostStates(script.troubles());
-        if (!absent.isEmpty() && (!isDealt || sites().entries().isEmpty())) { // Else the hub has named the sites.
-            int came = trial.n() - absences.vacancies();
-            boolean areReplaced = steps != null && script.untrained().lost() == 0;
-            warnings.add(
-                    isDealt
-                            ? Warning.absentOfDealt(trial, absent, came, areReplaced)
-                            : Warning.absent(trial, absent, came));
-        }
-    }
-
-    /** Drops the marks of faults that were planned for a time after the end. */
-    private void dropMarksAfterEnd() {
-        if (last == null || !isSimulated) {
-            return;
-        }
-        double end = last.get(Column.TIME_S);
-        boolean whole = finished != null && finished.outcome() == Report.Outcome.STOPPED;
-        List<IncidentMark> late =
-                marks.stream().filter(mark -> mark.timeS() > end).toList();
-        late.forEach(marks::remove);
-        late.stream()
-                .filter(mark -> whole && mark.isFaultStart())
-                .findFirst()
-                .ifPresent(mark -> warnings.add(new Warning(String.format(
-                        Locale.ROOT,
-                        "faults has a %s at %s s, but the run ended at %.3g s.",
-                        mark.kind(),
-                        Decimal.exact(mark.timeS()),
-                        end))));
+        return verdict.setbacks();
     }
 }
