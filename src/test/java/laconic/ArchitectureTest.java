@@ -1,27 +1,36 @@
 package laconic;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
 import static com.tngtech.archunit.lang.conditions.ArchConditions.beRecords;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.AccessTarget;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.lang.ArchCondition;
 import com.tngtech.archunit.lang.ConditionEvents;
 import com.tngtech.archunit.lang.SimpleConditionEvent;
 import com.tngtech.archunit.library.Architectures.LayeredArchitecture;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -57,6 +66,9 @@ class ArchitectureTest {
 
     /** Where a result is a function of the inputs alone, bit-equal on every JDK and in every run. */
     private static final String[] DETERMINISTIC = packages(with(CORE, "simulator", "job.election"));
+
+    /** The state machines of a job. */
+    private static final String[] JOB = {"laconic.job", "laconic.job.election"};
 
     /** The parts of {@code script} that only decide. */
     private static final String[] LOOPS =
@@ -192,7 +204,7 @@ class ArchitectureTest {
 
     @Test
     void akkaStaysWithTheActors() {
-        onlyIn(List.of("actor", "job.host", "network.tls"), "akka..", "scala..");
+        onlyIn(List.of("actor", "job.actor", "network.tls"), "akka..", "scala..");
         noClasses()
                 .that()
                 .resideInAPackage("laconic.actor.rules..")
@@ -273,6 +285,63 @@ class ArchitectureTest {
                 .resideInAnyPackage(LOOPS)
                 .should()
                 .accessTargetWhere(describe("a clock or a thread", access -> forbidden.test(access.getTarget())))
+                .check(MAIN);
+    }
+
+    /** The simulator runs these classes. A future may carry a result there, but nobody may wait for one. */
+    @Test
+    void theJobsStateMachinesHaveNoThreadsClocksLocksFilesOrSockets() {
+        String owners = "(java\\.(io|net|nio)|javax\\.net|org\\.slf4j|akka)\\..*|java\\.time\\.(?!Duration$).*"
+                + "|java\\.lang\\.(Thread|Process|Runtime$|System).*|java\\.util\\.Timer.*"
+                + "|java\\.util\\.concurrent\\.(?!CompletableFuture$|CompletionException$).*"
+                + "|laconic\\.(network|script\\.(process|channel|vector)|store(?!\\.RunRecord\\$State$)|actor(?!\\.rules\\.))\\..*";
+        Predicate<AccessTarget> forbidden = target -> UNREPEATABLE.contains(id(target))
+                || target.getOwner().getName().matches(owners)
+                || target.getName().matches(".*(Async|Timeout|Executor)|parallel.*|wait|notify.*|current")
+                || target.getOwner().isEquivalentTo(CompletableFuture.class)
+                        && target.getName().matches("join|get");
+        noClasses()
+                .that()
+                .resideInAnyPackage(JOB)
+                .should()
+                .accessTargetWhere(describe(
+                        "a thread, a clock, a lock, a file or a socket", access -> forbidden.test(access.getTarget())))
+                .check(MAIN);
+        noMethods()
+                .that()
+                .areDeclaredInClassesThat()
+                .resideInAnyPackage(JOB)
+                .should()
+                .haveModifier(JavaModifier.SYNCHRONIZED)
+                .check(MAIN);
+        noFields()
+                .that()
+                .areDeclaredInClassesThat()
+                .resideInAnyPackage(JOB)
+                .should()
+                .haveModifier(JavaModifier.VOLATILE)
+                .check(MAIN);
+    }
+
+    /** ArchUnit does not see a synchronized block. */
+    @Test
+    void theJobsStateMachinesHaveNoSynchronizedBlocks() throws IOException {
+        for (String each : JOB) {
+            try (Stream<Path> files = Files.list(Path.of("src/main/java", each.split("\\.")))) {
+                for (Path file : files.filter(Files::isRegularFile).toList()) {
+                    assertThat(file).content().doesNotContain("synchronized");
+                }
+            }
+        }
+    }
+
+    @Test
+    void theJobsStateMachinesKnowNoneOfTheirHostsAndPorts() {
+        noClasses()
+                .that()
+                .resideInAnyPackage(JOB)
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(packages("job")).and(not(resideInAnyPackage(JOB))))
                 .check(MAIN);
     }
 

@@ -198,7 +198,7 @@ def started() -> Iterator[Callable[[Path], StandIns]]:
         "-XX:+UseSerialGC",
         "-cp",
         "target/test-classes:target/laconic.jar",
-        "laconic.job.host.RecordServer",
+        "laconic.job.resume.RecordServer",
     ]
     with (
         subprocess.Popen(java, cwd=ROOT, stdin=subprocess.PIPE, stdout=subprocess.PIPE, text=True) as records,

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.BadInputException;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import laconic.research.bench.FragmentBench;
 import laconic.research.bench.KernelBench;
 import laconic.research.bench.LargeBench;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.report.directory.Run;
 import laconic.report.directory.RunDirectory;

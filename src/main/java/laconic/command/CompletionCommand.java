@@ -1,7 +1,7 @@
 package laconic.command;
 
-import laconic.job.training.ExitCodes;
-import laconic.job.training.Subcommand;
+import laconic.command.option.Subcommand;
+import laconic.process.ExitCodes;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 

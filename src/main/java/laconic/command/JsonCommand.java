@@ -1,6 +1,6 @@
 package laconic.command;
 
-import laconic.job.training.Subcommand;
+import laconic.command.option.Subcommand;
 import picocli.CommandLine.Option;
 
 /** A command that can print its result as JSON. */

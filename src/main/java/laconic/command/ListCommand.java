@@ -12,7 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Key;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.research.claims.Claim;
 import laconic.research.claims.Claims;

@@ -4,15 +4,16 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import laconic.command.join.InviteCommand;
+import laconic.command.join.JoinCommand;
+import laconic.command.join.KeeperCommand;
+import laconic.command.join.KeptCommand;
+import laconic.command.join.StopCommand;
+import laconic.command.option.ImpliedOverrides;
 import laconic.experiment.Settings;
-import laconic.job.host.InviteCommand;
-import laconic.job.host.JoinCommand;
-import laconic.job.host.KeeperCommand;
-import laconic.job.host.KeptCommand;
-import laconic.job.host.StopCommand;
-import laconic.job.training.ExitCodes;
 import laconic.job.training.ExperimentOptions;
-import laconic.job.training.ImpliedOverrides;
+import laconic.job.training.Failures;
+import laconic.process.ExitCodes;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
 import laconic.report.Version;
@@ -124,13 +125,11 @@ public final class Main {
             return ExitCodes.BAD_INPUT;
         });
         line.setExecutionExceptionHandler(
-                (e, command, result) -> ExitCodes.failed(ImpliedOverrides.asTyped(e, command), err));
+                (e, command, result) -> Failures.print(ImpliedOverrides.asTyped(e, command), err));
         try {
             return line.execute(arguments);
         } catch (OutOfMemoryError e) {
-            err.println("laconic: out of memory: Java may use "
-                    + (Runtime.getRuntime().maxMemory() >> 20) + " MiB; JDK_JAVA_OPTIONS=-Xmx16g allows 16 GiB");
-            return ExitCodes.UNFINISHED;
+            return Failures.print(e, err);
         } finally {
             out.flush();
             err.flush();

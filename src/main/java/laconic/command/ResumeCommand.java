@@ -7,13 +7,14 @@ import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
 import laconic.actor.client.ClusterSubmission;
+import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.job.Job;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.ResumeOverrides;
 import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
-import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
@@ -63,7 +64,7 @@ final class ResumeCommand extends Subcommand {
     public Integer call() throws Exception {
         RunFolder folder = RunFolder.interrupted(directory, !changes.isEmpty());
         if (folder.isOfJoin()) {
-            throw new BadInputException(directory + " is of a run of laconic join: " + RunFolder.JOIN_HINT);
+            throw new BadInputException(directory + " is of a run of laconic join: " + Job.CONTINUATION);
         }
         if (!changes.isEmpty()) {
             if (ClusterRun.isIn(folder)) {
@@ -71,17 +72,17 @@ final class ResumeCommand extends Subcommand {
                         + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
             }
             ResumeOverrides longer = ResumeOverrides.of(folder, changes);
-            return new Training(withMovedScript(longer.experiment()), folder, options, this).resume(longer::begin);
+            return new Training(withMovedScript(longer.experiment()), folder, console(options)).resume(longer::begin);
         }
         Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
         if (!ClusterRun.isIn(folder)) {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
             }
-            return new Training(withMovedScript(experiment), folder, options, this).resume(folder::reopen);
+            return new Training(withMovedScript(experiment), folder, console(options)).resume(folder::reopen);
         }
         ClusterRun run = ClusterRun.of(folder);
-        return new Training(experiment, folder, options, this)
+        return new Training(experiment, folder, console(options))
                 .resumeOnCluster(newest -> ClusterSubmission.resume(
                         cluster == null ? run.cluster() : cluster,
                         client.client(),

@@ -7,14 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import laconic.command.option.FaultsOption;
+import laconic.command.option.GossipOption;
+import laconic.command.option.MetricsOption;
+import laconic.command.option.ParticipationOption;
+import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.training.ExperimentOptions;
-import laconic.job.training.FaultsOption;
-import laconic.job.training.GossipOption;
-import laconic.job.training.MetricsOption;
-import laconic.job.training.ParticipationOption;
-import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
 import laconic.network.socket.HostPort;
 import laconic.report.terminal.ProgressLine;
@@ -99,7 +99,7 @@ final class RunCommand extends Subcommand {
         }
         HostPort address = metrics.freeAddress();
         try (LocalMetrics served = address == null ? null : new LocalMetrics(address)) {
-            Training training = new Training(checked, output.folder(checked.name()), output, this);
+            Training training = new Training(checked, output.folder(checked.name()), console(output));
             if (served != null) {
                 ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
                 training.watchWith(served::follow);

@@ -9,12 +9,12 @@ import laconic.actor.client.ClusterRuns;
 import laconic.actor.client.ClusterSubmission;
 import laconic.actor.protocol.Control;
 import laconic.actor.protocol.Run;
+import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.job.training.ExitCodes;
-import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
 import laconic.network.ClusterException;
+import laconic.process.ExitCodes;
 import laconic.report.JsonLine;
 import laconic.report.Units;
 import laconic.report.terminal.ProgressLine;
@@ -133,7 +133,7 @@ final class RunsCommand extends Subcommand {
                 cluster, client.client(), session, isLonger ? Control.Resume.LONGER : -1, notices)) {
             Experiment experiment =
                     Experiment.parse(submission.experiment(), "the server's answer", Path.of(""), List.of());
-            return new Training(experiment, output.folder(experiment.name()), output, this)
+            return new Training(experiment, output.folder(experiment.name()), console(output))
                     .onCluster(cluster, trial -> submission);
         }
     }

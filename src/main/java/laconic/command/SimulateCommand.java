@@ -3,12 +3,12 @@ package laconic.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
-import laconic.job.training.ExitCodes;
 import laconic.job.training.ExperimentOptions;
-import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
+import laconic.process.ExitCodes;
 import laconic.report.terminal.ProgressLine;
 import laconic.research.batch.RunReplay;
 import laconic.research.batch.SeedRange;
@@ -81,7 +81,7 @@ final class SimulateCommand extends Subcommand {
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.read();
         Simulation.checkClock(checked);
-        return new Training(checked, output.folder(checked.name()), output, this).run(trial -> {
+        return new Training(checked, output.folder(checked.name()), console(output)).run(trial -> {
             if (checked.faults().odds().loss() > 0) {
                 ProgressLine.notices(output.quiet() || output.json(), err())
                         .accept(

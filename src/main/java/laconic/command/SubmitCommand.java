@@ -6,16 +6,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import laconic.actor.client.ClusterSubmission;
+import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
-import laconic.job.training.ExitCodes;
 import laconic.job.training.ExperimentOptions;
-import laconic.job.training.Subcommand;
 import laconic.job.training.Training;
 import laconic.network.ClusterException;
 import laconic.node.Report.Finished.Cause;
 import laconic.node.ScriptQuestion;
+import laconic.process.ExitCodes;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -77,7 +77,7 @@ final class SubmitCommand extends Subcommand {
         if (detach) {
             return detached(checked, notices);
         }
-        return new Training(checked, output.folder(checked.name()), output, this)
+        return new Training(checked, output.folder(checked.name()), console(output))
                 .onCluster(cluster, trial -> submit(trial, notices));
     }
 

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import laconic.actor.member.Members;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.process.Scripts;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import javax.imageio.ImageIO;
 import laconic.actor.member.Members;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

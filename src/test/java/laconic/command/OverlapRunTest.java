@@ -11,7 +11,7 @@ import java.util.stream.IntStream;
 import laconic.ChildProcess;
 import laconic.actor.member.Members;
 import laconic.experiment.Experiment;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.process.Scripts;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;

@@ -32,7 +32,7 @@ import laconic.actor.member.ClusterMember;
 import laconic.actor.member.Members;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.process.Scripts;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.AfterEach;

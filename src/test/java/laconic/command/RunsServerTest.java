@@ -26,7 +26,7 @@ import java.util.zip.ZipInputStream;
 import laconic.Ports;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;

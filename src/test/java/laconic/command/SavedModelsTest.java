@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import laconic.actor.member.Members;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

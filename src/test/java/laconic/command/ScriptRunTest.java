@@ -17,7 +17,7 @@ import laconic.actor.host.EmbeddedRun;
 import laconic.actor.member.Members;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.math.Vectors;
 import laconic.node.GlobalSnapshot;
 import laconic.node.Odds;

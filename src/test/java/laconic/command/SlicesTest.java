@@ -21,7 +21,7 @@ import laconic.experiment.Catalogue;
 import laconic.experiment.Entry;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.LateGradients;

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import laconic.ChildProcess;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

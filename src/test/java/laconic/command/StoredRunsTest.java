@@ -17,7 +17,7 @@ import laconic.ChildProcess;
 import laconic.Ports;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
-import laconic.job.host.ClusterProgram;
+import laconic.job.setup.ClusterProgram;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

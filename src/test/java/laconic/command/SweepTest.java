@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Random;
 import laconic.ChildProcess;
 import laconic.experiment.Experiment;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;

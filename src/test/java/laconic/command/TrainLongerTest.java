@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.regex.Pattern;
 import laconic.ChildProcess;
 import laconic.Ports;
-import laconic.job.training.ExitCodes;
+import laconic.process.ExitCodes;
 import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;

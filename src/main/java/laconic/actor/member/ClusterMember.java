@@ -29,7 +29,6 @@ import laconic.actor.web.WebServer;
 import laconic.actor.wire.ActorSystems;
 import laconic.actor.wire.ReleaseChecker;
 import laconic.network.ClusterException;
-import laconic.network.socket.Threads;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsCredentials;
 import laconic.report.metrics.NodeMetrics;
@@ -246,6 +245,9 @@ public final class ClusterMember {
 
     /** Ends without a word to the others, as a server must whose successor leads. */
     public synchronized void abandon() {
+        if (leaving) {
+            return;
+        }
         leaving = true;
         membership.down();
         membership.leave();
@@ -350,19 +352,6 @@ public final class ClusterMember {
         return failure == null ? 0 : failure.exitCode();
     }
 
-    /** For a member whose owner has other work than {@link #await}. */
-    public void rejoinInBackground() {
-        Threads.daemon("laconic-rejoin", this::rejoinAfterRemovals);
-    }
-
-    private void rejoinAfterRemovals() {
-        membership.end.join();
-        while (!leaving && !dismissal.isDone() && wasRemoved()) {
-            rejoin();
-            membership.end.join();
-        }
-    }
-
     private boolean wasRemoved() {
         return membership.strayed() || membership.reason() instanceof CoordinatedShutdown.ClusterDowningReason$;
     }
@@ -414,6 +403,11 @@ public final class ClusterMember {
 
     public int port() {
         return membership.port();
+    }
+
+    /** As host:port. */
+    public String name() {
+        return config.host() + ":" + port();
     }
 
     /** The port of the HTTP API for runs; -1 if disabled. */

@@ -3,6 +3,7 @@ package laconic.actor.member;
 import akka.actor.AbstractActorWithTimers;
 import akka.actor.Props;
 import akka.actor.typed.javadsl.Adapter;
+import akka.actor.typed.javadsl.Receive;
 import akka.actor.typed.receptionist.Receptionist;
 import akka.cluster.Cluster;
 import akka.cluster.ClusterEvent;

@@ -27,7 +27,7 @@ public final class Election {
 
         void send(String machine, ElectionMessage message);
 
-        /** Returns when the promise is on the disk. */
+        /** No answer may leave before the promise is on the disk, and no request before its term is. */
         void store(Promise promise);
     }
 
@@ -55,6 +55,7 @@ public final class Election {
     /** To found a run, a candidate needs the votes of as many training machines as have given their pre-votes. */
     private long expectedTrainers;
 
+    private boolean isFit = true;
     private long asked;
     private long unelectableAt;
 
@@ -82,7 +83,15 @@ public final class Election {
     }
 
     private Participant self() {
-        return new Participant(id, place, trains, role == Role.LEAVING);
+        return new Participant(id, place, trains, role == Role.LEAVING, isFit);
+    }
+
+    /** An unfit machine still votes, but resigns as a leader or candidate. */
+    public void setFit(boolean fit, long now) {
+        isFit = fit;
+        if (!fit && (role == Role.CANDIDATE || leadership.isPresent())) {
+            become(Role.STANDBY, now);
+        }
     }
 
     /** This machine has been reached at an address of the invitation. */
@@ -172,7 +181,7 @@ public final class Election {
 
     private void countPreVotes(long now) {
         support.forgetBefore(now - TURN_NANOS);
-        if (voter.isLoyal(now) || !support.elects(self())) {
+        if (!isFit || voter.isLoyal(now) || !support.elects(self())) {
             unelectableAt = now;
         } else if (now - unelectableAt >= waitBeforeCandidacy()) {
             requestVotes(now);

@@ -26,6 +26,13 @@ public record Standing(
         long committed,
         boolean isForeign) {
 
+    /** Of a machine whose election has not begun. */
+    public static Standing before(String id, boolean trains, ReplicatedEntry stored) {
+        Participant self = new Participant(id, Participant.NO_PLACE, trains, false, true);
+        return new Standing(
+                self, Role.FOLLOWER, stored.version().term(), stored, Participant.NO_PLACE, false, List.of(), 0, false);
+    }
+
     public boolean leadsIn(long ofTerm) {
         return role == Role.LEADER && term == ofTerm;
     }

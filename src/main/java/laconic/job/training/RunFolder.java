@@ -25,8 +25,6 @@ public record RunFolder(Path path, boolean made, boolean fresh) {
     /** The default parent of run directories. */
     public static final Path RUNS = Path.of("runs");
 
-    public static final String JOIN_HINT = "the same laconic join on each machine continues it";
-
     private static final DateTimeFormatter STAMP = DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss");
 
     /**

@@ -22,6 +22,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ParticipationConfig;
 import laconic.experiment.trial.Trial;
+import laconic.job.Job;
 import laconic.network.ClusterException;
 import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
@@ -29,6 +30,7 @@ import laconic.node.Report.Finished.Cause;
 import laconic.node.Row;
 import laconic.node.event.RunEvent;
 import laconic.node.server.Participation;
+import laconic.process.ExitCodes;
 import laconic.process.Notice;
 import laconic.process.Scripts;
 import laconic.process.Timeouts;
@@ -61,7 +63,8 @@ public final class Training {
     private boolean isOfMember;
     private IntSupplier shownWorker = () -> 0;
     private UnaryOperator<String> clusterFailure = UnaryOperator.identity();
-    private Supplier<String> joinHint = () -> RunFolder.JOIN_HINT;
+    private Supplier<String> joinHint = () -> Job.CONTINUATION;
+    private WriteTimer writes = new WriteTimer();
     private volatile Recorder recorder;
     private volatile ProgressLine progress;
     private volatile Checkpoint activeCheckpoint;
@@ -75,12 +78,12 @@ public final class Training {
     /** The script of a run that can be continued; else null. */
     private Path script;
 
-    public Training(Experiment experiment, RunFolder folder, ShowOptions options, Subcommand command) {
+    public Training(Experiment experiment, RunFolder folder, Console console) {
         this.experiment = experiment;
         this.folder = folder;
-        this.options = options;
-        out = command.out();
-        err = command.err();
+        options = console.options();
+        out = console.out();
+        err = console.err();
         text = new RunText(experiment, folder, options, out, err);
     }
 
@@ -142,6 +145,11 @@ public final class Training {
     /** @param advice says what continues a run of {@code laconic join} */
     public void adviseAfterStop(Supplier<String> advice) {
         joinHint = advice;
+    }
+
+    /** Lets another thread see whether a write to the run directory hangs. */
+    public void timeWritesWith(WriteTimer timer) {
+        writes = timer;
     }
 
     /** Adds a consumer of the run's reports. */
@@ -400,8 +408,10 @@ public final class Training {
         if (!options.quiet()) {
             text.introduce(trial, isContinued ? trial.notesOfContinuedRun() : trial.notes());
         }
-        Consumer<Report> shown =
-                options.hidesProgress() ? recorder : recorder.andThen(progress).andThen(this::show);
+        Consumer<Report> recording = writes.around(recorder);
+        Consumer<Report> shown = options.hidesProgress()
+                ? recording
+                : recording.andThen(progress).andThen(this::show);
         ScriptVersion version = new ScriptVersion(folder);
         if (script != null && resolved.hasLoop()) {
             version.update(script)
@@ -419,11 +429,13 @@ public final class Training {
                 throw e;
             } finally {
                 progress.close();
+                writes.begin(Timeouts.current().checkpoint());
                 warnings.get().forEach(each -> recorder.accept(new Report.Script(0, 0, new RunEvent.Warning(each))));
                 if (interrupted) {
                     recorder.interrupt(newestModel);
                 }
                 recorder.close(why);
+                writes.end();
             }
         } catch (IOException | UncheckedIOException e) {
             if (interrupted) { // The interruption aborted the write.
@@ -444,8 +456,19 @@ public final class Training {
             return ExitCodes.BAD_INPUT;
         }
         text.conclude(recorder, progress.seconds(), virtual);
-        int code = recorder.scriptExitCode() == 0 ? ExitCodes.of(recorder.finished()) : recorder.scriptExitCode();
+        int code = recorder.scriptExitCode() == 0 ? exitCode(recorder.finished()) : recorder.scriptExitCode();
         return code == ExitCodes.DONE && options.strict() && recorder.isDegraded() ? ExitCodes.FAILED : code;
+    }
+
+    private static int exitCode(Report.Finished finished) {
+        if (finished == null) {
+            return ExitCodes.UNFINISHED;
+        }
+        return switch (finished.outcome()) {
+            case STOPPED -> ExitCodes.DONE;
+            case DIVERGED -> ExitCodes.FAILED;
+            case FAILED -> ExitCodes.UNFINISHED;
+        };
     }
 
     /** Prints rank 0's output and Laconic's messages about the scripts. */

@@ -85,7 +85,7 @@ public final class Token {
                         .encodeToString(out.putInt((int) sum.getValue()).array());
     }
 
-    /** Whether the token is of a {@link SharedInvitation}, whose machines elect their leader. */
+    /** Whether the token is of a {@link SharedInvitation}, whose machines elect their leader. Otherwise the first machine leads for good. */
     public boolean hasElection() {
         return hasElection;
     }

@@ -1,5 +1,7 @@
 package laconic.network.connection;
 
+import laconic.network.auth.Token;
+
 /** What the dialling end of a {@link Connection} says first. {@link HelloCodec} has the bytes. */
 public sealed interface Hello {
 
@@ -37,8 +39,8 @@ public sealed interface Hello {
 
     Purpose purpose();
 
-    /** Whether the dialling end is of a run with an election. */
-    boolean hasElection();
+    /** Whether the dialling end has this kind of token. */
+    boolean fits(Token token);
 
     /**
      * From one endpoint to another: a connection of a link, or a probe.
@@ -51,8 +53,8 @@ public sealed interface Hello {
     record Link(byte[] secret, Purpose purpose, String name, long link, int port, Route route) implements Hello {
 
         @Override
-        public boolean hasElection() {
-            return route != null;
+        public boolean fits(Token token) {
+            return token.hasElection() == (route != null);
         }
     }
 
@@ -71,7 +73,7 @@ public sealed interface Hello {
         }
 
         @Override
-        public boolean hasElection() {
+        public boolean fits(Token token) {
             return true;
         }
     }
@@ -84,8 +86,8 @@ public sealed interface Hello {
     record Call(byte[] secret, Purpose purpose, Route route) implements Hello {
 
         @Override
-        public boolean hasElection() {
-            return route != null;
+        public boolean fits(Token token) {
+            return token.hasElection() == (route != null);
         }
     }
 }

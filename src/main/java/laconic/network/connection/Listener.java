@@ -122,7 +122,7 @@ public final class Listener {
         try {
             Connection connection = new Connection(socket, context, false);
             Hello hello = connection.readHello().orElse(null);
-            if (hello != null && !(token.hasSecret(hello.secret()) && token.hasElection() == hello.hasElection())) {
+            if (hello != null && !(token.hasSecret(hello.secret()) && hello.fits(token))) {
                 Thread.sleep(REFUSAL_MILLIS);
                 connection.refuseSecret();
                 trust(socket);

@@ -94,6 +94,7 @@ public final class ElectionLinks {
     private final BlockingQueue<Integer> takenPlaces = new LinkedBlockingQueue<>();
 
     private volatile boolean hasMetAnother;
+    private volatile boolean isCopy;
 
     /** @param ownPlace is set here, and {@code access} tells it */
     ElectionLinks(Access access, AtomicInteger ownPlace, String id, Receiver receiver, Consumer<String> notices) {
@@ -108,6 +109,10 @@ public final class ElectionLinks {
         IntStream.range(0, addresses().size()).forEach(place -> threads.start(() -> stayConnected(place)));
         threads.start(this::checkPlaces);
         threads.onEnd(this::disconnect);
+    }
+
+    private boolean hasFixedLeader() {
+        return !access.token().hasElection();
     }
 
     private List<String> addresses() {
@@ -143,8 +148,8 @@ public final class ElectionLinks {
 
     private void stayConnected(int place) throws InterruptedException {
         String address = addresses().get(place);
-        Dialer dialer = access.dialer(address);
-        while (true) {
+        Dialer dialer = access.dialer(access.token().serverName());
+        while (!isCopy) {
             long pause = RETRY_MILLIS;
             try {
                 if (place != ownPlace.get() && !access.outage().isOn()) {
@@ -170,6 +175,9 @@ public final class ElectionLinks {
 
     /** One machine with a wrong secret must not end the others. Nor must an earlier run that is still ending on their ports. */
     private void onRefusal(int place, String sentence) {
+        if (hasFixedLeader()) { // The workers' endpoint is refused, too, and says so.
+            return;
+        }
         long now = System.nanoTime();
         boolean isNews = refusing.putIfAbsent(place, now) == null;
         long lasting = refusing.values().stream()
@@ -190,6 +198,7 @@ public final class ElectionLinks {
                     new Hello.Election(token.secret(), id, System.nanoTime() - started, token.address(), place));
             refusing.remove(place);
             if (!welcome.terms().isEmpty()) {
+                isCopy = true;
                 receiver.onRefused(welcome.terms());
             } else if (!welcome.name().equals(id)) {
                 hasMetAnother = true;
@@ -211,7 +220,7 @@ public final class ElectionLinks {
                 connection.host(),
                 System.nanoTime() - hello.ageNanos());
         int place = hello.place();
-        if (!hello.addresses().equals(access.token().address())
+        if (!hasFixedLeader() && !hello.addresses().equals(access.token().address())
                 || place < 0
                 || place >= addresses().size()) {
             connection.refuseSecret();
@@ -289,16 +298,18 @@ public final class ElectionLinks {
     /** Of two live processes with one identity, the younger is refused. The result is empty for no refusal. */
     private String refusalOfCopy(String machine, Caller caller) throws InterruptedException {
         Caller known = callers.get(machine);
-        boolean isCopy = machine.equals(id)
+        boolean isSecond = machine.equals(id)
                 ? !Arrays.equals(caller.fingerprint, access.identity().fingerprint()) && caller.started - started > 0
                 : known != null
                         && !Arrays.equals(caller.fingerprint, known.fingerprint)
                         && caller.started - known.started > 0
                         && isAlive(known);
-        if (!isCopy) {
+        if (!isSecond) {
             return "";
         }
-        notices.accept("warning: a second process of the machine " + machine + " is refused, at " + caller.host);
+        if (!hasFixedLeader()) { // Else the copy may still become a further worker.
+            notices.accept("warning: a second process of the machine " + machine + " is refused, at " + caller.host);
+        }
         return "the machine " + machine + " is in the run already" + (known == null ? "" : ", at " + known.host)
                 + ", so this state folder is a copy; give this machine an empty LACONIC_STATE, or its own --name";
     }

@@ -8,7 +8,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import laconic.network.ClusterException;
-import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.call.KeeperCall;
@@ -18,6 +17,7 @@ import laconic.network.connection.Connection;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.connection.Outage;
+import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.HostPort;
@@ -27,9 +27,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One process's network in a run with an election. Its {@link WorkerEndpoint} lasts as long as the process, and follows the leader. While the
- * machine leads, it also has the {@link ServerEndpoint}. That endpoint has the same name on every machine, so to the workers a takeover
- * looks like a restart of the server. One port serves both endpoints and the election.
+ * One process's network in a run with a token or an invitation. Its {@link WorkerEndpoint} lasts as long as the process, and follows the
+ * leader. While the machine leads, it also has the {@link ServerEndpoint}. That endpoint has the same name on every machine, so to the workers
+ * a takeover looks like a restart of the server. One port serves both endpoints and the election.
+ *
+ * <p>The token of {@code --invite} has one address, whose machine leads for good. That machine has only the server's endpoint.
  */
 public final class ElectionNetwork implements AutoCloseable {
 
@@ -45,7 +47,11 @@ public final class ElectionNetwork implements AutoCloseable {
     private final ElectionLinks links;
     private final ElectionLinks.Receiver receiver;
     private final Optional<Listener> listener;
-    private final WorkerEndpoint workers;
+    private final Optional<TlsIdentity> key;
+
+    /** Empty on the machine of {@code --invite}. */
+    private final Optional<WorkerEndpoint> workers;
+
     private final Threads threads = new Threads("election");
     private final long started = System.nanoTime();
     /** 0 for none. */
@@ -59,27 +65,34 @@ public final class ElectionNetwork implements AutoCloseable {
     /**
      * Binds the port. The receiver is called from {@link #start} on.
      *
-     * @param invitation empty on a machine with only the token
+     * @param key the run's; empty on a machine with only the token
      * @param listen as {@code --listen} gives it; null if the invitation decides
      * @param id this machine's name in the election
      */
     public ElectionNetwork(
             Token token,
-            Optional<SharedInvitation> invitation,
+            Optional<TlsIdentity> key,
             Integer listen,
             String id,
             ElectionLinks.Receiver receiver,
             Consumer<String> notices)
             throws ClusterException {
         this.receiver = receiver;
-        AtomicInteger place = new AtomicInteger(Token.NO_PLACE);
-        access = new Access(TlsIdentity.create(), token, new ProxySettings(System.getenv()), new Outage(), place::get);
+        this.key = key;
+        boolean isFirst = key.isPresent() && !token.hasElection();
+        AtomicInteger place = new AtomicInteger(isFirst ? 0 : Token.NO_PLACE);
+        access = new Access(
+                isFirst ? key.get() : TlsIdentity.create(),
+                token,
+                new ProxySettings(System.getenv()),
+                new Outage(),
+                place::get);
         links = new ElectionLinks(access, place, id, receiver, notices);
-        workers = new WorkerEndpoint(access, notices);
-        Access shown = invitation.map(each -> access.as(each.identity())).orElse(access);
+        workers = isFirst ? Optional.empty() : Optional.of(new WorkerEndpoint(access, notices));
+        Access shown = key.map(access::as).orElse(access);
         listener = listen != null
-                ? Optional.of(shown.listener(listen, invitation.isPresent() ? this::accept : workers::accept))
-                : invitation.flatMap(each -> onListedPort(shown, notices));
+                ? Optional.of(shown.listener(listen, key.isPresent() ? this::accept : workers()::accept))
+                : key.flatMap(each -> onListedPort(shown, notices));
         port = listener.map(Listener::port).orElse(0);
         announcedPort = listen == null ? 0 : port;
     }
@@ -91,7 +104,12 @@ public final class ElectionNetwork implements AutoCloseable {
             }
         });
         listener.ifPresent(each -> each.start(threads));
-        links.start(threads);
+        if (access.token().hasElection() || workers.isEmpty()) {
+            links.start(threads);
+        } else { // The workers' endpoint knows its server, and tells the user what stands in the way.
+            workers().follow(access.token().address(), announcedPort);
+            workers().whenAdmitted(() -> links.start(threads));
+        }
     }
 
     /**
@@ -133,10 +151,14 @@ public final class ElectionNetwork implements AutoCloseable {
                         access.token(),
                         files.orElseThrow(() -> new IOException("this machine is starting")));
             case KEEPER -> throw new IOException("this machine is no keeper");
-            case CONTROL, BULK, PROBE ->
-                (((Hello.Link) hello).route().peer().equals(workers.serverName()) ? serving().endpoint : workers)
-                        .accept(connection, hello);
+            case CONTROL, BULK, PROBE -> endpointFor((Hello.Link) hello).accept(connection, hello);
         }
+    }
+
+    private Endpoint endpointFor(Hello.Link hello) throws IOException {
+        return workers.isEmpty() || hello.route().peer().equals(access.token().serverName())
+                ? serving().endpoint
+                : workers();
     }
 
     private Serving serving() throws IOException {
@@ -158,7 +180,7 @@ public final class ElectionNetwork implements AutoCloseable {
     }
 
     public WorkerEndpoint workers() {
-        return workers;
+        return workers.orElseThrow();
     }
 
     /**
@@ -168,6 +190,9 @@ public final class ElectionNetwork implements AutoCloseable {
      * @param leader the leader's place, or {@link Token#NO_PLACE}
      */
     public void follow(long term, int own, int leader) {
+        if (!access.token().hasElection()) {
+            return;
+        }
         boolean awaitsPlace = port != 0 && own == Token.NO_PLACE && System.nanoTime() - started < PLACE_NANOS;
         Optional<String> address = addressOf(leader, own);
         String next = term + " at " + address.orElse("");
@@ -175,7 +200,7 @@ public final class ElectionNetwork implements AutoCloseable {
             return;
         }
         followed = next;
-        address.ifPresentOrElse(each -> workers.follow(each, announcedPort), workers::leaveServer);
+        address.ifPresentOrElse(each -> workers().follow(each, announcedPort), workers()::leaveServer);
     }
 
     private Optional<String> addressOf(int place, int own) {
@@ -189,10 +214,10 @@ public final class ElectionNetwork implements AutoCloseable {
     }
 
     /** For the leader. The service answers until the endpoint is closed. */
-    public ServerEndpoint openServer(SharedInvitation invitation, String terms, OwnerCall.Service service) {
+    public ServerEndpoint openServer(String terms, OwnerCall.Service service) {
         byte[] own = access.identity().fingerprint();
-        ServerEndpoint endpoint = new ServerEndpoint(
-                access.as(invitation.identity()), port, terms, name -> TlsIdentity.proves(own, name));
+        ServerEndpoint endpoint =
+                new ServerEndpoint(access.as(key.orElseThrow()), port, terms, name -> TlsIdentity.proves(own, name));
         serving = Optional.of(new Serving(endpoint, service));
         return endpoint;
     }
@@ -213,6 +238,6 @@ public final class ElectionNetwork implements AutoCloseable {
     @Override
     public void close() {
         threads.end(CLOSED);
-        workers.close();
+        workers.ifPresent(WorkerEndpoint::close);
     }
 }

@@ -101,20 +101,34 @@ public final class WorkerEndpoint extends Endpoint {
         if (listener != null) {
             listener.start(endpoint.threads());
         }
+        endpoint.awaitAdmission(Optional.of(timeout));
+        return endpoint;
+    }
+
+    /** As {@link #open}, for an endpoint that follows a server. A failure closes the endpoint. */
+    public void awaitAdmission(Optional<Duration> timeout) throws ClusterException, InterruptedException {
         try {
-            CompletableFuture.anyOf(endpoint.welcome, endpoint.refusal).get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (endpoint.welcome.isDone()) {
-                return endpoint;
+            CompletableFuture.anyOf(welcome, refusal)
+                    .get(timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
+            if (!isAdmitted()) {
+                throw ClusterException.badInput(refusal.join());
             }
-            throw ClusterException.badInput(endpoint.refusal.join());
         } catch (TimeoutException | ExecutionException e) {
             throw ClusterException.notFinished(
-                    endpoint.silence() + " within " + timeout.toSeconds() + " s" + endpoint.causes());
+                    silence() + " within " + timeout.orElseThrow().toSeconds() + " s" + causes());
         } finally {
-            if (!endpoint.welcome.isDone()) {
-                endpoint.close();
+            if (!isAdmitted()) {
+                close();
             }
         }
+    }
+
+    public boolean isAdmitted() {
+        return welcome.isDone();
+    }
+
+    public void whenAdmitted(Runnable action) {
+        welcome.thenRun(action);
     }
 
     private String silence() {

@@ -195,7 +195,7 @@ class JoiningTest {
     /** On an overloaded machine the others may remove the first machine's own worker. */
     @Test
     @Tag("long")
-    void aRemovedMemberThatNobodyAwaitsJoinsAgain() throws Exception {
+    void aRemovedMemberJoinsAgain() throws Exception {
         int port = Ports.reserve();
         String seed = "127.0.0.1:" + port;
         ActorSystem<Void> server = ActorSystems.create(
@@ -205,7 +205,7 @@ class JoiningTest {
         Cluster cluster = Cluster.get(Adapter.toClassic(server));
         ClusterMember worker = start(MemberConfig.Role.WORKER, "127.0.0.1", 0, seed, ConfigFactory.empty());
         try {
-            worker.rejoinInBackground();
+            CompletableFuture.runAsync(worker::await, task -> new Thread(task).start());
             Set<Member> seen = new HashSet<>();
             cluster.state().getMembers().forEach(seen::add);
 

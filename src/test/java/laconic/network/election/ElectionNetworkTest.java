@@ -117,7 +117,7 @@ class ElectionNetworkTest {
         }
 
         Machine(String id, SharedInvitation own, Consumer<String> notices) throws Exception {
-            network = new ElectionNetwork(own.token(), Optional.of(own), 0, id, this, notices);
+            network = new ElectionNetwork(own.token(), Optional.of(own.identity()), 0, id, this, notices);
             opened.add(network);
             network.start();
         }

@@ -238,7 +238,8 @@ class CalibrationTest {
             fresh.expectLink(seed % 2 == 0 ? fresh.rate : Double.NaN);
 
             // At one of the two moments a new search may have just begun.
-            int fragments = Math.min(fresh.train(300).fragments(), fresh.train(100).fragments());
+            int fragments =
+                    Math.min(fresh.train(300).fragments(), fresh.train(100).fragments());
 
             assertThat(fragments).as("seed %d", seed).isLessThan(100);
         }

@@ -1,0 +1,2 @@
+/** {@code laconic join}, and the commands around it. Begin with {@link laconic.command.join.JoinCommand}. */
+package laconic.command.join;

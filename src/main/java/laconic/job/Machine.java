@@ -1,0 +1,534 @@
+package laconic.job;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import laconic.job.election.ReplicatedEntry;
+import laconic.job.election.Role;
+import laconic.job.election.Standing;
+import laconic.node.DismissalCause;
+import laconic.store.RunRecord;
+
+/**
+ * The life of one {@code laconic join}, from its command to its exit code. Its {@link Voting} and its {@link Workers} last as long as the
+ * command. It has a {@link Term} while the election makes it the leader.
+ *
+ * <p>A child that throws ends the command, after the workers' checkpoint. A standby then takes over. Only the {@link Mirror} may fail alone.
+ */
+public final class Machine implements StateMachine<Machine.Event> {
+
+    public sealed interface Event {}
+
+    /** @param patience how long a leader may wait for its own workers' handover */
+    public record Signalled(Duration patience) implements Event {}
+
+    /** The server has given this machine its workers. */
+    public record Hosting(boolean hasOwnData) implements Event {}
+
+    /** An injected crash. */
+    public record Crashed() implements Event {}
+
+    record Observed(Standing standing) implements Event {}
+
+    /** The leader or the keeper says that the run has ended. */
+    record Dismissed(Ending why) implements Event {}
+
+    /** This machine can no longer take part in the election. */
+    record Excluded(Ending why) implements Event {}
+
+    /** A write of this machine's votes hangs. */
+    record VotesBlocked() implements Event {}
+
+    record WorkersJoined() implements Event {}
+
+    record WorkersEnded(Ending why) implements Event {}
+
+    /** @param hasGivenUp whether the term has found that this machine cannot work as the leader */
+    record TermYielded(boolean hasGivenUp) implements Event {}
+
+    /** A term that has yielded has released its run directory. */
+    record TermClosed() implements Event {}
+
+    /** The term has ended the run, or could not begin. */
+    record TermEnded(Ending why) implements Event {}
+
+    enum Phase implements Phases.Phase<Phase> {
+        /** It trains under a leader, or waits for one. */
+        FOLLOWING,
+        LEADING,
+        /** A signal has come to the leader. It hands over if a standby stays. */
+        HANDING_OVER,
+        /** No standby stays, so its term stops the run. */
+        STOPPING,
+        /** Its workers end. */
+        ENDING,
+        /** The keeper gets what only this machine has. */
+        DELIVERING,
+        ENDED;
+
+        @Override
+        public Set<Phase> next() {
+            return switch (this) {
+                case FOLLOWING -> Set.of(LEADING, ENDING, DELIVERING);
+                case LEADING -> Set.of(FOLLOWING, HANDING_OVER, ENDING);
+                case HANDING_OVER -> Set.of(STOPPING, ENDING);
+                case STOPPING -> Set.of(ENDING);
+                case ENDING -> Set.of(DELIVERING);
+                case DELIVERING -> Set.of(ENDED);
+                case ENDED -> Set.of();
+            };
+        }
+    }
+
+    private static final Duration TICK = Duration.ofMillis(250);
+
+    /** A scheduler signals all machines at once. A leader waits so long to learn whether its standbys are leaving, too. */
+    private static final Duration SIGNALS_APART = Duration.ofMillis(700);
+
+    /** A machine that has given up the lead leaves this time to the standbys. */
+    private static final Duration REST = Duration.ofMinutes(1);
+
+    /** The time for the election's last messages to leave. */
+    private static final Duration LAST_MESSAGES = Duration.ofMillis(50);
+
+    private record OwnTerm(long number, Consumer<Term.Event> mailbox) {}
+
+    private final Host<Event> host;
+    private final Phases<Phase> phases;
+
+    /** The steps that outlast a phase. */
+    private final Steps lasting;
+
+    private final Job job;
+    private final MachinePort port;
+    private final Terminal terminal;
+    private final ElectionNews news;
+    private final Consumer<Ending> exit;
+
+    private Consumer<Voting.Event> voting = event -> {};
+    private Optional<Consumer<Backup.Event>> backup = Optional.empty();
+    private Optional<Consumer<Delivery.Event>> delivery = Optional.empty();
+    private Optional<Consumer<Mirror.Event>> mirror = Optional.empty();
+
+    /** Present from their start to their end. */
+    private Optional<Consumer<Workers.Event>> workers = Optional.empty();
+
+    /** Present until it has closed. */
+    private Optional<OwnTerm> term = Optional.empty();
+
+    private Standing standing;
+    private RunCopy copy;
+    private boolean isAdmitted;
+    private boolean hasJoined;
+    private boolean isSignalled;
+    private boolean hasGivenUp;
+    private boolean hasHandedOver;
+    private long heardLeader;
+    private long joinedTerm;
+
+    /** The first reason to end. A leader's term goes on in spite of it. */
+    private Optional<Ending> dismissal = Optional.empty();
+
+    private Optional<Ending> workersEnd = Optional.empty();
+    private Optional<Ending> termEnd = Optional.empty();
+
+    /** @param exit gets the command's exit code, with a reason that its user has not read yet */
+    public Machine(Host<Event> host, Job job, MachinePort port, Consumer<Ending> exit) {
+        this.host = host;
+        this.job = job;
+        this.port = port;
+        this.exit = exit;
+        phases = new Phases<>(host, Phase.FOLLOWING);
+        lasting = new Steps(host);
+        terminal = port.terminal();
+        news = new ElectionNews(job.addresses(), job.members().min(), terminal::notice);
+    }
+
+    @Override
+    public void start() {
+        ReplicatedEntry stored = port.newestOnDisk();
+        copy = RunCopy.of(stored);
+        standing = Standing.before(job.machine(), job.trains(), stored);
+        heardLeader = host.now();
+        delivery = port.keeper()
+                .map(keeper -> host.spawn(
+                        "delivery",
+                        child -> new Delivery(child, job, keeper, terminal),
+                        failure -> onFailure(failure, () -> delivery = Optional.empty())));
+        if (copy.state().isOver()) {
+            repeatEnd(stored);
+            return;
+        }
+        voting = host.spawn(
+                "voting",
+                child -> new Voting(child, job, port.voting(), host::tell),
+                failure -> onFailure(failure, () -> {}));
+        backup = port.keeper()
+                .map(keeper -> host.spawn(
+                        "backup",
+                        child -> new Backup(child, job, keeper, terminal, host::tell),
+                        failure -> onFailure(failure, () -> backup = Optional.empty())));
+        mirror = port.mirror()
+                .map(copies ->
+                        host.spawn("mirror", child -> new Mirror(child, job, copies, backup.isPresent()), failure -> {
+                            mirror = Optional.empty();
+                            terminal.notice("warning: this machine no longer copies the run's files: "
+                                    + Failure.of(failure).getMessage());
+                        }));
+        lasting.then(lasting.watch(port.admission()), admitted -> onAdmitted(), failure -> dismiss(failure.ending()));
+        lasting.every(TICK, this::review);
+    }
+
+    /** The command was typed again after the run's end. The keeper may still lack this machine's files. */
+    private void repeatEnd(ReplicatedEntry stored) {
+        if (copy.hasBegun() && !port.isOfRun(copy)) {
+            dismissal = Optional.of(otherCommand());
+            delivery = Optional.empty();
+        } else {
+            terminal.notice("nothing is trained: this invitation's run has finished, with its result in " + copy.where()
+                    + "; " + Job.ANOTHER_RUN);
+            dismissal = Optional.of(Ending.ofRun(copy.exitCode(), "").withoutReason());
+        }
+        deliver(stored.version().leader().equals(job.machine()));
+    }
+
+    private static Ending otherCommand() {
+        return Ending.badInput(
+                "this invitation's run has begun with other options or arguments; repeat those, or " + Job.ANOTHER_RUN);
+    }
+
+    @Override
+    public void on(Event event) {
+        if (event instanceof Observed observed) {
+            onStanding(observed.standing());
+        } else if (event instanceof Signalled signal) {
+            onSignal(signal.patience());
+        } else if (event instanceof Dismissed dismissed) {
+            dismiss(dismissed.why());
+        } else if (event instanceof Excluded excluded) {
+            abort(excluded.why());
+        } else if (event instanceof VotesBlocked) {
+            terminal.notice("warning: this machine's state folder hangs, so the machine cannot vote");
+            tellTerm(new Term.VotesBlocked());
+        } else if (event instanceof Hosting hosting) {
+            backup.ifPresent(each -> each.accept(new Backup.Hosting(hosting.hasOwnData())));
+        } else if (event instanceof Crashed) {
+            voting.accept(new Voting.Crash());
+            tellWorkers(new Workers.Crashed());
+        } else if (event instanceof WorkersJoined) {
+            onWorkersJoined();
+        } else if (event instanceof WorkersEnded ended) {
+            onWorkersEnded(ended.why());
+        } else if (event instanceof TermYielded yielded) {
+            onTermYielded(yielded.hasGivenUp());
+        } else if (event instanceof TermClosed) {
+            onTermClosed();
+        } else if (event instanceof TermEnded ended) {
+            term = Optional.empty();
+            termEnd = Optional.of(ended.why());
+            end(ended.why());
+        }
+    }
+
+    private void tellTerm(Term.Event event) {
+        term.ifPresent(each -> each.mailbox.accept(event));
+    }
+
+    private void tellWorkers(Workers.Event event) {
+        workers.ifPresent(each -> each.accept(event));
+    }
+
+    private void onStanding(Standing next) {
+        standing = next;
+        copy = RunCopy.of(next.entry());
+        tellTerm(new Term.Observed(next));
+        backup.ifPresent(each -> each.accept(new Backup.Observed(next)));
+        mirror.ifPresent(each -> each.accept(new Mirror.Observed(next)));
+        if (standing.hearsLeader()
+                && standing.entry().version().term() == standing.term()
+                && standing.term() != joinedTerm) {
+            joinedTerm = standing.term();
+            if (!copy.hasBegun() && !job.hasFixedLeader()) { // The last leader was lost before the run's start.
+                tellWorkers(new Workers.Rejoin());
+            }
+        }
+        review();
+    }
+
+    /** Acts on the election's standing, and on the time for which it has lasted. */
+    private void review() {
+        heardLeader = standing.hearsLeader() ? host.now() : heardLeader;
+        port.follow(standing, copy);
+        if (!job.hasFixedLeader()) {
+            dismissal = dismissal.or(this::reasonToEnd);
+        }
+        if (phases.is(Phase.FOLLOWING) && dismissal.isPresent()) {
+            end(dismissal.get());
+        } else if (phases.is(Phase.FOLLOWING) && standing.role() == Role.LEADER && term.isEmpty()) {
+            lead();
+        }
+        boolean takesPart = phases.is(Phase.FOLLOWING) || phases.is(Phase.LEADING);
+        if (takesPart && dismissal.isEmpty() && !job.hasFixedLeader()) {
+            news.update(standing, copy, host.now());
+        }
+    }
+
+    /** Workers that have joined watch the server themselves, because they have a model to save. */
+    private Optional<Ending> reasonToEnd() {
+        if (copy.state().isOver()) {
+            int code = copy.exitCode();
+            return Optional.of(
+                    new Ending(code, DismissalCause.ofEnd(code), "the run has ended with exit code " + code));
+        }
+        if (standing.isForeign()) {
+            return Optional.of(
+                    Ending.badInput(
+                            "the other machines have begun this invitation's run anew; this machine keeps the earlier run, which laconic kept lists"));
+        }
+        Duration timeout = isAdmitted ? job.waits().server() : job.waits().join();
+        return !hasJoined && host.now() - heardLeader > timeout.toNanos()
+                ? Optional.of(Ending.unfinished(
+                        "there has been no leader for " + timeout.toSeconds() + " s; " + news.awaited(standing)))
+                : Optional.empty();
+    }
+
+    private void dismiss(Ending why) {
+        dismissal = dismissal.or(() -> Optional.of(why));
+        if (phases.is(Phase.ENDING)) { // A handover that nobody takes need not wait.
+            tellWorkers(new Workers.Dismiss(why));
+        }
+        review();
+    }
+
+    /** A leader that trains fetches the keeper's checkpoint for all. Under any other leader, each machine does so before its workers start. */
+    private void onAdmitted() {
+        isAdmitted = true;
+        if (!job.trains()) {
+            return;
+        }
+        BooleanSupplier knowsLeader =
+                () -> standing.role() == Role.LEADER || standing.hearsLeader() && copy.term() == standing.term();
+        lasting.supervise(lasting.until(
+                        () -> backup.isEmpty() || knowsLeader.getAsBoolean(),
+                        job.waits().join())
+                .thenCompose(isKnown -> backup.filter(each ->
+                                standing.role() != Role.LEADER && copy.hasBegun() && !FileDuty.isWithLeader(standing))
+                        .map(each -> lasting.<Void, Backup.Event>ask(each, answer -> new Backup.Supply(copy, answer)))
+                        .orElseGet(Steps::done))
+                .thenRun(this::startWorkers));
+    }
+
+    private void startWorkers() {
+        if (phases.is(Phase.FOLLOWING) || phases.is(Phase.LEADING)) {
+            WorkersPort member = port.workers(host::tell);
+            boolean isFirst = job.hasFixedLeader() && phases.is(Phase.LEADING);
+            workers = Optional.of(host.spawn(
+                    "workers",
+                    child -> new Workers(child, job, isFirst, member, terminal, host::tell),
+                    failure -> onFailure(failure, () -> workers = Optional.empty())));
+        }
+    }
+
+    private void onWorkersJoined() {
+        hasJoined = true;
+        if (!job.hasFixedLeader() || !phases.is(Phase.LEADING)) {
+            terminal.notice("this machine has joined; " + (job.hasFixedLeader() ? "the first machine" : "the leader")
+                    + " shows the progress");
+        }
+    }
+
+    private void onWorkersEnded(Ending why) {
+        workers = Optional.empty();
+        workersEnd = Optional.of(why);
+        if (!isSignalled) {
+            dismiss(why);
+        }
+    }
+
+    /** If a leader has admitted this machine, that leader has compared the commands. */
+    private void lead() {
+        if (!isAdmitted && copy.hasBegun() && !port.isOfRun(copy)) {
+            if (copy.state() != RunRecord.State.BEGUN) { // Else the others may have live scripts.
+                voting.accept(new Voting.DismissAll(standing.term(), otherCommand()));
+            }
+            dismiss(otherCommand());
+            return;
+        }
+        phases.enter(Phase.LEADING);
+        Standing elected = standing;
+        Term.Siblings siblings = new Term.Siblings(host::tell, voting, backup, delivery);
+        term = Optional.of(new OwnTerm(
+                elected.term(),
+                host.spawn(
+                        "term-" + elected.term(),
+                        child -> new Term(child, job, elected, port.server(elected, child::tell), siblings, terminal),
+                        failure -> onFailure(failure, () -> term = Optional.empty()))));
+    }
+
+    /** Until the term has closed, this machine could not begin another. */
+    private void onTermYielded(boolean isUnfit) {
+        hasGivenUp = isUnfit;
+        voting.accept(new Voting.SetFit(false));
+        if (phases.is(Phase.LEADING)) {
+            phases.enter(Phase.FOLLOWING);
+            terminal.notice("this machine has lost the lead of term " + term.orElseThrow().number
+                    + ", and goes on as a standby");
+        } else if (phases.is(Phase.HANDING_OVER) || phases.is(Phase.STOPPING)) {
+            hasHandedOver = true;
+            end(Ending.unfinished(""));
+        }
+    }
+
+    private void onTermClosed() {
+        long ended = term.orElseThrow().number;
+        term = Optional.empty();
+        lasting.supervise(lasting.until(() -> !hasGivenUp || standing.hearsLeader() && standing.term() > ended, REST)
+                .thenRun(() -> voting.accept(new Voting.SetFit(true))));
+    }
+
+    private void onSignal(Duration patience) {
+        if (isSignalled) {
+            return;
+        }
+        isSignalled = true;
+        delivery.ifPresent(each -> each.accept(new Delivery.Hurry()));
+        if (phases.is(Phase.FOLLOWING)) {
+            end(Ending.unfinished(""));
+        } else if (phases.is(Phase.LEADING)) {
+            Steps steps = phases.enter(Phase.HANDING_OVER);
+            steps.supervise(steps.until(this::lacksStandby, SIGNALS_APART)
+                    .thenCompose(isAlone -> isAlone ? Steps.done() : handOverWorkers(patience))
+                    .thenRun(() -> {
+                        if (lacksStandby()) {
+                            phases.enter(Phase.STOPPING);
+                            tellTerm(new Term.Stop());
+                        } else {
+                            tellTerm(new Term.Yield());
+                        }
+                    }));
+        }
+    }
+
+    private boolean lacksStandby() {
+        return standing.standbys().isEmpty();
+    }
+
+    /** The workers go first, because their departure needs the hub. The standbys' own signals may come meanwhile. */
+    private CompletableFuture<Void> handOverWorkers(Duration patience) {
+        Steps steps = phases.steps();
+        terminal.notice("a standby takes over, and the run goes on; laconic stop would stop the whole run");
+        tellWorkers(new Workers.Leave(false));
+        return steps.until(() -> workers.isEmpty() || lacksStandby(), patience)
+                .thenCompose(left -> steps.pause(Mirror.LAST_PASS));
+    }
+
+    /** @param forget drops the child that has failed */
+    private void onFailure(Throwable thrown, Runnable forget) {
+        forget.run();
+        Failure failure = Failure.of(thrown);
+        terminal.error(failure);
+        if (phases.is(Phase.DELIVERING)) {
+            finish(failure.ending().withoutReason());
+        } else {
+            abort(failure.ending().withoutReason());
+        }
+    }
+
+    /** Ends the command, also of a leader. */
+    private void abort(Ending why) {
+        dismissal = dismissal.or(() -> Optional.of(why));
+        tellTerm(job.hasFixedLeader() ? new Term.Stop() : new Term.Yield());
+        if (phases.is(Phase.FOLLOWING) || term.isEmpty() || !job.hasFixedLeader()) {
+            end(why);
+        }
+    }
+
+    private void end(Ending why) {
+        if (!phases.mayEnter(Phase.ENDING)) {
+            return;
+        }
+        Steps steps = phases.enter(Phase.ENDING);
+        voting.accept(new Voting.Leave());
+        boolean departs = isSignalled && termEnd.isEmpty() && dismissal.isEmpty();
+        tellWorkers(departs ? new Workers.Leave(!hasHandedOver) : new Workers.Dismiss(why));
+        steps.supervise(awaitSuccessor()
+                .thenCompose(awaited -> steps.until(
+                        () -> workers.isEmpty(), job.timeouts().checkpoint().multipliedBy(4)))
+                .thenCompose(ended ->
+                        steps.until(() -> term.isEmpty(), job.timeouts().shutdown()))
+                .thenCompose(closed -> steps.pause(LAST_MESSAGES))
+                .thenRun(() -> {
+                    if (copy.state().isOver() && termEnd.isEmpty()) {
+                        terminal.notice("the run has ended; its result is in " + copy.where());
+                    }
+                    deliver(termEnd.isPresent());
+                }));
+    }
+
+    private CompletableFuture<Void> awaitSuccessor() {
+        long own = standing.term();
+        return !hasHandedOver
+                ? Steps.done()
+                : phases.steps()
+                        .until(() -> copy.term() > own, job.timeouts().handover())
+                        .thenAccept(hasSuccessor -> {
+                            if (hasSuccessor) {
+                                terminal.notice("the run's results are now in " + copy.where());
+                            }
+                        });
+    }
+
+    /** @param hasLed whether this machine has the run directory */
+    private void deliver(boolean hasLed) {
+        Steps steps = phases.enter(Phase.DELIVERING);
+        RunCopy last = copy;
+        boolean othersGoOn = isSignalled && !last.hasEnded() && FileDuty.isWithLeader(standing);
+        CompletableFuture<Void> lastBackup = backup.filter(each -> !last.state().isOver() && !othersGoOn)
+                .map(each -> steps.<Void, Backup.Event>ask(each, Backup.SendLast::new))
+                .orElseGet(Steps::done);
+        CompletableFuture<Void> discarded = mirror.filter(each -> last.state().isOver())
+                .map(each -> steps.<Void, Mirror.Event>ask(each, Mirror.Discard::new))
+                .orElseGet(Steps::done);
+        steps.supervise(CompletableFuture.allOf(lastBackup, discarded)
+                .thenCompose(sent -> delivery.filter(each -> last.hasBegun() && (last.hasEnded() || !isSignalled))
+                        .map(each -> steps.<Boolean, Delivery.Event>ask(
+                                each, answer -> new Delivery.Conclude(last, hasLed, answer)))
+                        .orElse(Steps.done(true)))
+                .thenCompose(isComplete -> steps.until(
+                                this::mayVanish, job.timeouts().handover())
+                        .thenRun(() -> finish(
+                                isComplete || !last.state().isOver()
+                                        ? result()
+                                        : Ending.unfinished(
+                                                "the run has finished, but the keeper lacks this machine's files")))));
+    }
+
+    /** A machine that leaves still votes until the others can do without it. */
+    private boolean mayVanish() {
+        return !isSignalled
+                || !standing.hearsLeader()
+                || !standing.isNeeded()
+                || dismissal.isPresent()
+                || termEnd.isPresent();
+    }
+
+    /** A leader has told its user why the run has ended. */
+    private Ending result() {
+        if (termEnd.isPresent() || isSignalled) {
+            return termEnd.orElse(Ending.unfinished("")).withoutReason();
+        }
+        return workersEnd.or(() -> dismissal).orElseThrow();
+    }
+
+    private void finish(Ending result) {
+        phases.enter(Phase.ENDED);
+        if (hasHandedOver) {
+            terminal.notice(Workers.LEFT);
+        }
+        exit.accept(result);
+        host.stop();
+    }
+}

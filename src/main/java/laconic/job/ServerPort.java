@@ -1,0 +1,97 @@
+package laconic.job;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import laconic.script.message.KeptAtStop;
+import laconic.store.RunRecord;
+
+/** A leader's run directory and server, for one {@link Term}. The methods stand in the order of their calls. Those without a future do not block. */
+public interface ServerPort {
+
+    /** @param hasOwn whether this machine's own member is among them, if it trains */
+    record Members(List<String> names, boolean hasOwn) {}
+
+    /** @param isKept false if the run has failed with nothing to keep, so that the same commands begin anew */
+    record Outcome(RunRecord.State state, boolean isKept) {}
+
+    /** Completes when this machine itself is admitted to the server's endpoint. */
+    CompletableFuture<Void> admission();
+
+    /** Opens or makes the run directory, and returns its path. */
+    CompletableFuture<String> openDirectory(RunCopy before);
+
+    /** Whether every live machine that trains has reached this leader. */
+    boolean hasAllMachines();
+
+    /** The number of live machines that train, with this one. */
+    int trainingMachines();
+
+    /** Whether members of the last server's cluster may be alive, but none has come. They would have a newer model than any checkpoint. */
+    boolean lacksFormerMembers();
+
+    /** Forgets the former members that have not come. Returns whether any remains. */
+    CompletableFuture<Boolean> keepSurvivors();
+
+    /**
+     * Fills the directory as if the last leader had crashed on this machine. Returns whether the run's machines have their own data.
+     *
+     * @param warnings for the run's summary
+     */
+    CompletableFuture<Boolean> takeOver(RunCopy before, boolean hasSurvivors, List<String> warnings);
+
+    /** @param remainingMembers those that a continued run waits for; empty for all */
+    CompletableFuture<Void> startServer(OptionalInt remainingMembers);
+
+    /** Whether the experiment depends on the members that are there. */
+    boolean needsMembers();
+
+    Members members();
+
+    /** Whether this machine's own script has failed before its first answer. */
+    boolean hasScriptFailed();
+
+    /** Gives the members their shares, and has a script complete the experiment. Returns false if that script's machine is lost. */
+    CompletableFuture<Boolean> completeExperiment(List<String> members);
+
+    /** Starts the other members' scripts meanwhile. Returns false if that must be tried again. */
+    boolean startOtherScripts();
+
+    /** Submits or resumes the run, and records it until its end. */
+    CompletableFuture<Ending> train();
+
+    /** Writes a few bytes into the run directory. */
+    CompletableFuture<Void> probeDisk();
+
+    /** Whether a write of the run's results is overdue. */
+    boolean isRecordingBlocked();
+
+    /** For a stop: has all workers write a checkpoint, and notes the stop. Empty without a training loop. */
+    CompletableFuture<Optional<KeptAtStop>> checkpointAll();
+
+    /** Whether the same commands could continue the run after a stop. */
+    boolean isPersistent();
+
+    /**
+     * For a stop: begins to complete the run directory with the newest model, and stops the hub.
+     *
+     * @param advice what continues the run
+     */
+    CompletableFuture<Outcome> interruptRun(String advice);
+
+    /** For the run's own end: stops the hub. */
+    CompletableFuture<Outcome> stopRun(Ending end);
+
+    /** Sends all members away. Completes when the server has ended, and the run directory is complete. */
+    CompletableFuture<Void> dismissMembers(Ending why);
+
+    /** Ends all links at once, because another machine leads. */
+    void cutOff();
+
+    /** Ends the server without a word to the members. The run directory says that this machine has lost the lead. */
+    void abandon();
+
+    /** Completes when all calls have returned, and the run directory is released. */
+    CompletableFuture<Void> close();
+}

@@ -1,0 +1,181 @@
+package laconic.job.leader;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
+import laconic.actor.member.ClusterMember;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.experiment.Hocon;
+import laconic.job.MemberRange;
+import laconic.job.actor.Calls;
+import laconic.job.resume.JoinState;
+import laconic.job.setup.JoinSetup;
+import laconic.job.setup.JoinTraining;
+import laconic.job.worker.JoinWorkers;
+import laconic.network.ClusterException;
+import laconic.network.routing.MemberNames;
+
+/** Completes a leader's experiment: gives the members their shares, and has a script describe its model. */
+final class Completion {
+
+    /** The keys that say what the machines start and read. */
+    private static final List<String> COMMAND = List.of(
+            "problem.type",
+            "problem.script",
+            "problem.arguments",
+            "problem.processes-per-worker",
+            "workers",
+            "topology.edges");
+
+    /** The scripts that are starting, for a known list of members. */
+    private record Placed(Experiment experiment, List<String> members) {}
+
+    private final JoinTraining asked;
+    private final ServerNetwork network;
+    private final Optional<JoinWorkers> besideServer;
+    private final Consumer<String> notices;
+    private final Experiment initial;
+    private final boolean isResumed;
+
+    /** The experiment as far as this machine alone can complete it. Never done if a member's script must answer. */
+    private final CompletableFuture<Experiment> first;
+
+    private volatile Optional<Placed> placed = Optional.empty();
+
+    /** @param besideServer a fixed leader's own workers. Their script starts now, while the cluster forms */
+    Completion(
+            JoinSetup setup, ServerNetwork network, Optional<JoinWorkers> besideServer, JoinState state, Calls calls) {
+        this.network = network;
+        this.besideServer = besideServer;
+        asked = setup.asked();
+        notices = setup.notices();
+        initial = network.initial();
+        isResumed = state.isResumed();
+        first = asksMember()
+                ? new CompletableFuture<>()
+                : calls.get(() -> isResumed ? state.experiment() : completedHere(initial));
+    }
+
+    private boolean asksMember() {
+        return besideServer.isEmpty() && initial.needsScript() && !isResumed;
+    }
+
+    boolean needsMembers() {
+        return !isResumed
+                && (network.choosesShares() || asked.members().grows() || asksMember() || initial.gossipsInFragments());
+    }
+
+    boolean hasFailed() {
+        return first.isCompletedExceptionally();
+    }
+
+    /**
+     * Empty if the member that must answer is lost.
+     *
+     * @param members in the order of their workers
+     */
+    Optional<Experiment> complete(ClusterMember hub, List<String> members)
+            throws InterruptedException, ExecutionException {
+        // A failed script needs no shares, and a served model has no slices.
+        boolean needsShares =
+                first.handle((answer, e) -> e == null && answer.isAutomatic()).getNow(true);
+        // The links are measured while the scripts start.
+        CompletableFuture<Void> measured =
+                initial.isAutomatic() && needsShares ? network.measureLinks() : CompletableFuture.completedFuture(null);
+        Optional<Experiment> complete = isResumed ? Optional.of(first.get()) : ofNewRun(hub, members, needsShares);
+        complete.flatMap(each -> network.remark(each, isResumed)).ifPresent(notices);
+        if (!isResumed) {
+            measured.get();
+        }
+        return complete;
+    }
+
+    private Optional<Experiment> ofNewRun(ClusterMember hub, List<String> members, boolean needsShares)
+            throws InterruptedException, ExecutionException {
+        Optional<Experiment> shared =
+                network.choosesShares() && needsShares ? network.withShares(members) : Optional.empty();
+        Experiment experiment = shared.orElse(initial);
+        placed = Optional.of(new Placed(experiment, members));
+        try {
+            if (asksMember()) {
+                return completedBy(hub, members.get(0), experiment);
+            }
+            return Optional.of(
+                    shared.isPresent() && first.get().isAutomatic() ? completedHere(experiment) : first.get());
+        } finally {
+            placed = Optional.empty();
+        }
+    }
+
+    private Experiment completedHere(Experiment experiment) {
+        if (!experiment.needsScript()) {
+            return experiment;
+        }
+        notices.accept("starting the script and waiting for its first answer");
+        return parsed(besideServer.orElseThrow().resolve(question(experiment, null)));
+    }
+
+    private Optional<Experiment> completedBy(ClusterMember hub, String member, Experiment experiment)
+            throws InterruptedException, ExecutionException {
+        notices.accept("waiting for the script's first answer from " + MemberNames.readable(member));
+        try {
+            return Optional.of(answered(
+                    experiment,
+                    hub.resolveOn(member, question(experiment, null)).get()));
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof ClusterException why && why.exitCode() == ClusterException.NOT_FINISHED) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
+    /** Reads a member's answer. All machines will run that experiment, so it must have the first machine's command. */
+    static Experiment answered(Experiment asked, String answer) {
+        if (!Hocon.isSelfContained(answer)) {
+            throw new BadInputException(
+                    "the machine of worker 0 has answered with an include or a substitution; only plain values are allowed");
+        }
+        Experiment answered = parsed(answer);
+        Map<String, String> before = Experiment.values(asked.text());
+        Map<String, String> after = Experiment.values(answered.text());
+        for (String key : COMMAND) {
+            if (!Objects.equals(before.get(key), after.get(key))) {
+                throw new BadInputException("the machine of worker 0 has answered with another " + key
+                        + "; only the first machine's command may set that key");
+            }
+        }
+        return answered;
+    }
+
+    private static Experiment parsed(String answer) {
+        return Experiment.parse(answer, "the script's answer", Path.of(""), List.of());
+    }
+
+    /** The other scripts can start when all members have joined, and so know their workers. Returns false until then. */
+    boolean startOtherScripts(ClusterMember hub) {
+        return placed.filter(now -> {
+                    Experiment experiment = now.experiment;
+                    MemberRange range = asked.members();
+                    boolean startsEarly = experiment.needsScript()
+                            && experiment.localSteps() > 0
+                            && experiment.workers() == range.max();
+                    int present = Math.max(range.min(), now.members.size());
+                    return !startsEarly
+                            || hub.resolveOnOthers(present, now.members, worker -> question(experiment, worker));
+                })
+                .isPresent();
+    }
+
+    private String question(Experiment experiment, Integer worker) {
+        String text = asked.options(List.of()).question(experiment, worker).text();
+        network.announce(text);
+        return text;
+    }
+}

@@ -1,0 +1,335 @@
+package laconic.job.leader;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import laconic.actor.member.ClusterMember;
+import laconic.actor.member.FormerMembers;
+import laconic.experiment.Experiment;
+import laconic.job.Ending;
+import laconic.job.Failure;
+import laconic.job.RunCopy;
+import laconic.job.ServerPort;
+import laconic.job.Term;
+import laconic.job.actor.Calls;
+import laconic.job.actor.JobSystem;
+import laconic.job.resume.JoinState;
+import laconic.job.resume.RunChoice;
+import laconic.job.resume.StoredServer;
+import laconic.job.setup.JoinMembers;
+import laconic.job.setup.JoinSetup;
+import laconic.job.training.Failures;
+import laconic.job.worker.JoinWorkers;
+import laconic.job.worker.LocalWorkers;
+import laconic.network.call.OwnerCall;
+import laconic.network.routing.ServerEndpoint;
+import laconic.report.Recorder;
+import laconic.script.message.KeptAtStop;
+import laconic.store.RunLogs;
+import laconic.store.RunRecord;
+import laconic.store.WorkerFolders;
+
+/** The {@link ServerPort} of a real machine. It puts each call on the dispatcher for calls that block. */
+public final class LocalServer implements ServerPort {
+    private final Seat seat;
+    private final long number;
+    private final String address;
+    private final Consumer<Term.Event> term;
+    private final TermLine line;
+    private final ServerAccess access;
+
+    /** The calls that end with the term. */
+    private final Calls calls;
+
+    /** The calls that end the term, and so must not be interrupted. */
+    private final Calls lastCalls;
+
+    private volatile Optional<JoinState> state = Optional.empty();
+    private volatile Optional<ServedRun> run = Optional.empty();
+    private volatile ServerNetwork network;
+    private volatile JoinServer program;
+    private volatile Completion completion;
+    private volatile Experiment complete;
+
+    /** This machine's member, or its host; empty if it trains nothing. */
+    private volatile List<String> own = List.of();
+
+    /** The members that the last server has known, if this term should wait for them. */
+    private volatile List<String> former = List.of();
+
+    /** The last write into the run directory, after a stop or a loss of the lead. */
+    private volatile CompletableFuture<Void> recorded = CompletableFuture.completedFuture(null);
+
+    /** @param open opens the server's endpoint */
+    public LocalServer(
+            Seat seat,
+            long number,
+            String address,
+            Consumer<Term.Event> term,
+            Function<OwnerCall.Service, ServerAccess> open,
+            JobSystem system) {
+        this.seat = seat;
+        this.number = number;
+        this.address = address;
+        this.term = term;
+        calls = system.calls();
+        lastCalls = system.calls();
+        line = new TermLine(seat, term);
+        access = open.apply(line);
+    }
+
+    /** Empty unless the server runs. */
+    public Optional<ClusterMember> member() {
+        return run.flatMap(ServedRun::hub).filter(any -> !line.isClosed());
+    }
+
+    private JoinSetup setup() {
+        return seat.setup().join();
+    }
+
+    private Optional<JoinWorkers> workers() {
+        return seat.workers().join().map(LocalWorkers::program);
+    }
+
+    private Optional<StoredServer> serverOf(RunCopy copy) {
+        return seat.invitation().filter(any -> copy.hasBegun()).map(invitation -> StoredServer.of(copy, invitation));
+    }
+
+    @Override
+    public CompletableFuture<Void> admission() {
+        return seat.workers().thenRun(() -> {});
+    }
+
+    @Override
+    public CompletableFuture<String> openDirectory(RunCopy before) {
+        return calls.get(() -> {
+            Optional<StoredServer> server = serverOf(before);
+            JoinState opened = seat.directories().open(setup(), number, before, server);
+            state = Optional.of(opened);
+            FormerMembers members = new FormerMembers(opened.server());
+            if (server.filter(StoredServer::isMovable).isPresent()) {
+                new RunLogs(opened.server()).prepare();
+                members.write(server.get().former());
+            }
+            boolean mayGrow = setup().asked().members().grows()
+                    && opened.folder().record().state() == RunRecord.State.BEGUN;
+            former = server.isPresent() || seat.invitation().isEmpty() && mayGrow ? members.endpoints() : List.of();
+            line.open(
+                    opened,
+                    server.map(StoredServer::command).orElseGet(() -> RunChoice.portable(setup().experiment())));
+            return opened.folder().path().toAbsolutePath().toString();
+        });
+    }
+
+    @Override
+    public boolean hasAllMachines() {
+        return access.hasAllMachines();
+    }
+
+    @Override
+    public int trainingMachines() {
+        return access.trainingMachines();
+    }
+
+    /** As many new processes as there were members show that those have ended. */
+    @Override
+    public boolean lacksFormerMembers() {
+        return access.endpoint()
+                .filter(server -> {
+                    List<String> others = former.stream()
+                            .filter(each -> !each.equals(server.name()))
+                            .toList();
+                    return server.endpoints().size() < others.size()
+                            && Collections.disjoint(server.endpoints(), others);
+                })
+                .isPresent();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> keepSurvivors() {
+        return calls.get(() -> new FormerMembers(state.orElseThrow().server())
+                .retainAt(access.endpoint().orElseThrow()));
+    }
+
+    @Override
+    public CompletableFuture<Boolean> takeOver(RunCopy before, boolean hasSurvivors, List<String> warnings) {
+        return calls.get(() -> {
+            JoinState opened = state.orElseThrow();
+            seat.directories()
+                    .takeOver(opened, number, address, before, serverOf(before).orElseThrow(), hasSurvivors);
+            for (String warning : warnings) {
+                Recorder.addWarning(opened.folder().path(), warning);
+            }
+            ServerEndpoint endpoint = access.endpoint().orElseThrow();
+            endpoint.announceTakeover();
+            if (hasSurvivors) {
+                endpoint.measureOnlyNewcomers();
+            }
+            return opened.experiment().hasOwnData();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> startServer(OptionalInt remainingMembers) {
+        return calls.run(() -> {
+            JoinState opened = state.orElseThrow();
+            ServerScripts scripts = new ServerScripts(workers(), setup().notices());
+            network = access.network(setup(), workers().isPresent());
+            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, remainingMembers);
+            completion = new Completion(setup(), network, scripts.besideServer(), opened, calls);
+            run = Optional.of(new ServedRun(seat, opened, network.members(), scripts, program));
+            ClusterMember hub = run.get().startServer();
+            seat.onListening().run();
+            if (scripts.besideServer().isPresent()) {
+                program.assignFirstWorkers(List.of(
+                        seat.workers().join().orElseThrow().member().get().name()));
+                setup().notices().accept("this machine has joined as the first member" + hub.pageRemark());
+            } else if (workers().isEmpty()) {
+                setup().notices()
+                        .accept("this machine trains nothing, and relays between the others" + hub.pageRemark());
+            }
+            own = program.firstMembers();
+        });
+    }
+
+    @Override
+    public boolean needsMembers() {
+        return completion.needsMembers();
+    }
+
+    @Override
+    public Members members() {
+        List<String> here = member().map(hub -> hub.workerMembers(own)).orElse(List.of());
+        return new Members(
+                here, own.stream().allMatch(name -> !here.isEmpty() && (here.get(0) + ":").startsWith(name + ":")));
+    }
+
+    @Override
+    public boolean hasScriptFailed() {
+        return completion.hasFailed();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> completeExperiment(List<String> members) {
+        program.assignFirstWorkers(members.isEmpty() ? own : members);
+        return calls.get(() -> {
+            complete = completion.complete(hub(), program.firstMembers()).orElse(null);
+            return complete != null;
+        });
+    }
+
+    private ClusterMember hub() {
+        return run.flatMap(ServedRun::hub).orElseThrow();
+    }
+
+    @Override
+    public boolean startOtherScripts() {
+        return completion.startOtherScripts(hub());
+    }
+
+    @Override
+    public CompletableFuture<Ending> train() {
+        return calls.get(() -> run.orElseThrow().train(complete, line::leads));
+    }
+
+    @Override
+    public CompletableFuture<Void> probeDisk() {
+        Path file = state.orElseThrow().folder().checkpoint().resolve("probe.tmp");
+        return calls.run(() -> {
+            try {
+                Files.write(file, new byte[1]);
+                Files.delete(file);
+            } catch (IOException e) {
+                throw new Failure(Ending.unfinished("its run directory cannot be written to: " + Failures.reason(e)));
+            }
+        });
+    }
+
+    @Override
+    public boolean isRecordingBlocked() {
+        return run.filter(ServedRun::isRecordingBlocked).isPresent();
+    }
+
+    @Override
+    public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
+        return lastCalls.get(() -> run.flatMap(ServedRun::checkpointAll));
+    }
+
+    @Override
+    public boolean isPersistent() {
+        return JoinMembers.ofEnvironment().recovery().workers() != WorkerFolders.NONE;
+    }
+
+    @Override
+    public CompletableFuture<Outcome> interruptRun(String advice) {
+        return lastCalls.get(() -> {
+            if (run.isEmpty()) {
+                return unserved();
+            }
+            run.get().prepareInterruption(advice);
+            recorded = lastCalls.run(run.get()::recordInterruption);
+            return run.get().stopInterrupted();
+        });
+    }
+
+    @Override
+    public CompletableFuture<Outcome> stopRun(Ending end) {
+        return lastCalls.get(() -> run.isEmpty() ? unserved() : run.get().stop(end));
+    }
+
+    private Outcome unserved() {
+        return new Outcome(
+                state.orElseThrow().folder().record().state(),
+                state.orElseThrow().isResumed());
+    }
+
+    @Override
+    public CompletableFuture<Void> dismissMembers(Ending why) {
+        return lastCalls
+                .run(() -> {
+                    if (run.isPresent()) {
+                        run.get().dismissMembers(why, workers());
+                    }
+                })
+                .thenCompose(dismissed -> recorded);
+    }
+
+    @Override
+    public void cutOff() {
+        access.cutOff();
+    }
+
+    @Override
+    public void abandon() {
+        line.close();
+        cutOff();
+        seat.duty().ifPresent(duty -> lastCalls.run(() -> duty.standInForFirstRank(false)));
+        run.ifPresent(each -> {
+            each.expectSuccessor();
+            recorded = lastCalls.run(each::recordLostLead);
+            lastCalls.run(each::abandonServer);
+        });
+    }
+
+    @Override
+    public CompletableFuture<Void> close() {
+        line.close();
+        return CompletableFuture.allOf(recorded, line.stopAnswered())
+                .exceptionally(failure -> null)
+                .thenCompose(written -> calls.interrupt())
+                .thenCompose(returned -> lastCalls.run(() -> {
+                    run.ifPresent(ServedRun::abandonServer);
+                    access.close();
+                    if (state.isPresent()) {
+                        state.get().close();
+                    }
+                }));
+    }
+}

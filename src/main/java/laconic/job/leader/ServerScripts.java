@@ -1,0 +1,91 @@
+package laconic.job.leader;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import laconic.job.worker.JoinWorkers;
+import laconic.node.Node;
+import laconic.node.NodeWrapper;
+import laconic.node.Report;
+import laconic.process.Notice;
+import laconic.script.hub.LoopHub;
+import laconic.script.message.KeptAtStop;
+import laconic.script.process.TrainingLoop;
+
+/** The scripts from which a leader gets a last checkpoint and the newest model. */
+final class ServerScripts {
+    private static final long CHECKPOINT_SECONDS = 300;
+    private static final long MODEL_SECONDS = 60;
+
+    /** Empty if this machine trains nothing. */
+    private final Optional<JoinWorkers> own;
+
+    private final Consumer<String> notices;
+
+    /** Empty until the server has made the run, and without a training loop. */
+    private volatile Optional<LoopHub> hub = Optional.empty();
+
+    /** Null until it is requested. */
+    private Optional<Report.ModelFile> model;
+
+    ServerScripts(Optional<JoinWorkers> own, Consumer<String> notices) {
+        this.own = own;
+        this.notices = notices;
+    }
+
+    void onHub(Node ofRun) {
+        hub = Optional.ofNullable(NodeWrapper.find(ofRun, LoopHub.class));
+    }
+
+    /** A fixed leader's workers begin and end with its server, so they have the newest model. Any other leader asks its hub. */
+    Optional<JoinWorkers> besideServer() {
+        return own.filter(JoinWorkers::isBesideServer);
+    }
+
+    /** Before a stop: has all workers write a checkpoint. */
+    Optional<KeptAtStop> checkpointAll() {
+        hub.ifPresent(LoopHub::expectStop);
+        if (besideServer().isPresent()) {
+            own.orElseThrow().loops().findFirst().ifPresent(TrainingLoop::requestCheckpoints);
+            return ownCheckpoint();
+        }
+        Optional<KeptAtStop> common = ask(
+                LoopHub::checkpointAll, Notice.Wait.COMMON_CHECKPOINT, CHECKPOINT_SECONDS, "the workers' checkpoint");
+        return exportsLast() ? ownCheckpoint().or(() -> common) : common;
+    }
+
+    private Optional<KeptAtStop> ownCheckpoint() {
+        return Notice.current().await(Notice.Wait.OWN_WORKER, own.orElseThrow().checkpoint(), Optional.empty());
+    }
+
+    /** Whether a notice is running, and {@link #newestModel} needs no hub. The end of the run then does not wait for that model. */
+    boolean exportsLast() {
+        return Notice.current().isRunning() && own.isPresent();
+    }
+
+    /** It is requested only once; null for none. */
+    synchronized Report.ModelFile newestModel() {
+        if (model == null && exportsLast()) {
+            model = own.map(JoinWorkers::newestModelAlone);
+        } else if (model == null) {
+            model = besideServer().isPresent()
+                    ? own.map(JoinWorkers::newestModel)
+                    : ask(LoopHub::newestModel, Notice.Wait.HANDOVER, MODEL_SECONDS, "the newest model");
+        }
+        return model.orElse(null);
+    }
+
+    private <T> Optional<T> ask(
+            Function<LoopHub, CompletableFuture<T>> request, Notice.Wait wait, long usualSeconds, String what) {
+        long nanos = Notice.current().limit(wait, TimeUnit.SECONDS.toNanos(usualSeconds));
+        long seconds = Math.round(nanos / 1e9);
+        return hub.map(request).map(answer -> answer.orTimeout(nanos, TimeUnit.NANOSECONDS)
+                .exceptionally(late -> {
+                    notices.accept("this machine has waited in vain for " + what + ", for up to " + seconds + " s");
+                    return null;
+                })
+                .join());
+    }
+}

@@ -1,0 +1,122 @@
+package laconic.job.machine;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.job.Ending;
+import laconic.job.actor.Calls;
+import laconic.job.setup.JoinMembers;
+import laconic.job.setup.JoinSetup;
+import laconic.job.setup.TrainingDescription;
+import laconic.job.worker.JoinWorkers;
+import laconic.job.worker.LocalWorkers;
+import laconic.network.ClusterException;
+import laconic.network.routing.WorkerEndpoint;
+import laconic.process.Timeouts;
+
+/** Brings a machine to the point at which its workers can join: agrees on the training with the leader, and makes the workers' member. */
+final class Admission {
+    private final Joining request;
+    private final MachineNetwork network;
+    private final CopyGuard guard;
+    private final Map<String, String> variables;
+    private final BiConsumer<Experiment, List<Integer>> onHosting;
+    private final Calls calls;
+
+    final CompletableFuture<JoinSetup> setup = new CompletableFuture<>();
+
+    /** Empty if this machine trains nothing. */
+    final CompletableFuture<Optional<LocalWorkers>> workers = new CompletableFuture<>();
+
+    /** Empty on a fixed leader, and with {@code --server}. */
+    private volatile Optional<WorkerEndpoint> endpoint = Optional.empty();
+
+    /**
+     * @param variables for the scripts' environment
+     * @param onHosting is called before the workers of an experiment start
+     */
+    Admission(
+            Joining request,
+            MachineNetwork network,
+            CopyGuard guard,
+            Map<String, String> variables,
+            BiConsumer<Experiment, List<Integer>> onHosting,
+            Calls calls) {
+        this.request = request;
+        this.network = network;
+        this.guard = guard;
+        this.variables = variables;
+        this.onHosting = onHosting;
+        this.calls = calls;
+    }
+
+    Optional<WorkerEndpoint> endpoint() {
+        return endpoint;
+    }
+
+    CompletableFuture<Void> run() {
+        return calls.run(this::admit).whenComplete((admitted, failure) -> {
+            if (failure != null) {
+                workers.completeExceptionally(failure);
+            }
+        });
+    }
+
+    private void admit() throws ClusterException, InterruptedException {
+        boolean isFirst = request.first().isPresent();
+        endpoint = isFirst ? Optional.empty() : network.awaitAdmission();
+        JoinSetup agreed = endpoint.map(request.agreement()).orElse(request.setup());
+        setup.complete(agreed);
+        if (endpoint.filter(each -> TrainingDescription.parse(each.terms()).hasOwnData())
+                .isPresent()) {
+            refusalOfCopy().ifPresent(sentence -> {
+                throw new BadInputException(sentence);
+            });
+        }
+        if (!request.trains()) {
+            endpoint.ifPresent(WorkerEndpoint::close);
+            workers.complete(Optional.empty());
+            return;
+        }
+        String server = String.join(",", network.addresses());
+        if (network.hasFixedLeader() && !isFirst) {
+            agreed.notices().accept("this machine looks for its cluster at " + server);
+        }
+        JoinMembers members = network.members();
+        workers.complete(Optional.of(new LocalWorkers(
+                agreed,
+                isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
+                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host)),
+                endpoint.filter(any -> network.hasFixedLeader())
+                        .map(WorkerEndpoint::refusal)
+                        .orElseGet(CompletableFuture::new),
+                calls)));
+    }
+
+    /** A member that declines its workers fails a new run. So a copy answers only when it has left, and its place stays free. */
+    private void host(Experiment experiment, List<Integer> numbers) {
+        Optional<String> refusal = experiment.hasOwnData() ? refusalOfCopy() : Optional.empty();
+        if (refusal.isPresent()) {
+            workers.join().orElseThrow().dismiss(Ending.badInput(refusal.get()));
+            guard.awaitEnd();
+            throw new BadInputException(refusal.get());
+        }
+        onHosting.accept(experiment, numbers);
+    }
+
+    /** The leader's user reads the refusal, too. */
+    private Optional<String> refusalOfCopy() {
+        Optional<String> refusal = guard.refusal().or(() -> network.copyVerdict()
+                .copy()
+                .completeOnTimeout(
+                        Optional.empty(), Timeouts.current().handshake().toNanos(), TimeUnit.NANOSECONDS)
+                .join());
+        refusal.ifPresent(sentence -> endpoint.ifPresent(each -> each.reportRefusal(sentence)));
+        return refusal;
+    }
+}

@@ -1,0 +1,29 @@
+package laconic.job.machine;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import laconic.job.training.Training;
+import laconic.process.Notice;
+
+/** Turns SIGTERM and Ctrl-C into an event. The JVM then stays until {@link #close}. */
+public final class Signals implements AutoCloseable {
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private Optional<Thread> hook = Optional.empty();
+
+    void onSignal(Runnable tell) {
+        hook = Optional.of(new Thread(
+                () -> {
+                    Notice.current().begin();
+                    tell.run();
+                    closed.join();
+                },
+                "laconic-signal"));
+        Runtime.getRuntime().addShutdownHook(hook.get());
+    }
+
+    @Override
+    public void close() {
+        hook.ifPresent(Training::removed);
+        closed.complete(null);
+    }
+}

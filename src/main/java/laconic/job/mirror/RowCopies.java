@@ -1,0 +1,110 @@
+package laconic.job.mirror;
+
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import laconic.network.auth.SharedInvitation;
+import laconic.network.call.OwnerCall;
+import laconic.process.Timeouts;
+import laconic.store.FolderMirror;
+import laconic.store.TemporaryFolder;
+
+/** Keeps a standby's copy of the leader's run directory, without its models. With that copy, a successor's report shows the whole run. */
+public final class RowCopies {
+
+    private static final long PASS_MILLIS = 250;
+
+    /** Rows, logs and warnings; the script's hash, the serving machines, and the server's reports. */
+    public static final Predicate<String> COPIED = Pattern.compile(
+                    "[^/]*\\.(csv|txt|conf)|checkpoint/(script|machines|server/\\w+/(log|reports))")
+            .asMatchPredicate();
+
+    private final Path copy;
+    private long newestTerm;
+
+    /** The rows of this term and of all before it were discarded, and must not come back. */
+    private long discardedTerm;
+
+    public RowCopies(Path copy) {
+        this.copy = copy;
+    }
+
+    /** For a leader: sends its directory to one standby. */
+    public static void serve(Path directory, DataOutputStream out, BooleanSupplier leads)
+            throws IOException, InterruptedException {
+        FolderMirror mirror = new FolderMirror(directory, COPIED);
+        while (leads.getAsBoolean()) {
+            mirror.sendPass(out);
+            Thread.sleep(PASS_MILLIS);
+        }
+    }
+
+    /** For a leader that is about to go: gives its standbys the time for another pass. */
+    public static void awaitPass() {
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(2 * PASS_MILLIS));
+    }
+
+    /** Copies from the leader of this term until the connection ends, or until a later term is followed. */
+    void follow(SharedInvitation invitation, long term, String address) throws IOException {
+        begin(term);
+        OwnerCall.MIRROR.make(invitation, address, Timeouts.current().reply(), in -> {
+            while (follows(term)) {
+                apply(term, new FolderMirror.Pass(in, copy));
+            }
+        });
+    }
+
+    private synchronized void begin(long term) {
+        newestTerm = Math.max(newestTerm, term);
+    }
+
+    private synchronized boolean follows(long term) {
+        return term == newestTerm && term > discardedTerm;
+    }
+
+    private synchronized void apply(long term, FolderMirror.Pass pass) throws IOException {
+        if (follows(term)) {
+            pass.apply();
+        }
+    }
+
+    /** Moves the copy into this machine's own run directory. Returns whether there was one. */
+    public synchronized boolean moveTo(Path directory) throws IOException {
+        boolean exists = Files.exists(copy.resolve("rounds.csv"));
+        new FolderMirror(copy, COPIED).copyTo(directory);
+        discard();
+        return exists;
+    }
+
+    /** Takes a keeper's copy, unless this machine has one. */
+    public synchronized void fillFrom(Path backup) throws IOException {
+        if (!Files.exists(copy.resolve("rounds.csv"))) {
+            new FolderMirror(backup, COPIED).copyTo(copy);
+        }
+    }
+
+    /** Takes a keeper's copy in place of an older one. */
+    public synchronized void replaceBy(Path backup) throws IOException {
+        if (Files.exists(backup.resolve("rounds.csv"))) {
+            TemporaryFolder.remove(copy);
+            fillFrom(backup);
+        }
+    }
+
+    public Path folder() {
+        return copy;
+    }
+
+    synchronized void discard() throws IOException {
+        discardedTerm = newestTerm;
+        if (Files.exists(copy)) {
+            TemporaryFolder.remove(copy);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package laconic.job.worker;
+
+import java.io.IOException;
+import java.lang.ref.WeakReference;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import laconic.experiment.BadInputException;
+import laconic.experiment.Experiment;
+import laconic.experiment.trial.Trial;
+import laconic.job.resume.KeptRun;
+import laconic.job.setup.ClusterProgram;
+import laconic.job.setup.JoinMembers;
+import laconic.job.setup.JoinSetup;
+import laconic.job.training.Training;
+import laconic.node.Report;
+import laconic.node.ScriptQuestion;
+import laconic.process.Timeouts;
+import laconic.report.FaultSummary;
+import laconic.script.message.KeptAtStop;
+import laconic.script.message.RemoteCalls;
+import laconic.script.process.ModelProcesses;
+import laconic.script.process.TrainingLoop;
+import laconic.store.RunLocks;
+import laconic.store.RunLogs;
+import laconic.store.RunRecord;
+import laconic.store.WorkerFolders;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The program of the member that hosts a machine's workers in {@code laconic join}. It records each run beside its checkpoints. */
+public final class JoinWorkers extends ClusterProgram {
+
+    private static final Logger NOTICES = LoggerFactory.getLogger("laconic.notice");
+
+    /**
+     * What the machine's role adds.
+     *
+     * @param isBesideServer whether the member shares the server's endpoint or address for good
+     * @param variables for the scripts' environment
+     * @param admission is called before a trial's workers start
+     */
+    public record Setting(
+            boolean isBesideServer, Map<String, String> variables, BiConsumer<Experiment, List<Integer>> admission) {}
+
+    /** The checkpoints of a run with slices or a training loop. */
+    private record Kept(KeptRun run, boolean isSliced, boolean outlivesEnd) {}
+
+    private final JoinSetup setup;
+    private final JoinMembers members;
+    private final Setting setting;
+    private final Set<String> toldFaults = ConcurrentHashMap.newKeySet();
+    private final CompletableFuture<Report.ModelFile> exported = new CompletableFuture<>();
+    private final CompletableFuture<String> tooSmall = new CompletableFuture<>();
+    private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
+    private volatile Optional<Kept> kept = Optional.empty();
+
+    public JoinWorkers(JoinSetup setup, JoinMembers members, Setting setting) {
+        super(true, false, setup.scripts(setting.variables), members.endpoint());
+        this.setup = setup;
+        this.members = members;
+        this.setting = setting;
+        MemoryExit.install(setup.notices());
+    }
+
+    public boolean isBesideServer() {
+        return setting.isBesideServer;
+    }
+
+    @Override
+    public boolean isPermanent() {
+        return false;
+    }
+
+    @Override
+    public boolean hasEndedScripts() {
+        return loops().anyMatch(TrainingLoop::isEnding);
+    }
+
+    @Override
+    public String resolve(String text) {
+        return ScriptQuestion.parse(text).training() != null ? setup.check().answer(text) : super.resolve(text);
+    }
+
+    @Override
+    protected void prepare(Trial trial, String text, List<Integer> nodes, Supplier<Path> folder) {
+        setting.admission.accept(trial.experiment(), nodes);
+        planMemory(trial, nodes);
+        trial.processes().ifPresent(each -> each.setMachineName(setup.machine()));
+        trial.processes().filter(each -> setup.continues()).ifPresent(ModelProcesses::markContinued);
+        trial.processes().filter(each -> !setting.isBesideServer).ifPresent(ModelProcesses::markLeavingIfRefused);
+        boolean isSliced = trial.slices() != null;
+        Optional<KeptRun> run = Optional.ofNullable(
+                        isSliced || trial.experiment().hasLoop() ? folder.get() : null)
+                .map(KeptRun::new);
+        run.ifPresent(each -> each.begin(setup.command(), text, members.first()));
+        run.map(KeptRun::folder).ifPresent(RunLocks::hold);
+        kept = run.map(each -> new Kept(each, isSliced, trial.keepsLastCheckpoint()));
+        hosted = new WeakReference<>(trial);
+        members.endpoint().ifPresent(endpoint -> trial.processes()
+                .map(ModelProcesses::automatic)
+                .ifPresent(each -> each.expectLinks(endpoint::measuredLinks)));
+        if (!setting.isBesideServer) {
+            FaultSummary.planned(trial.experiment().faults(), nodes::contains).stream()
+                    .filter(toldFaults::add)
+                    .forEach(each -> NOTICES.info("the run injects {}", each));
+        }
+    }
+
+    private void planMemory(Trial trial, List<Integer> nodes) {
+        try {
+            trial.planMemory(setting.isBesideServer, nodes);
+        } catch (BadInputException e) {
+            // The server must learn the reason first. It then ends a new run on all machines.
+            tooSmall.completeOnTimeout(
+                    e.getMessage(), Timeouts.current().reply().toNanos(), TimeUnit.NANOSECONDS);
+            throw e;
+        }
+    }
+
+    /** Completes with a sentence if this machine has declined its workers for lack of memory. */
+    CompletableFuture<String> tooSmall() {
+        return tooSmall;
+    }
+
+    /** The local training loop's newest model after an interruption, requested only once; null for none. */
+    @Override
+    public synchronized Report.ModelFile newestModel() {
+        if (!exported.isDone()) {
+            exported.complete(
+                    Optional.ofNullable(hosted.get()).map(Training::newestModel).orElse(null));
+        }
+        return exported.join();
+    }
+
+    /** As {@link #newestModel}, without a server. Calls to other machines fail at once, so that a script can still write its model. */
+    public Report.ModelFile newestModelAlone() {
+        loops().forEach(loop -> loop.peers().node().ifPresent(RemoteCalls::cutOff));
+        return newestModel();
+    }
+
+    /** The training loops that this member hosts. */
+    public Stream<TrainingLoop> loops() {
+        return Optional.ofNullable(hosted.get()).flatMap(Trial::processes).stream()
+                .flatMap(ModelProcesses::loops);
+    }
+
+    /** As {@link TrainingLoop#checkpoint}, for all loops here. The result is the first loop's. */
+    public CompletableFuture<Optional<KeptAtStop>> checkpoint() {
+        return loops().map(loop -> loop.checkpoint().thenApply(Optional::ofNullable))
+                .reduce((first, next) -> first.thenCombine(next, (one, other) -> one.or(() -> other)))
+                .orElse(CompletableFuture.completedFuture(Optional.empty()));
+    }
+
+    /** The run, if {@code --continue} could make this machine its first. */
+    Optional<KeptRun> continuable() {
+        return kept.filter(each -> each.isSliced && WorkerFolders.hasCheckpoint(each.run.folder()))
+                .map(Kept::run);
+    }
+
+    private Optional<Kept> toKeep() {
+        return kept.filter(each -> each.outlivesEnd && WorkerFolders.hasTraining(each.run.folder()));
+    }
+
+    /** After the run's end: puts the last state of a single server or a coordinator beside that of this machine's workers. */
+    public void keepServer(RunLogs logs) {
+        Optional<Path> folder = toKeep().filter(each -> !each.isSliced).map(each -> each.run.folder());
+        try {
+            for (long session : folder.isPresent() ? logs.sessions().keySet() : Set.<Long>of()) {
+                if (logs.hasLast(session)) {
+                    logs.moveLast(session, folder.get().resolve(WorkerFolders.SERVER));
+                }
+            }
+        } catch (IOException e) {
+            setup.notices().accept("the server's last checkpoint cannot be kept: " + e);
+        }
+    }
+
+    /** As {@link KeptRun#finish}; empty if nothing stays. */
+    Optional<String> markEnded() {
+        return toKeep().map(Kept::run)
+                .map(run -> run.finish(setting.isBesideServer
+                        && (continuable().isPresent() || WorkerFolders.hasServer(run.folder()))));
+    }
+
+    /** Records a stop, in case this machine becomes the first. */
+    public void recordStop(boolean hasCheckpoint) {
+        kept.ifPresent(each -> each.run.record().enter(RunRecord.State.ofStop(hasCheckpoint)));
+    }
+
+    /** Records that the run has ended with an error, in case this machine becomes the first. */
+    void recordFailure() {
+        kept.ifPresent(each -> each.run.record().markFailed());
+    }
+}
