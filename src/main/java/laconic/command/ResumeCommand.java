@@ -12,6 +12,7 @@ import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.Job;
 import laconic.job.training.ClusterRun;
+import laconic.job.training.LocalTraining;
 import laconic.job.training.ResumeOverrides;
 import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
@@ -72,14 +73,15 @@ final class ResumeCommand extends Subcommand {
                         + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
             }
             ResumeOverrides longer = ResumeOverrides.of(folder, changes);
-            return new Training(withMovedScript(longer.experiment()), folder, console(options)).resume(longer::begin);
+            return new LocalTraining(withMovedScript(longer.experiment()), folder, console(options))
+                    .resume(longer::begin);
         }
         Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
         if (!ClusterRun.isIn(folder)) {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
             }
-            return new Training(withMovedScript(experiment), folder, console(options)).resume(folder::reopen);
+            return new LocalTraining(withMovedScript(experiment), folder, console(options)).resume(folder::reopen);
         }
         ClusterRun run = ClusterRun.of(folder);
         return new Training(experiment, folder, console(options))

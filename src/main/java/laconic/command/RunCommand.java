@@ -15,7 +15,7 @@ import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.training.ExperimentOptions;
-import laconic.job.training.Training;
+import laconic.job.training.LocalTraining;
 import laconic.network.socket.HostPort;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine;
@@ -99,7 +99,7 @@ final class RunCommand extends Subcommand {
         }
         HostPort address = metrics.freeAddress();
         try (LocalMetrics served = address == null ? null : new LocalMetrics(address)) {
-            Training training = new Training(checked, output.folder(checked.name()), console(output));
+            LocalTraining training = new LocalTraining(checked, output.folder(checked.name()), console(output));
             if (served != null) {
                 ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
                 training.watchWith(served::follow);

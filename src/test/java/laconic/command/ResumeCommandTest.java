@@ -14,8 +14,8 @@ import laconic.actor.host.EmbeddedRun;
 import laconic.actor.host.InjectedFaults;
 import laconic.experiment.Experiment;
 import laconic.experiment.trial.Trial;
+import laconic.job.training.LocalTraining;
 import laconic.job.training.RunFolder;
-import laconic.job.training.Training;
 import laconic.report.Recorder;
 import laconic.store.Checkpoint;
 import org.junit.jupiter.api.BeforeEach;
@@ -69,7 +69,7 @@ class ResumeCommandTest {
         Trial trial = Trial.of(Experiment.read(file, List.of()), folder.parent());
         Recorder recorder = new Recorder(folder.path(), trial);
         try (Checkpoint checkpoint =
-                Training.checkpoint(folder, trial, trial.experiment().text())) {
+                LocalTraining.checkpoint(folder, trial, trial.experiment().text())) {
             checkpoint.after(recorder::force);
             assertThatThrownBy(() -> EmbeddedRun.run(
                             trial.n(),

@@ -16,18 +16,14 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import laconic.actor.client.ClusterSubmission;
-import laconic.actor.host.EmbeddedRun;
-import laconic.actor.host.InjectedFaults;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.ParticipationConfig;
 import laconic.experiment.trial.Trial;
 import laconic.job.Job;
 import laconic.network.ClusterException;
-import laconic.node.GlobalSnapshot;
 import laconic.node.Report;
 import laconic.node.Report.Finished.Cause;
-import laconic.node.Row;
 import laconic.node.event.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.ExitCodes;
@@ -35,7 +31,6 @@ import laconic.process.Notice;
 import laconic.process.Scripts;
 import laconic.process.Timeouts;
 import laconic.report.Recorder;
-import laconic.report.directory.AtomicFile;
 import laconic.report.directory.RoundsCsv;
 import laconic.report.terminal.ProgressLine;
 import laconic.script.message.LoopRequest;
@@ -46,12 +41,6 @@ public final class Training {
 
     /** An interruption waits one more second for this many parameters: a large model has longer rounds and a larger file. */
     private static final int PARAMETERS_A_SECOND = 1_000_000;
-
-    /** A training loop's checkpoints are one second further apart for this many values of all nodes' models. */
-    private static final int VALUES_A_SECOND = 500_000;
-
-    private static final int CHECKPOINT_SECONDS_MIN = 5;
-    private static final int CHECKPOINT_SECONDS_MAX = 600;
 
     private final Experiment experiment;
     private final RunFolder folder;
@@ -99,7 +88,7 @@ public final class Training {
     }
 
     /** On a signal, leaves a readable run directory or none, and prints how to resume. */
-    private int interruptible(Callable<Integer> training) throws Exception {
+    int interruptible(Callable<Integer> training) throws Exception {
         if (isOfMember) {
             try {
                 return training.call();
@@ -152,8 +141,7 @@ public final class Training {
         writes = timer;
     }
 
-    /** Adds a consumer of the run's reports. */
-    public void watchWith(Function<Trial, Consumer<Report>> consumer) {
+    void watchWith(Function<Trial, Consumer<Report>> consumer) {
         watcher = consumer;
     }
 
@@ -244,47 +232,6 @@ public final class Training {
         }
     }
 
-    /** Runs to the end in this JVM, with checkpoints for {@link #resume}. */
-    public int run() throws Exception {
-        return interruptible(() -> {
-            int code;
-            try (Trial trial = trial(localScripts());
-                    Checkpoint checkpoint =
-                            checkpoint(folder, trial, trial.experiment().text())) {
-                code = run(trial, new Recorder(folder.path(), trial), checkpoint);
-            }
-            folder.deleteLoopStates();
-            return code;
-        });
-    }
-
-    @FunctionalInterface
-    public interface Preparation {
-        void make() throws IOException;
-    }
-
-    /** Resumes an interrupted run in this JVM. The preparation runs only after the experiment has proved usable. */
-    public int resume(Preparation preparation) throws Exception {
-        return interruptible(() -> {
-            int code;
-            try (Trial trial = trial(localScripts())) {
-                boolean hadEnded = folder.hasEnded();
-                String before = Files.readString(folder.file("experiment.conf"));
-                preparation.make();
-                folder.migrateLoopStates();
-                code = resumed(trial);
-                if (wasRefused()) {
-                    AtomicFile.write(folder.file("experiment.conf"), before);
-                    if (hadEnded) {
-                        folder.retainFinalState();
-                    }
-                }
-            }
-            folder.deleteLoopStates();
-            return code;
-        });
-    }
-
     /** After a continued run: whether it has refused its scripts before their first step. */
     public boolean wasRefused() {
         return recorder.refusal() != null;
@@ -318,70 +265,18 @@ public final class Training {
         return recorder == null ? sentence : recorder.names().in(sentence);
     }
 
-    private int resumed(Trial trial) throws Exception {
-        try (Checkpoint checkpoint = checkpoint(folder, trial, Files.readString(folder.file("experiment.conf")))) {
-            // Check before any row is dropped. The run rereads the state, so that no second copy stays in memory.
-            long round = checkpoint.newest().map(GlobalSnapshot::round).orElse(-1L);
-            Recorder resumed = Recorder.resume(folder.path(), trial, round);
-            if (!options.quiet()) {
-                out.println(round < 0 ? "no state was saved yet: starting again" : "continuing after round " + round);
-            }
-            return run(trial, resumed, checkpoint);
-        }
-    }
-
-    private int run(Trial trial, Recorder openRecorder, Checkpoint checkpoint) throws Exception {
-        boolean resumed = checkpoint.round() >= 0;
+    /** For a run that can be continued in this JVM. An interruption then waits for the next state of this checkpoint; null for none. */
+    void keepIn(Checkpoint checkpoint) {
         script = experiment.script();
-        if (trial.experiment().hasLoop()) {
-            checkpoint.atLeastEvery(checkpointInterval(trial));
-        }
-        checkpoint.after(openRecorder::force);
-        if (trial.keepsEnd()) {
-            checkpoint.untilEnd();
-        }
-        List<Row> past = openRecorder.rows();
-        InjectedFaults injectedFaults = InjectedFaults.of(trial.experiment(), null);
-        TrialHost host = (assembled, reports) -> EmbeddedRun.run(
-                assembled.n(), assembled.withSnapshots(checkpoint::isDue), past, reports, checkpoint, injectedFaults);
-        activeCheckpoint = trial.withSnapshots().durability().keeps() ? checkpoint : null;
-        int code = run(trial, openRecorder, host, false);
-        Report.Finished end = openRecorder.refusal() == null ? openRecorder.finished() : null;
-        if (end == null) {
-            return code;
-        }
-        boolean failed = end.outcome() == Report.Outcome.FAILED;
-        boolean keepsEnd = end.outcome() == Report.Outcome.STOPPED && !end.isDeserted() && trial.keepsEnd();
-        boolean keepsLastCheckpoint = !failed && trial.keepsLastCheckpoint() && checkpoint.settledRound() > 0;
-        if (keepsEnd || keepsLastCheckpoint) {
-            checkpoint.close();
-            folder.retainFinalState();
-        } else if (failed && (resumed || trial.experiment().hasScript() && checkpoint.settledRound() > 0)) {
-            err.println("laconic: the run failed" + resumeHint()); // The checkpoint survives a failed attempt.
-            err.flush();
-        } else {
-            checkpoint.discard();
-        }
-        return code;
-    }
-
-    /** Bounds the work that an error in a script costs. Writing a large model must still take a small share of the time. */
-    private static Duration checkpointInterval(Trial trial) {
-        long seconds = (trial.n() + 1L) * trial.dimension() / VALUES_A_SECOND;
-        return Duration.ofSeconds(Math.min(Math.max(seconds, CHECKPOINT_SECONDS_MIN), CHECKPOINT_SECONDS_MAX));
-    }
-
-    /** Opens a run's checkpoint, which is tied to the directory's experiment text without comments. */
-    public static Checkpoint checkpoint(RunFolder folder, Trial trial, String text) throws IOException {
-        return Checkpoint.open(folder.checkpoint(), ResumeOverrides.contract(text), trial.n() + 1);
+        activeCheckpoint = checkpoint;
     }
 
     /** Allows the scripts beside the experiment file. Their output goes to the run directory. */
-    private Scripts localScripts() {
+    Scripts localScripts() {
         return experiment.scripts().printingTo(folder.scriptOutput().toAbsolutePath());
     }
 
-    private Trial trial(Scripts scripts) {
+    Trial trial(Scripts scripts) {
         if (scripts != null && experiment.hasScript()) {
             ProgressLine.notices(options.quiet(), err).accept("starting the script and waiting for its first answer");
         }
@@ -394,7 +289,7 @@ public final class Training {
     }
 
     /** @param virtual whether the host uses virtual time */
-    private int run(Trial trial, Recorder openRecorder, TrialHost host, boolean virtual) throws Exception {
+    int run(Trial trial, Recorder openRecorder, TrialHost host, boolean virtual) throws Exception {
         recorder = openRecorder;
         if (trial.runsScripts()) {
             newestModel = () -> newestModel(trial);
@@ -543,7 +438,7 @@ public final class Training {
         System.err.println("laconic: interrupted" + resumeHint());
     }
 
-    private String resumeHint() {
+    String resumeHint() {
         if (!Files.isDirectory(folder.checkpoint())) {
             return "";
         }
