@@ -457,8 +457,8 @@ public final class Machine implements StateMachine<Machine.Event> {
         steps.supervise(awaitSuccessor()
                 .thenCompose(awaited -> steps.until(
                         () -> workers.isEmpty(), job.timeouts().checkpoint().multipliedBy(4)))
-                .thenCompose(ended ->
-                        steps.until(() -> term.isEmpty(), job.timeouts().shutdown()))
+                .thenCompose(ended -> steps.until(
+                        () -> term.isEmpty() || hasGivenUp, job.timeouts().shutdown()))
                 .thenCompose(closed -> steps.pause(LAST_MESSAGES))
                 .thenRun(() -> {
                     if (copy.state().isOver() && termEnd.isEmpty()) {
