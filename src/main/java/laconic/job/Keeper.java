@@ -46,9 +46,13 @@ public final class Keeper {
         return new Stock(version, arriving > 0, arriving == 0 && now - due >= 0);
     }
 
-    /** The status that a machine's report leads to; empty for no change. The host stores it, and then calls {@link #onStored}. */
+    /**
+     * The status that a machine's report leads to; empty for no change. The host stores it, and then calls {@link #onStored}. A stopped run
+     * may still finish, because its machines go on if the keeper is down.
+     */
     public Optional<KeeperStatus> afterReport(KeeperStatus reported) {
-        return Optional.of(reported).filter(next -> !status.isFinal() && !next.equals(status));
+        boolean isEnd = reported.state() == KeeperStatus.State.FINISHED && status.state() == KeeperStatus.State.STOPPED;
+        return Optional.of(reported).filter(next -> isEnd || !status.isFinal() && !next.equals(status));
     }
 
     /** As {@link #afterReport}, for a command that continues a stopped run. */
