@@ -117,6 +117,10 @@ public final class Term implements StateMachine<Term.Event> {
     private long checkpointRound;
     private boolean lacksFirstWorker;
     private boolean lacksBackup;
+
+    /** Whether {@code laconic stop} has ended the run. It is decided once, so that the advice and the keeper's status agree. */
+    private boolean isByOwner;
+
     private boolean hasProposedEnd;
     private OptionalLong blockedSince = OptionalLong.empty();
     private boolean areVotesBlocked;
@@ -372,30 +376,30 @@ public final class Term implements StateMachine<Term.Event> {
             close(Ending.unfinished(""), "");
         } else if (phases.mayEnter(Phase.STOPPING)) {
             Steps steps = phases.enter(Phase.STOPPING);
-            boolean isByOwner = !stopRequests.isEmpty();
             steps.supervise(attempt("have a checkpoint written", server.checkpointAll(), Optional.empty())
-                    .thenCompose(kept -> stopWith(kept, isByOwner)));
+                    .thenCompose(this::stopWith));
         }
     }
 
-    private CompletableFuture<Void> stopWith(Optional<KeptAtStop> kept, boolean isByOwner) {
+    private CompletableFuture<Void> stopWith(Optional<KeptAtStop> kept) {
+        isByOwner = !stopRequests.isEmpty();
         kept.map(KeptAtStop::sentence).ifPresent(terminal::notice);
         boolean isWritten = kept.filter(KeptAtStop::isWritten).isPresent();
         String cost = kept.map(each -> "; on that machine " + each.sentenceForOthers())
                 .orElse("");
-        String hint = server.isPersistent() ? ", and the run with it" + cost + "; " + advice(isByOwner) : "";
+        String hint = server.isPersistent() ? ", and the run with it" + cost + "; " + advice() : "";
         Ending why = new Ending(ExitCodes.UNFINISHED, DismissalCause.ofStop(isWritten), Wording.FIRST_STOPPED + hint);
-        return outcome(server.interruptRun(advice(isByOwner)))
+        return outcome(server.interruptRun(advice()))
                 .thenCompose(outcome -> dismissAll(outcome, why))
                 .thenRun(() -> close(
                         why,
                         "the run is stopped"
                                 + (isWritten ? ", and its checkpoint is written; " : " without a new checkpoint; ")
-                                + advice(isByOwner)));
+                                + advice()));
     }
 
     /** What continues the run. Only a stop that the keeper has recorded can be final. */
-    private String advice(boolean isByOwner) {
+    private String advice() {
         return isByOwner && siblings.backup.isPresent() && !lacksBackup ? Backup.afterStop(job) : Job.CONTINUATION;
     }
 
@@ -433,7 +437,6 @@ public final class Term implements StateMachine<Term.Event> {
         if (last.state().isOver() || siblings.backup.isEmpty()) {
             return Steps.done(true);
         }
-        boolean isByOwner = phases.is(Phase.STOPPING) && !stopRequests.isEmpty();
         Backup.EarlyEnd end = new Backup.EarlyEnd(last, why, isByOwner, isMovable, run, checkpointRound);
         return phases.steps().ask(siblings.backup.get(), answer -> new Backup.Secure(end, answer));
     }
