@@ -484,7 +484,7 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** @param hasLed whether this machine has the run directory */
     private void deliver(boolean hasLed) {
         Steps steps = phases.enter(Phase.DELIVERING);
-        RunCopy last = copy;
+        RunCopy last = lastCopy();
         boolean othersGoOn = isSignalled && !last.hasEnded() && FileDuty.isWithLeader(standing);
         CompletableFuture<Void> lastBackup = backup.filter(each -> !last.state().isOver() && !othersGoOn)
                 .map(each -> steps.<Void, Backup.Event>ask(each, Backup.SendLast::new))
@@ -504,6 +504,13 @@ public final class Machine implements StateMachine<Machine.Event> {
                                         ? result()
                                         : Ending.unfinished(
                                                 "the run has finished, but the keeper lacks this machine's files")))));
+    }
+
+    /** A machine may be told that the run has finished, and yet have missed that entry. */
+    private RunCopy lastCopy() {
+        return result().cause() == DismissalCause.FINISHED && !copy.state().isOver()
+                ? copy.with(RunRecord.State.FINISHED, result().exitCode(), copy.server())
+                : copy;
     }
 
     /** A machine that leaves still votes until the others can do without it. */
