@@ -116,6 +116,7 @@ public final class Term implements StateMachine<Term.Event> {
 
     private long checkpointRound;
     private boolean lacksFirstWorker;
+    private boolean isToldToStop;
     private boolean lacksBackup;
 
     /** Whether {@code laconic stop} has ended the run. It is decided once, so that the advice and the keeper's status agree. */
@@ -273,30 +274,27 @@ public final class Term implements StateMachine<Term.Event> {
     }
 
     private void onTrained(Ending end) {
-        if (end.exitCode() == ExitCodes.UNFINISHED) {
-            unlessDiskHasFailed(() -> end(end, Steps.done(true)));
-        } else {
-            end(end, Steps.done(true));
-        }
+        unlessDiskHasFailed(end, () -> end(end, Steps.done(true)));
     }
 
     /** Machines that were started together with this one shall learn of the failure, too. */
     private void onFailure(Failure failure) {
-        unlessDiskHasFailed(() -> {
+        unlessDiskHasFailed(failure.ending(), () -> {
             terminal.error(failure);
             Duration left = job.timeouts().lateMember().minusNanos(host.now() - listening);
             end(
                     failure.forOthers(),
                     lasting.until(
-                            () -> server.members().names().size()
-                                    >= job.members().min(),
+                            () -> isToldToStop
+                                    || server.members().names().size()
+                                            >= job.members().min(),
                             left));
         });
     }
 
     /** A full disk ends only this machine's lead, if a standby is there. */
-    private void unlessDiskHasFailed(Runnable endRun) {
-        if (!hasStandby()) {
+    private void unlessDiskHasFailed(Ending end, Runnable endRun) {
+        if (end.exitCode() != ExitCodes.UNFINISHED || !hasStandby()) {
             endRun.run();
             return;
         }
@@ -372,6 +370,7 @@ public final class Term implements StateMachine<Term.Event> {
 
     /** A script writes the newest model to the run directory before it is ended. */
     private void stop() {
+        isToldToStop = true;
         if (phases.is(Phase.PREPARING)) {
             close(Ending.unfinished(""), "");
         } else if (phases.mayEnter(Phase.STOPPING)) {

@@ -131,6 +131,10 @@ public final class LockFile implements Closeable {
     }
 
     /** Frees the lock. */
+    public boolean isHeld() {
+        return channel.isOpen();
+    }
+
     @Override
     public void close() throws IOException {
         channel.close();

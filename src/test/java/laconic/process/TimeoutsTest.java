@@ -33,7 +33,7 @@ class TimeoutsTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "hartbeat = 1m    | has the unknown name hartbeat; the time-outs are advice, connect,",
+                "hartbeat = 1m    | has the unknown name hartbeat; the time-outs are advice, checkpoint,",
                 "heartbeat = 60   | has heartbeat = 60; give a duration with the unit s, m, h or d",
                 "heartbeat = soon | has heartbeat = soon; give a duration",
                 "heartbeat = null | has heartbeat = null; give a duration",

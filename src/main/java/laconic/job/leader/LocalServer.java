@@ -2,12 +2,14 @@ package laconic.job.leader;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.actor.member.ClusterMember;
@@ -57,6 +59,7 @@ public final class LocalServer implements ServerPort {
     private volatile JoinServer program;
     private volatile Completion completion;
     private volatile Experiment complete;
+    private volatile boolean isAbandoned;
 
     /** This machine's member, or its host; empty if it trains nothing. */
     private volatile List<String> own = List.of();
@@ -246,6 +249,8 @@ public final class LocalServer implements ServerPort {
             try {
                 Files.write(file, new byte[1]);
                 Files.delete(file);
+            } catch (NoSuchFileException e) {
+                return; // A run that was refused has removed its directory.
             } catch (IOException e) {
                 throw new Failure(Ending.unfinished("its run directory cannot be written to: " + Failures.reason(e)));
             }
@@ -308,6 +313,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public void abandon() {
+        isAbandoned = true;
         line.close();
         cutOff();
         seat.duty().ifPresent(duty -> lastCalls.run(() -> duty.standInForFirstRank(false)));
@@ -318,12 +324,15 @@ public final class LocalServer implements ServerPort {
         });
     }
 
+    /** A later term must find all calls ended. A command that ends need not wait for a script that is still starting. */
     @Override
     public CompletableFuture<Void> close() {
         line.close();
         return CompletableFuture.allOf(recorded, line.stopAnswered())
                 .exceptionally(failure -> null)
-                .thenCompose(written -> calls.interrupt())
+                .thenCompose(written -> isAbandoned
+                        ? calls.interrupt()
+                        : calls.interrupt().completeOnTimeout(null, 1, TimeUnit.SECONDS))
                 .thenCompose(returned -> lastCalls.run(() -> {
                     run.ifPresent(ServedRun::abandonServer);
                     access.close();

@@ -28,6 +28,9 @@ public final class RowCopies {
     private final Path copy;
     private long newestTerm;
 
+    /** Stands for the one stream that may write. A stream sends only changes, so it must end when anything else has written. */
+    private Object current;
+
     /** The rows of this term and of all before it were discarded, and must not come back. */
     private long discardedTerm;
 
@@ -52,24 +55,29 @@ public final class RowCopies {
 
     /** Copies from the leader of this term until the connection ends, or until a later term is followed. */
     void follow(SharedInvitation invitation, long term, String address) throws IOException {
-        begin(term);
+        Object stream = begin(term);
         OwnerCall.MIRROR.make(invitation, address, Timeouts.current().reply(), in -> {
-            while (follows(term)) {
-                apply(term, new FolderMirror.Pass(in, copy));
+            while (isCurrent(stream)) {
+                apply(stream, new FolderMirror.Pass(in, copy));
             }
         });
     }
 
-    private synchronized void begin(long term) {
-        newestTerm = Math.max(newestTerm, term);
+    private synchronized Object begin(long term) throws IOException {
+        if (term < newestTerm || term <= discardedTerm) {
+            throw new IOException("term " + term + " is over");
+        }
+        newestTerm = term;
+        current = new Object();
+        return current;
     }
 
-    private synchronized boolean follows(long term) {
-        return term == newestTerm && term > discardedTerm;
+    private synchronized boolean isCurrent(Object stream) {
+        return stream == current;
     }
 
-    private synchronized void apply(long term, FolderMirror.Pass pass) throws IOException {
-        if (follows(term)) {
+    private synchronized void apply(Object stream, FolderMirror.Pass pass) throws IOException {
+        if (isCurrent(stream)) {
             pass.apply();
         }
     }
@@ -92,7 +100,7 @@ public final class RowCopies {
     /** Takes a keeper's copy in place of an older one. */
     public synchronized void replaceBy(Path backup) throws IOException {
         if (Files.exists(backup.resolve("rounds.csv"))) {
-            TemporaryFolder.remove(copy);
+            remove();
             fillFrom(backup);
         }
     }
@@ -103,6 +111,11 @@ public final class RowCopies {
 
     synchronized void discard() throws IOException {
         discardedTerm = newestTerm;
+        remove();
+    }
+
+    private void remove() throws IOException {
+        current = null;
         if (Files.exists(copy)) {
             TemporaryFolder.remove(copy);
         }

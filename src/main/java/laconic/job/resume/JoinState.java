@@ -108,11 +108,11 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
         return folder.checkpoint().resolve("server");
     }
 
-    /** Call after the server has stopped. Deletes a finished run's state, or the whole directory if the run never began. */
+    /** Call after the server has stopped. Deletes a finished run's state, or the whole directory if the run never began. Only the first call counts. */
     @Override
     public void close() throws IOException {
         try (lock) {
-            if (hasBegun(folder)) {
+            if (!lock.isHeld() || hasBegun(folder)) {
                 return;
             }
             if (Files.exists(folder.checkpoint())) {
