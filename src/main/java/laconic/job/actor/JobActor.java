@@ -40,20 +40,22 @@ final class JobActor<E> extends AbstractBehavior<JobActor.Command<E>> implements
 
     private final ActorRef<Command<E>> self;
     private final Map<ActorRef<?>, Consumer<Throwable>> supervised = new HashMap<>();
+    private final Function<Host<E>, StateMachine<E>> make;
+
+    /** Null before the first message. */
     private StateMachine<E> machine;
+
     private boolean isStopped;
 
-    private JobActor(ActorContext<Command<E>> context) {
+    private JobActor(ActorContext<Command<E>> context, Function<Host<E>, StateMachine<E>> make) {
         super(context);
+        this.make = make;
         self = context.getSelf();
+        execute(() -> {});
     }
 
     static <E> Behavior<Command<E>> create(Function<Host<E>, StateMachine<E>> make) {
-        Behavior<Command<E>> host = Behaviors.setup(context -> {
-            JobActor<E> actor = new JobActor<>(context);
-            actor.machine = make.apply(actor);
-            return actor.run(actor.machine::start);
-        });
+        Behavior<Command<E>> host = Behaviors.setup(context -> new JobActor<>(context, make));
         return Behaviors.supervise(host).onFailure(SupervisorStrategy.stop().withLoggingEnabled(false));
     }
 
@@ -73,8 +75,15 @@ final class JobActor<E> extends AbstractBehavior<JobActor.Command<E>> implements
                 .build();
     }
 
+    /** The first message starts the state machine, because Akka reports an exception in an actor's setup as a plain stop. */
     private Behavior<Command<E>> run(Runnable step) {
-        step.run();
+        if (machine == null) {
+            machine = make.apply(this);
+            machine.start();
+        }
+        if (!isStopped) {
+            step.run();
+        }
         return isStopped ? Behaviors.stopped() : this;
     }
 
