@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import laconic.process.ExitCodes;
 
 /** The way back of a {@link Backup}: takes the keeper's checkpoint and its copy of the run, as far as they are newer than this machine's. */
 final class Restoration {
@@ -13,6 +14,7 @@ final class Restoration {
 
     private KeeperStatus status;
     private RunCopy newest;
+    private Optional<Failure> refusal = Optional.empty();
 
     Restoration(KeeperPort keeper, KeeperCalls calls, Terminal terminal) {
         this.keeper = keeper;
@@ -21,26 +23,42 @@ final class Restoration {
     }
 
     /**
-     * Returns the newer one of the keeper's copy and {@code known}; empty if the keeper has not answered. Fails if the run has ended for good.
+     * Returns the newer one of the keeper's copy and {@code known}; empty if the keeper has not answered. Fails if the run has ended for good,
+     * or if the keeper's copy is damaged.
      *
      * @param trains false if this machine needs no checkpoint
      * @param statusOfRun begins each attempt
      */
     CompletableFuture<Optional<RunCopy>> run(
             Duration timeout, RunCopy known, boolean trains, Supplier<CompletableFuture<KeeperStatus>> statusOfRun) {
+        refusal = Optional.empty();
         return calls.persist("be asked for a checkpoint", timeout, () -> statusOfRun
                         .get()
                         .thenCompose(answer -> {
                             status = answer;
                             return answer.isFinal() ? Steps.done(known) : compare(known, trains);
                         })
-                        .thenAccept(copy -> newest = copy))
+                        .thenAccept(copy -> newest = copy)
+                        .exceptionally(this::noteRefusal))
                 .thenApply(isAnswered -> {
+                    if (refusal.isPresent()) {
+                        throw refusal.get();
+                    }
                     if (isAnswered && status.isFinal()) {
                         throw new Failure(status.ending());
                     }
                     return isAnswered ? Optional.of(newest) : Optional.empty();
                 });
+    }
+
+    /** Bad input is an answer of the keeper. It must not count as silence. */
+    private Void noteRefusal(Throwable thrown) {
+        Failure failure = Failure.of(thrown);
+        if (failure.ending().exitCode() != ExitCodes.BAD_INPUT) {
+            throw failure;
+        }
+        refusal = Optional.of(failure);
+        return null;
     }
 
     private CompletableFuture<RunCopy> compare(RunCopy known, boolean trains) {
