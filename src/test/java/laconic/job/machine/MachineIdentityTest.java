@@ -76,4 +76,35 @@ class MachineIdentityTest {
             assertThat(notices).singleElement().asString().contains("is damaged");
         }
     }
+
+    private String idUnderFixedLeader(WorkerFolders folders, String name) throws Exception {
+        try (MachineIdentity identity = MachineIdentity.underFixedLeader(folders, name, notices::add)) {
+            return identity.stored().id();
+        }
+    }
+
+    @Test
+    void underAFixedLeaderARestartKeepsItsIdentityAndAFurtherProcessGetsItsOwn() throws Exception {
+        WorkerFolders folders = WorkerFolders.in(state);
+        String id;
+        try (MachineIdentity first = MachineIdentity.underFixedLeader(folders, "north", notices::add)) {
+            id = first.stored().id();
+            assertThat(idUnderFixedLeader(folders, "north"))
+                    .startsWith("north/")
+                    .isNotEqualTo(id);
+        }
+        assertThat(idUnderFixedLeader(folders, "north")).isEqualTo(id);
+        assertThat(idUnderFixedLeader(folders, "south")).startsWith("south/");
+        assertThat(notices).isEmpty();
+    }
+
+    @Test
+    void underAFixedLeaderAMachineNeedsNoStateFolder() throws Exception {
+        WorkerFolders unwritable = WorkerFolders.in(Files.createFile(state.resolve("file")));
+        for (WorkerFolders folders : List.of(WorkerFolders.NONE, unwritable)) {
+            assertThat(idUnderFixedLeader(folders, "north"))
+                    .startsWith("north/")
+                    .isNotEqualTo(idUnderFixedLeader(folders, "north"));
+        }
+    }
 }

@@ -1,0 +1,68 @@
+"""Tests a machine that is started from a copy of another machine's disk, as a copied virtual machine is."""
+
+import re
+import shutil
+
+import pytest
+from rig import switch
+from rig.job import PORT, Job, again, sigterm, steps
+from rig.paths import SCRIPTS
+
+CLONE = 3
+NAMES = {1: ["--name", "north"]}  # The other machines have the host's name.
+
+
+class ClonedJob(Job):
+    """Three members, and a fourth machine for the clone."""
+
+    def __init__(self, folder, script, words):
+        super().__init__(folder, 4, [SCRIPTS / script, SCRIPTS / "task.py"], words, members="3", patience=60)
+
+    def type(self, machine):
+        if machine is self.first:
+            super().type(machine)
+        else:
+            machine.type(["--token", self.token, *NAMES.get(machine.number, []), *self.words])
+            self.wait("the machine's start", lambda: "this machine has joined" in machine.printed())
+
+    def start_clone(self, original, options):
+        clone = self.machines[CLONE]
+        shutil.rmtree(clone.folder / "state", ignore_errors=True)
+        shutil.copytree(self.machines[original].folder / "state", clone.folder / "state")
+        clone.type(["--token", self.token, *options, *self.words])
+        return clone
+
+
+def assert_refused(job, original, options):
+    before = len(job.first.printed())
+    clone = job.start_clone(original, options)
+    job.await_end([clone])
+    assert clone.commands[-1].returncode == 2 and not clone.steps(), clone.printed()
+    (refusal,) = re.findall(rf"the machine \S+ is in the run already, at {switch.address(original)}", clone.printed())
+    job.wait("the first machine's word", lambda: refusal in job.first.printed()[before:])
+    return refusal
+
+
+def assert_finished(job, epochs):
+    result = job.finish()
+    assert result.exit_codes == [0, 0, 0, 2]
+    assert result.models == 3 * [result.model_file]
+    assert all(each.steps()[-1].epoch == epochs - 1 for each in job.machines[:CLONE])
+
+
+@pytest.mark.slow
+def test_a_clone_of_a_site_is_refused_after_a_stop_and_after_continue(tmp_path):
+    with ClonedJob(tmp_path, "site_loop.py", ["1"]) as job:
+        job.inject([again(0, 1, 2), steps(30), sigterm(0), again(0, 1)])
+        assert "north" in assert_refused(job, 1, NAMES[1])
+        job.inject([again(2)])
+        assert_finished(job, epochs=1)
+
+        (run,) = re.findall(r"--continue --from (\w+)", job.first.printed())
+        token, job.words[-1] = job.token, "2"
+        job.first_words = ["--invite", f"{switch.address(0)}:{PORT}", "--continue", "--from", run, *job.words]
+        job.inject([again(0, 2)])
+        assert job.token != token
+        assert_refused(job, 2, [])
+        job.inject([again(1)])
+        assert_finished(job, epochs=2)
