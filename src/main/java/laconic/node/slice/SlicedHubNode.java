@@ -202,9 +202,16 @@ public final class SlicedHubNode implements Node {
             throw new IllegalStateException("a hub of slices does not expect " + message);
         }
         if (!takingPart.equals(assigner.reachable())) {
-            hub.onPeers(assigner.reachable(), out);
+            followReachable(out);
         }
         arm(out);
+    }
+
+    /** Without any worker, the hub would finish with the model that it has. If it has none, it waits for a worker. */
+    private void followReachable(Outbox out) {
+        if (sendsModel || !hub.isEnding() || !assigner.reachable().isEmpty()) {
+            hub.onPeers(assigner.reachable(), out);
+        }
     }
 
     /** The run ends with the first worker that leaves. */
@@ -366,7 +373,7 @@ public final class SlicedHubNode implements Node {
     public void onPeers(BitSet reachable, Outbox out) {
         if (!hub.finished()) {
             assigner.onPeers(reachable, out);
-            hub.onPeers(assigner.reachable(), out);
+            followReachable(out);
             arm(out);
         }
     }
