@@ -368,6 +368,38 @@ enum Mutant {
     COMMIT_WITHOUT_MAJORITY("job/election/Leadership.java", "&& entry.voters().isMajority(holders)", ""),
     FORMER_VOTERS_NOT_ASKED("job/election/Voters.java", "(former.isEmpty() || isMajorityOf(former, machines))", "true"),
     DEAF_LEADER_STAYS("job/election/Election.java", " || own.hasLostMajority(now)", ""),
+    OLD_CHECKPOINT_BEATS_THE_KEEPERS(
+            Target.WHOLE_JOB,
+            "job/Restoration.java",
+            "trains && kept.round() > own",
+            "trains && own == 0 && kept.round() > 0"),
+    OLD_BACKUP_REPLACES_A_NEWER_ONE(
+            Target.WHOLE_JOB, "job/BackupVersion.java", "!kept.covers(this) || equals(kept) && !isLast", "true"),
+    IDLE_LEADER_GETS_NO_BACKUP_AND_IS_SILENT(
+            Target.WHOLE_JOB,
+            new Change(
+                    "job/Backup.java",
+                    "return sendsModel.isPresent() && copy.hasBegun()",
+                    "return standing.isPresent() && standing.get().role() == Role.LEADER && sendsModel.isPresent() && copy.hasBegun()"),
+            new Change(
+                    "job/Backup.java",
+                    "isSent ? awaitBackup(version, timeout, host.now())",
+                    "isSent ? Steps.done(true)")),
+    LASTING_ERROR_IS_RETRIED_FOR_A_DAY(
+            Target.WHOLE_JOB, "job/KeeperCalls.java", "failure instanceof KeeperPort.Unavailable", "true"),
+    SAME_COMMANDS_DO_NOT_CONTINUE_A_STOP(
+            Target.WHOLE_JOB,
+            "job/Backup.java",
+            "job.isStopFinal() ? keeper.status() : keeper.resume()",
+            "keeper.status()"),
+    HUNG_LEADER_KEEPS_THE_LEAD(Target.WHOLE_JOB, "job/Term.java", "onHealth(health.check());", ""),
+    REMOVED_WORKER_IS_DEALT_STEPS(
+            Target.WHOLE_JOB, "script/hub/LoopHub.java", "if (!silence.reachable().get(worker)) {", "if (false) {"),
+    SPOILED_STEPS_COUNT_AS_TRAINED(
+            Target.WHOLE_JOB,
+            "script/deal/Hand.java",
+            "returned.add(received.removeLast());",
+            "done.add(received.removeLast());"),
     RECALL_NOT_CROSS_CHECKED(
             "node/gossip/PeerRecovery.java", "held && edge.recalled().digest() != best.digest()", "false") {
         @Override
@@ -460,6 +492,8 @@ enum Mutant {
         DEALER,
         /** Training loops and their hub. */
         MAIN_JOB,
+        /** Whole jobs, from their commands to their results. */
+        WHOLE_JOB,
         /** The placement of slots on members. */
         PLACEMENT,
         /** The election of a leader. */

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Tests that the simulations detect every mutant within 200 seeds, unless it is argued to be equivalent. Prints each mutant, the seeds
+ * Tests that the simulations detect every mutant within 200 seeds, or 2000 of whole jobs, unless it is argued to be equivalent. Prints each mutant, the seeds
  * needed and the violation.
  */
 class MutationGateTest {
@@ -50,6 +50,11 @@ class MutationGateTest {
         return Stream.of(Mutant.values()).filter(mutant -> mutant.equivalent() != null);
     }
 
+    /** A job's defect needs several faults in a row. */
+    private static int seedsFor(Mutant mutant) {
+        return mutant.target() == Mutant.Target.WHOLE_JOB ? 10 * SEEDS : SEEDS;
+    }
+
     /** The seed that has killed the mutant before comes first. A stale one costs only time. */
     private static PrimitiveIterator.OfLong seedsOf(Mutant mutant) throws IOException {
         Properties known = new Properties();
@@ -58,7 +63,8 @@ class MutationGateTest {
         }
         long first = Long.parseLong(known.getProperty(mutant.name(), "1"));
         return LongStream.concat(
-                        LongStream.of(first), LongStream.rangeClosed(1, SEEDS).filter(seed -> seed != first))
+                        LongStream.of(first),
+                        LongStream.rangeClosed(1, seedsFor(mutant)).filter(seed -> seed != first))
                 .iterator();
     }
 
@@ -80,7 +86,9 @@ class MutationGateTest {
         System.out.printf(
                 "%-45s %s%n", mutant, violation == null ? "   -  equivalent: " + mutant.equivalent() : violation);
         if (mutant.equivalent() == null) {
-            assertThat(violation).as("%s survives %d seeds", mutant, SEEDS).isNotNull();
+            assertThat(violation)
+                    .as("%s survives %d seeds", mutant, seedsFor(mutant))
+                    .isNotNull();
         } else {
             assertThat(violation).as("%s is argued to be equivalent", mutant).isNull();
         }

@@ -9,6 +9,7 @@ import laconic.actor.rules.PlacementSwarm;
 import laconic.node.Report;
 import laconic.node.server.Participations;
 import laconic.simulator.job.MainJob;
+import laconic.simulator.job.WholeJob;
 
 /** Searches for an invariant violation with one seed. The mutation tests run it inside a {@link MutatedSystem}. */
 final class ViolationSearch implements LongFunction<String> {
@@ -35,6 +36,7 @@ final class ViolationSearch implements LongFunction<String> {
             case SLICES -> sliced(seed);
             case DEALER -> new DealSimulation(seed).violation();
             case MAIN_JOB -> new MainJob(seed).violation();
+            case WHOLE_JOB -> new WholeJob(seed).violation();
             case ELECTION -> new ElectionWorld(seed).violation();
             case PLACEMENT -> PlacementSwarm.violation(seed);
             case ASYNCHRONOUS -> simulated(WITHOUT_BARRIER[(int) (seed % WITHOUT_BARRIER.length)], 3 * seed);

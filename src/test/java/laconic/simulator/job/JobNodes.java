@@ -66,6 +66,9 @@ final class JobNodes {
     final Plan plan;
     Senders senders = Senders.ALL;
 
+    /** The rounds between two checkpoints of a worker. */
+    int checkpointEvery = 20;
+
     private final Experiment experiment;
     private final Scripts scripts;
     private final int n;
@@ -126,7 +129,7 @@ final class JobNodes {
 
     private Node peer(StandInLoop loop, long process, WorkerDisk disk) {
         LoopPeerNode peer = new LoopPeerNode(choco(loop.settings), plan, scripts.graph, loop.worker, loop, process);
-        peer.storeOn(disk, 20);
+        peer.storeOn(disk, checkpointEvery);
         return peer;
     }
 
@@ -170,7 +173,7 @@ final class JobNodes {
                 experiment.participation().of(n, plan.randomness()),
                 Stop.DEFAULT_ROUND_LIMIT,
                 Stop.DEFAULT_ROUND_LIMIT,
-                20,
+                checkpointEvery,
                 false,
                 true,
                 workersMin);

@@ -39,6 +39,9 @@ final class Scripts {
     /** By round, the model of a checkpoint. */
     final TreeMap<Long, double[]> checkpoints = new TreeMap<>();
 
+    /** By coordinate, the last round that has taken a step. */
+    final long[] sentIn;
+
     MeasuredLinks links = MeasuredLinks.UNKNOWN;
     boolean hasEqualSteps;
 
@@ -58,6 +61,7 @@ final class Scripts {
         this.stepNanos = stepNanos;
         this.layout = layout;
         this.sites = sites;
+        sentIn = new long[dimension];
     }
 
     /** The time that the steps take without a failure. */

@@ -35,6 +35,7 @@ import laconic.script.deal.Hand;
 import laconic.script.deal.Ledger;
 import laconic.script.deal.Numbers;
 import laconic.script.message.Board;
+import laconic.script.message.KeptAtStop;
 import laconic.script.message.LoopRequest;
 import laconic.script.message.Note;
 import laconic.script.message.ScriptExit;
@@ -73,6 +74,16 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     boolean isDeparting;
     boolean isGone;
     boolean hasExited;
+
+    /** Whether a hub has told the script to end. */
+    boolean isEnding;
+
+    /** The next step spoils the weights, so the script takes back what it has not reported. */
+    boolean spoilsNextStep;
+
+    /** The steps of all hands that the dealer has sent. */
+    long dealt;
+
     boolean owesLastState;
     long metInRound = -1;
     double[] atMeeting;
@@ -175,8 +186,23 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             unsent[coordinate(number)]--;
             taken++;
             busyUntil = now + scripts.stepNanos[worker];
+            if (spoilsNextStep) {
+                undoSteps();
+            }
         }
         return number >= 0;
+    }
+
+    private void undoSteps() {
+        spoilsNextStep = false;
+        hand.undo(taken);
+        for (; taken > 0; taken--) {
+            unsent[coordinate(travelling.removeLast())]++;
+        }
+    }
+
+    KeptAtStop keptAtStop() {
+        return new KeptAtStop.Written(ledgerAtMerge.settled());
     }
 
     private long drawEqual(long limit) {
@@ -285,6 +311,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
             counted.addTo(sent, 1);
             for (int j = 0; j < sent.length; j++) {
                 unsent[offset + j] = Math.min(0, unsent[offset + j] - sent[j]);
+                scripts.sentIn[offset + j] = sent[j] == 0 ? scripts.sentIn[offset + j] : round;
             }
         }
     }
@@ -350,6 +377,10 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     @Override
     public void onBoards(Map<Integer, Hand.Board> boards) {
         scripts.boards++;
+        dealt += boards.values().stream()
+                .filter(Objects::nonNull)
+                .mapToInt(each -> each.held().size())
+                .sum();
         boards.values().forEach(hand::onBoard);
         if (hand.isReported()) {
             reported.complete(null);
@@ -425,7 +456,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
         }
         scripts.wantedCheckpoint = round + 2;
         return peers.all(new LoopRequest.Checkpoint(scripts.wantedCheckpoint))
-                .thenApply(rounds -> new LoopRequest.Stopped(null));
+                .thenApply(rounds -> new LoopRequest.Stopped(keptAtStop()));
     }
 
     @Override
@@ -442,6 +473,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<Boolean> takeFinalModel(Ranges replica) {
+        isEnding = true;
         owesLastState = hasTrained();
         finalModel = replica == null ? null : replica.whole().clone();
         return replica != null || scripts.graph == null
@@ -474,6 +506,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public CompletableFuture<ScriptExit> abort(String error) {
+        isEnding = true;
         hasExited = true;
         return completedFuture(new ScriptExit(0, error));
     }

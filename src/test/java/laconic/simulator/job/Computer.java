@@ -1,0 +1,90 @@
+package laconic.simulator.job;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import laconic.job.Ending;
+import laconic.job.election.Promise;
+
+/** One machine of a job: its two disks, their files, and the command that runs on it. */
+final class Computer {
+
+    /** What a lost disk takes along. */
+    static final class Files {
+        final String identity;
+
+        /** By session. */
+        final Map<Long, WorkerCheckpoint> checkpoints = new TreeMap<>();
+
+        Promise promise = Promise.NONE;
+
+        /** In the run directory; null for none. */
+        HubState hub;
+
+        boolean hasResult;
+        boolean owesFiles;
+
+        /** The version of the script's saved files, which the standbys copy. */
+        long saved;
+
+        private Files(String identity) {
+            this.identity = identity;
+        }
+
+        WorkerCheckpoint checkpoint(long session) {
+            return checkpoints.getOrDefault(session, WorkerCheckpoint.NONE);
+        }
+    }
+
+    final int index;
+
+    /** Negative if the machine trains nothing. */
+    final int worker;
+
+    final SimulatedDisk stateDisk;
+    final SimulatedDisk runDisk;
+    Files files;
+
+    private final World world;
+    private Command command;
+    private int disks;
+
+    Computer(World world, int index) {
+        this.world = world;
+        this.index = index;
+        worker = world.shape.hasIdleLeader() ? index - 1 : index;
+        stateDisk = new SimulatedDisk(world);
+        runDisk = new SimulatedDisk(world);
+        replaceDisks();
+    }
+
+    boolean trains() {
+        return worker >= 0;
+    }
+
+    boolean hasInvitation() {
+        return index < world.shape.invited();
+    }
+
+    void replaceDisks() {
+        files = new Files(toString() + disks++);
+    }
+
+    Optional<Command> running() {
+        return Optional.ofNullable(command).filter(each -> each.mailbox.isOpen());
+    }
+
+    /** Does nothing while the command runs. */
+    void start(BiConsumer<Command, Ending> onExit) {
+        if (running().isEmpty()) {
+            runDisk.remount();
+            command = new Command(world, this, onExit);
+        }
+    }
+
+    @Override
+    public String toString() {
+        return Character.toString('a' + index);
+    }
+}
