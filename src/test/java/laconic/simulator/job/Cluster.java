@@ -109,6 +109,11 @@ final class Cluster {
                 .toList();
     }
 
+    /** The placement begins a run only when each reachable member has answered. */
+    boolean doAllAnswer() {
+        return Stream.of(seats).filter(this::isReachable).map(this::linkOf).allMatch(Connection::carries);
+    }
+
     /** Places the workers, and starts the hub. */
     void begin(NodeHost node, long ofSession, boolean resumes, Consumer<BitSet> listener) {
         hub = node;

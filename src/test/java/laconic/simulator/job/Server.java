@@ -189,7 +189,9 @@ final class Server implements ServerPort {
         } else if (cluster.members().size() >= remaining.orElse(least)
                 || world.now() - waitsSince > timeout
                         && cluster.members().size() >= Math.min(least, remaining.orElse(least))) {
-            begin();
+            if (cluster.doAllAnswer()) {
+                begin();
+            }
         }
         if (world.now() - waitsSince > (hub == null ? 2 * timeout : timeout)) {
             fail("too few members have come");
