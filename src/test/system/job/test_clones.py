@@ -7,6 +7,7 @@ import pytest
 from rig import switch
 from rig.job import PORT, Job, again, sigterm, steps
 from rig.paths import SCRIPTS
+from rig.scripts import task
 
 CLONE = 3
 NAMES = {1: ["--name", "north"]}  # The other machines have the host's name.
@@ -66,3 +67,16 @@ def test_a_clone_of_a_site_is_refused_after_a_stop_and_after_continue(tmp_path):
         assert_refused(job, 2, [])
         job.inject([again(1)])
         assert_finished(job, epochs=2)
+
+
+@pytest.mark.slow
+def test_with_common_data_a_clone_is_a_further_worker(tmp_path):
+    with ClonedJob(tmp_path, "own_loop.py", ["2", "own"]) as job:
+        job.inject([again(0, 1, 2), steps(30), sigterm(0), again(0, 1)])
+        job.start_clone(1, NAMES[1])
+        job.inject([steps(10)])
+        result = job.finish()
+
+    assert result.exit_codes == [0, 0, 3, 0]
+    assert result.models == 3 * [result.model_file]
+    assert len(result.rows) == 2 * task.ROWS

@@ -1,6 +1,7 @@
 """Tests that a run with an invitation outlives its leader, and that nobody has to type anything."""
 
 import json
+import os
 import shutil
 import signal
 import time
@@ -159,6 +160,39 @@ def test_sigterm_hands_over_and_a_stopped_run_continues(tmp_path):
     assert_one_good_model(result, [0, 0, 0])
     assert len(result.rows) == 4 * task.ROWS
     assert "nothing is trained" in job.machines[2].printed()
+
+
+@pytest.mark.slow
+def test_a_finished_run_trains_longer_under_a_new_invitation_and_outlives_its_leader(tmp_path):
+    with ElectedJob(tmp_path, 3, OWN_LOOP, ["1", "own"], padding=0, patience=120) as job:
+        assert job.run([]).exit_codes == [0, 0, 0]
+        job.invite("next")
+        job.words = ["--continue", job.script, "4", "own"]
+        for machine in job.machines:
+            machine.pad(0.25)
+        taken = len(job.first.steps())
+        result = job.run([steps(25), lose_leader, steps(25)])
+
+    assert_one_good_model(result, [KILLED, 0, 0])
+    assert job.machines[0].steps()[taken].epoch == 1
+    assert [scripts(each) for each in job.machines] == [2, 2, 2]
+    assert len(result.rows) == 4 * task.ROWS
+
+
+@pytest.mark.slow
+def test_a_leader_whose_write_hangs_gives_up_and_a_standby_writes_the_model(tmp_path, timeouts):
+    timeouts("disk = 5s")
+    with loop(tmp_path) as job:
+        job.inject([again(0, 1, 2)])
+        job.wait("the run directory", lambda: list(job.first.folder.glob("runs/*/experiment.conf")))
+        (run,) = job.first.folder.glob("runs/*")
+        os.mkfifo(run / "progress.csv.tmp")  # Nobody reads it, so the first write of that file never returns.
+        job.inject([successor, steps(25)])
+        result = job.finish()
+
+    assert_one_good_model(result, [0, 0, 0])
+    assert "gives up the lead: a write to its run directory has taken more than 5 s" in job.machines[0].printed()
+    assert [scripts(each) for each in job.machines] == [1, 1, 1]
 
 
 @pytest.mark.slow

@@ -32,14 +32,19 @@ class ElectedJob(Job):
 
     def __enter__(self) -> ElectedJob:  # noqa: PYI034 (Python 3.9 has no Self)
         super().__enter__()
-        token = self.invitation.with_name("token")
+        self.invite(self.invitation.name)
+        for machine in self.machines[self._leaders :]:
+            switch.put_behind_router(machine.number)
+        return self
+
+    def invite(self, name: str) -> None:
+        """Makes an invitation in a file of this name. The later commands use it."""
+        self.invitation = self.invitation.with_name(name)
+        token = self.invitation.with_name(f"{name}-token")
         addresses = [f"{switch.address(number)}:{PORT}" for number in range(self._leaders)]
         words = ["invite", "--out", str(self.invitation), "--token-out", str(token), *addresses]
         subprocess.run([self.launcher, *words], check=True, stdout=subprocess.DEVNULL)
         self.token = token.read_text().strip()
-        for machine in self.machines[self._leaders :]:
-            switch.put_behind_router(machine.number)
-        return self
 
     def type(self, machine: Machine) -> None:
         way = ["--invitation", str(self.invitation), "--members", self._members]
