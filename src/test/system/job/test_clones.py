@@ -55,7 +55,7 @@ def assert_finished(job, epochs):
 def test_a_clone_of_a_site_is_refused_after_a_stop_and_after_continue(tmp_path):
     with ClonedJob(tmp_path, "site_loop.py", ["1"]) as job:
         job.inject([again(0, 1, 2), steps(30), sigterm(0), again(0, 1)])
-        assert "north" in assert_refused(job, 1, NAMES[1])
+        assert "north" in assert_refused(job, 1, ["--name", "south"])
         job.inject([again(2)])
         assert_finished(job, epochs=1)
 

@@ -130,11 +130,11 @@ public final class LockFile implements Closeable {
         Files.delete(file.getParent());
     }
 
-    /** Frees the lock. */
     public boolean isHeld() {
         return channel.isOpen();
     }
 
+    /** Frees the lock. */
     @Override
     public void close() throws IOException {
         channel.close();

@@ -31,6 +31,13 @@ public final class MachineFolder implements Closeable {
         }
     }
 
+    /** As {@link #lock}, but it does not wait for another host's lock. */
+    public static Optional<MachineFolder> lockIfFree(Path path) throws IOException {
+        Files.createDirectories(path.getParent());
+        OwnedDirectory.make(path);
+        return LockFile.ifFree(path).map(lock -> new MachineFolder(new OwnedDirectory(path, lock)));
+    }
+
     public Path path() {
         return directory.path();
     }

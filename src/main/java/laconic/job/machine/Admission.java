@@ -1,11 +1,13 @@
 package laconic.job.machine;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
@@ -18,6 +20,7 @@ import laconic.job.worker.LocalWorkers;
 import laconic.network.ClusterException;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.process.Timeouts;
+import laconic.store.WorkerFolders;
 
 /** Brings a machine to the point at which its workers can join: agrees on the training with the leader, and makes the workers' member. */
 final class Admission {
@@ -72,9 +75,10 @@ final class Admission {
         endpoint = isFirst ? Optional.empty() : network.awaitAdmission();
         JoinSetup agreed = endpoint.map(request.agreement()).orElse(request.setup());
         setup.complete(agreed);
-        if (endpoint.filter(each -> TrainingDescription.parse(each.terms()).hasOwnData())
-                .isPresent()) {
-            refusalOfCopy().ifPresent(sentence -> {
+        Optional<Long> session =
+                endpoint.map(each -> TrainingDescription.parse(each.terms()).sessionOfSites());
+        if (session.isPresent()) {
+            refusalOfCopy(request.choice().folders().path(session.get())).ifPresent(sentence -> {
                 throw new BadInputException(sentence);
             });
         }
@@ -99,8 +103,8 @@ final class Admission {
     }
 
     /** A member that declines its workers fails a new run. So a copy answers only when it has left, and its place stays free. */
-    private void host(Experiment experiment, List<Integer> numbers) {
-        Optional<String> refusal = experiment.hasOwnData() ? refusalOfCopy() : Optional.empty();
+    private void host(Experiment experiment, List<Integer> numbers, Supplier<Path> folder) {
+        Optional<String> refusal = experiment.hasOwnData() ? refusalOfCopy(folder.get()) : Optional.empty();
         if (refusal.isPresent()) {
             workers.join().orElseThrow().dismiss(Ending.badInput(refusal.get()));
             guard.awaitEnd();
@@ -109,13 +113,21 @@ final class Admission {
         onHosting.accept(experiment, numbers);
     }
 
-    /** The leader's user reads the refusal, too. */
-    private Optional<String> refusalOfCopy() {
-        Optional<String> refusal = guard.refusal().or(() -> network.copyVerdict()
-                .copy()
-                .completeOnTimeout(
-                        Optional.empty(), Timeouts.current().handshake().toNanos(), TimeUnit.NANOSECONDS)
-                .join());
+    /**
+     * Machines from one image have one identity, too. So only a machine with a checkpoint of this run is a clone. The leader's user also reads
+     * the refusal.
+     *
+     * @param folder of the run's checkpoints; null for none
+     */
+    private Optional<String> refusalOfCopy(Path folder) {
+        Optional<String> refusal = guard.refusal();
+        if (refusal.isEmpty() && WorkerFolders.hasTraining(folder)) {
+            long patience = Timeouts.current().handshake().toNanos();
+            refusal = network.copyVerdict()
+                    .copy()
+                    .completeOnTimeout(Optional.empty(), patience, TimeUnit.NANOSECONDS)
+                    .join();
+        }
         refusal.ifPresent(sentence -> endpoint.ifPresent(each -> each.reportRefusal(sentence)));
         return refusal;
     }

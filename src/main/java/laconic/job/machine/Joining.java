@@ -10,6 +10,7 @@ import laconic.job.resume.RunChoice;
 import laconic.job.setup.JoinLog;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.training.ClusterRun;
 import laconic.job.training.Console;
 import laconic.network.ClusterException;
 import laconic.network.auth.SharedInvitation;
@@ -69,11 +70,11 @@ public record Joining(
                 TermDirectory.requireWritable(choice.out());
             }
             String id = identity.stored().id();
-            boolean isOfSites = first.filter(
-                            each -> each.isResumed() && each.experiment().hasOwnData())
-                    .isPresent();
             try (LinkNetwork network = new LinkNetwork(
-                    new LinkNetwork.Way(token, key, port, metrics), id, setup.terms(isOfSites), setup.notices())) {
+                    new LinkNetwork.Way(token, key, port, metrics),
+                    id,
+                    setup.terms(sessionOfSites()),
+                    setup.notices())) {
                 onListening.run();
                 if (!isOver) {
                     introduce();
@@ -84,6 +85,14 @@ public record Joining(
                 return LocalMachine.run(this, identity, guard, network);
             }
         }
+    }
+
+    /** With this number a clone is refused before it takes a place; null unless this machine continues a run of sites. */
+    private Long sessionOfSites() throws IOException {
+        boolean isOfSites = first.filter(
+                        each -> each.isResumed() && each.experiment().hasOwnData())
+                .isPresent();
+        return isOfSites ? ClusterRun.of(first.get().folder()).session() : null;
     }
 
     private void introduce() {

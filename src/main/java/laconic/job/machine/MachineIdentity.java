@@ -67,8 +67,8 @@ public final class MachineIdentity implements AutoCloseable {
     }
 
     /**
-     * Under a fixed leader a machine stores no votes. So it keeps one identity for all such runs, also after {@code --continue} has changed the
-     * token. A further process, or one without a state folder, gets an identity of its own.
+     * Under a fixed leader a machine stores no votes, and its identity serves only to find a clone. So that identity belongs to the state
+     * folder: it stays when {@code --continue} changes the token, and when a clone gets another name. A further process gets one of its own.
      */
     static MachineIdentity underFixedLeader(WorkerFolders state, String name, Consumer<String> notices)
             throws IOException {
@@ -76,7 +76,7 @@ public final class MachineIdentity implements AutoCloseable {
         try {
             folder = state.root() == null
                     ? folder
-                    : MachineFolder.lock(machines(state).resolve("by-token").resolve(name));
+                    : MachineFolder.lockIfFree(machines(state).resolve("by-token/machine"));
             return new MachineIdentity(folder, name, notices);
         } catch (IOException e) { // The workers warn of a state folder that cannot be written.
             if (folder.isPresent()) {

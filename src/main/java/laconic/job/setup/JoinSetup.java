@@ -104,7 +104,7 @@ public record JoinSetup(
     }
 
     /** What a server endpoint tells each machine that connects. */
-    public String terms(boolean hasOwnData) {
-        return check.terms(asked.experiment().overrides(), continues, hasOwnData);
+    public String terms(Long sessionOfSites) {
+        return check.terms(asked.experiment().overrides(), continues, sessionOfSites);
     }
 }

@@ -56,8 +56,8 @@ public final class TrainingCheck implements Program.Survey {
     }
 
     /** What the first machine tells a machine with a token. */
-    String terms(List<String> overrides, boolean continues, boolean hasOwnData) {
-        return own.asTerms(SharedSettings.among(overrides), continues, hasOwnData)
+    String terms(List<String> overrides, boolean continues, Long sessionOfSites) {
+        return own.asTerms(SharedSettings.among(overrides), continues, sessionOfSites)
                 .text();
     }
 

@@ -27,7 +27,7 @@ import laconic.process.Script;
  * @param settings the rest of the experiment, by key
  * @param overrides the {@link SharedSettings}; only the first machine of a run with a token sends any
  * @param continues whether the leader has {@code --continue}
- * @param hasOwnData whether the leader knows from an earlier start that the machines are sites
+ * @param sessionOfSites of a run with {@code data="own"} that a fixed leader continues; else null
  */
 public record TrainingDescription(
         MemberRange members,
@@ -36,7 +36,7 @@ public record TrainingDescription(
         Map<String, String> settings,
         List<String> overrides,
         boolean continues,
-        boolean hasOwnData) {
+        Long sessionOfSites) {
 
     /** The keys that are not compared. The experiment's name is among them, because it follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
@@ -60,7 +60,7 @@ public record TrainingDescription(
         settings.keySet().removeAll(LEFT_OUT);
         settings.replaceAll((key, value) -> PATHS.matcher(key).matches() ? value.replaceFirst(".*/", "") : value);
         return script == null
-                ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, false)
+                ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, null)
                 : new TrainingDescription(
                         members,
                         SourceFile.withImports(script.file()),
@@ -68,7 +68,7 @@ public record TrainingDescription(
                         settings,
                         List.of(),
                         false,
-                        false);
+                        null);
     }
 
     public static TrainingDescription parse(String text) {
@@ -93,11 +93,11 @@ public record TrainingDescription(
     TrainingDescription withGroupSize(int processes) {
         Map<String, String> changed = new LinkedHashMap<>(settings);
         changed.put(GROUP, Integer.toString(processes));
-        return new TrainingDescription(members, sources, arguments, changed, overrides, continues, hasOwnData);
+        return new TrainingDescription(members, sources, arguments, changed, overrides, continues, sessionOfSites);
     }
 
-    TrainingDescription asTerms(List<String> shared, boolean isContinued, boolean isOfSites) {
-        return new TrainingDescription(members, sources, arguments, settings, shared, isContinued, isOfSites);
+    TrainingDescription asTerms(List<String> shared, boolean isContinued, Long session) {
+        return new TrainingDescription(members, sources, arguments, settings, shared, isContinued, session);
     }
 
     /** Whether both have a script, with the same content. */

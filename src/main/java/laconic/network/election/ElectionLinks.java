@@ -311,7 +311,8 @@ public final class ElectionLinks {
             notices.accept("warning: a second process of the machine " + machine + " is refused, at " + caller.host);
         }
         return "the machine " + machine + " is in the run already" + (known == null ? "" : ", at " + known.host)
-                + ", so this state folder is a copy; give this machine an empty LACONIC_STATE, or its own --name";
+                + ", so this state folder is a copy; give this machine an empty LACONIC_STATE"
+                + (hasFixedLeader() ? "" : ", or its own --name");
     }
 
     /** After a power cut the old connection is still open. So only a new heartbeat shows that its process lives. */

@@ -84,7 +84,7 @@ class MachineIdentityTest {
     }
 
     @Test
-    void underAFixedLeaderARestartKeepsItsIdentityAndAFurtherProcessGetsItsOwn() throws Exception {
+    void underAFixedLeaderAStateFolderKeepsItsIdentityAndAFurtherProcessGetsItsOwn() throws Exception {
         WorkerFolders folders = WorkerFolders.in(state);
         String id;
         try (MachineIdentity first = MachineIdentity.underFixedLeader(folders, "north", notices::add)) {
@@ -94,7 +94,7 @@ class MachineIdentityTest {
                     .isNotEqualTo(id);
         }
         assertThat(idUnderFixedLeader(folders, "north")).isEqualTo(id);
-        assertThat(idUnderFixedLeader(folders, "south")).startsWith("south/");
+        assertThat(idUnderFixedLeader(folders, "south")).isEqualTo(id);
         assertThat(notices).isEmpty();
     }
 
