@@ -77,7 +77,10 @@ final class Backup implements StateMachine<Backup.Event> {
             long checkpointRound) {}
 
     private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** A machine asks at this interval whether a backup is due. The {@link Keeper} decides that. */
     private static final Duration BETWEEN_OFFERS = Duration.ofSeconds(5);
+
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(30);
 
     /** After an early end a leader that trains goes first, because it has the newest rows. */

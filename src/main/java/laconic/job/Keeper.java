@@ -10,6 +10,8 @@ import java.util.Optional;
 public final class Keeper {
 
     /**
+     * What the keeper has, and what it wants.
+     *
      * @param isArriving whether a machine is sending a backup
      * @param isDue whether it is time for a periodic backup
      */
@@ -25,6 +27,7 @@ public final class Keeper {
         DISPLACES
     }
 
+    /** The shortest time between two periodic backups. */
     private static final Duration INTERVAL_MIN = Duration.ofSeconds(25);
 
     private KeeperStatus status;

@@ -9,7 +9,7 @@ import laconic.job.worker.LocalWorkers;
 import laconic.network.auth.SharedInvitation;
 
 /**
- * What outlasts a leader's terms.
+ * What a machine gives each of its terms as the leader.
  *
  * @param setup completes when a leader has admitted this machine
  * @param workers completes with that; empty if this machine trains nothing

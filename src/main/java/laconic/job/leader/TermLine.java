@@ -117,10 +117,13 @@ final class TermLine implements JoinServer.Votes, OwnerCall.Service {
         if (!directory.isDone() || end.isDone()) {
             throw new IOException("the leader is not ready");
         }
-        if (call == OwnerCall.MIRROR) {
-            RowCopies.serve(directory.join().folder().path(), out, () -> !end.isDone());
-            return;
+        switch (call) {
+            case MIRROR -> RowCopies.serve(directory.join().folder().path(), out, () -> !end.isDone());
+            case STOP -> stop(out);
         }
+    }
+
+    private void stop(DataOutputStream out) throws IOException, InterruptedException {
         CompletableFuture<Void> answered = new CompletableFuture<>();
         stopAnswered = CompletableFuture.allOf(stopAnswered, answered);
         CompletableFuture<Term.Stopped> stopped = new CompletableFuture<>();

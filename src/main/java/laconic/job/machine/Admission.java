@@ -1,13 +1,11 @@
 package laconic.job.machine;
 
-import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
-import java.util.function.Supplier;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
@@ -26,6 +24,7 @@ import laconic.store.WorkerFolders;
 final class Admission {
     private final Joining request;
     private final MachineNetwork network;
+    private final MachineIdentity identity;
     private final CopyGuard guard;
     private final Map<String, String> variables;
     private final BiConsumer<Experiment, List<Integer>> onHosting;
@@ -46,12 +45,14 @@ final class Admission {
     Admission(
             Joining request,
             MachineNetwork network,
+            MachineIdentity identity,
             CopyGuard guard,
             Map<String, String> variables,
             BiConsumer<Experiment, List<Integer>> onHosting,
             Calls calls) {
         this.request = request;
         this.network = network;
+        this.identity = identity;
         this.guard = guard;
         this.variables = variables;
         this.onHosting = onHosting;
@@ -75,13 +76,7 @@ final class Admission {
         endpoint = isFirst ? Optional.empty() : network.awaitAdmission();
         JoinSetup agreed = endpoint.map(request.agreement()).orElse(request.setup());
         setup.complete(agreed);
-        Optional<Long> session =
-                endpoint.map(each -> TrainingDescription.parse(each.terms()).sessionOfSites());
-        if (session.isPresent()) {
-            refusalOfCopy(request.choice().folders().path(session.get())).ifPresent(sentence -> {
-                throw new BadInputException(sentence);
-            });
-        }
+        endpoint.filter(any -> network.hasFixedLeader()).ifPresent(this::refuseClone);
         if (!request.trains()) {
             endpoint.ifPresent(WorkerEndpoint::close);
             workers.complete(Optional.empty());
@@ -102,33 +97,43 @@ final class Admission {
                 calls)));
     }
 
-    /** A member that declines its workers fails a new run. So a copy answers only when it has left, and its place stays free. */
-    private void host(Experiment experiment, List<Integer> numbers, Supplier<Path> folder) {
-        Optional<String> refusal = experiment.hasOwnData() ? refusalOfCopy(folder.get()) : Optional.empty();
+    /** A member that declines its workers fails a new run. So a repeated command answers only when it has left, and its place stays free. */
+    private void host(Experiment experiment, List<Integer> numbers) {
+        Optional<String> refusal = guard.refusal().filter(any -> experiment.hasOwnData());
         if (refusal.isPresent()) {
-            workers.join().orElseThrow().dismiss(Ending.badInput(refusal.get()));
+            dismiss(refusal.get());
             guard.awaitEnd();
             throw new BadInputException(refusal.get());
         }
         onHosting.accept(experiment, numbers);
     }
 
+    private void dismiss(String refusal) {
+        workers.thenAccept(own -> own.ifPresent(each -> each.dismiss(Ending.badInput(refusal))));
+    }
+
     /**
-     * Machines from one image have one identity, too. So only a machine with a checkpoint of this run is a clone. The leader's user also reads
-     * the refusal.
-     *
-     * @param folder of the run's checkpoints; null for none
+     * Of two machines with one identity, the leader objects to the one that was started later. That machine is a clone if it has a site's
+     * checkpoint of this run. Otherwise both only come from one image. The objection comes late if the clone has connected first.
      */
-    private Optional<String> refusalOfCopy(Path folder) {
-        Optional<String> refusal = guard.refusal();
-        if (refusal.isEmpty() && WorkerFolders.hasTraining(folder)) {
-            long patience = Timeouts.current().handshake().toNanos();
-            refusal = network.copyVerdict()
-                    .copy()
-                    .completeOnTimeout(Optional.empty(), patience, TimeUnit.NANOSECONDS)
-                    .join();
+    private void refuseClone(WorkerEndpoint own) {
+        Long session = TrainingDescription.parse(own.terms()).sessionOfSites();
+        CompletableFuture<String> objection = network.objection();
+        if (session == null
+                || !WorkerFolders.hasTraining(request.choice().folders().path(session))) {
+            objection.thenRun(() -> calls.run(identity::renew));
+            return;
         }
-        refusal.ifPresent(sentence -> endpoint.ifPresent(each -> each.reportRefusal(sentence)));
-        return refusal;
+        CompletableFuture.anyOf(objection, network.leaderHeard())
+                .completeOnTimeout(null, Timeouts.current().handshake().toNanos(), TimeUnit.NANOSECONDS)
+                .join();
+        if (objection.isDone()) {
+            own.reportRefusal(objection.join());
+            throw new BadInputException(objection.join());
+        }
+        objection.thenAccept(sentence -> calls.run(() -> {
+            own.reportRefusal(sentence);
+            dismiss(sentence);
+        }));
     }
 }

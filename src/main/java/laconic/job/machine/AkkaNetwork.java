@@ -2,7 +2,6 @@ package laconic.job.machine;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.job.Voting;
 import laconic.job.election.ElectionMessage;
@@ -49,11 +48,6 @@ record AkkaNetwork(String server, JoinMembers members) implements MachineNetwork
     @Override
     public Optional<WorkerEndpoint> awaitAdmission() {
         return Optional.empty();
-    }
-
-    @Override
-    public CompletableFuture<Optional<String>> copyVerdict() {
-        return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override

@@ -51,7 +51,8 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     private final String ownTerms;
     private final ElectionNetwork network;
     private final Map<String, Participant> heard = new ConcurrentHashMap<>();
-    private final CompletableFuture<Optional<String>> copyVerdict = new CompletableFuture<>();
+    private final CompletableFuture<String> objection = new CompletableFuture<>();
+    private final CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
 
     /** A first machine's only endpoint. Its workers share it, so their frames need no connection. */
     private final Optional<ServerEndpoint> first;
@@ -122,7 +123,7 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     @Override
     public void onRequest(String from, byte[] bytes) throws DecodeException {
         if (Records.decode(ElectionMessage.class, bytes) instanceof ElectionMessage.Request request) {
-            copyVerdict.complete(Optional.empty());
+            leaderHeard.complete(null);
             voting.accept(new Voting.Received(from, request));
         }
     }
@@ -154,13 +155,13 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
         voting.accept(new Voting.Disconnected(place));
     }
 
-    /** Without votes a copy harms only a run of sites, so the {@link CopyGuard} decides. */
+    /** Without votes a copy harms only a run of sites, so the {@link Admission} decides. */
     @Override
     public void onRefused(String sentence) {
         if (way.token.hasElection()) {
             voting.accept(new Voting.Excluded(Ending.badInput(sentence)));
         } else {
-            copyVerdict.complete(Optional.of(sentence));
+            objection.complete(sentence);
         }
     }
 
@@ -187,10 +188,13 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     }
 
     @Override
-    public CompletableFuture<Optional<String>> copyVerdict() {
-        return way.token.hasElection() || way.isFirst()
-                ? CompletableFuture.completedFuture(Optional.empty())
-                : copyVerdict;
+    public CompletableFuture<String> objection() {
+        return objection;
+    }
+
+    @Override
+    public CompletableFuture<Void> leaderHeard() {
+        return leaderHeard;
     }
 
     @Override

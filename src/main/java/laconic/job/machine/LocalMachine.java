@@ -95,7 +95,13 @@ final class LocalMachine implements MachinePort, VotingPort, Terminal {
                 ? Optional.empty()
                 : Optional.of(new DutyFile(identity.file("duty"), this::notice));
         admission = new Admission(
-                request, network, guard, duty.map(DutyFile::variables).orElse(Map.of()), this::onHosting, calls);
+                request,
+                network,
+                identity,
+                guard,
+                duty.map(DutyFile::variables).orElse(Map.of()),
+                this::onHosting,
+                calls);
         RunDirectories directories;
         if (request.invitation().isPresent()) {
             SharedInvitation invitation = request.invitation().get();

@@ -33,18 +33,19 @@ public final class MachineIdentity implements AutoCloseable {
     /** Empty for an identity that lasts only as long as the process. */
     private final Optional<MachineFolder> folder;
 
+    private final String name;
     private final Stored stored;
     private final Consumer<String> notices;
     private boolean isForgotten;
 
     private MachineIdentity(Optional<MachineFolder> folder, String name, Consumer<String> notices) throws IOException {
         this.folder = folder;
+        this.name = name;
         this.notices = notices;
         Optional<Path> path = folder.map(MachineFolder::path);
         Optional<Stored> known = path.flatMap(this::read);
-        stored = known.orElseGet(() -> new Stored(
-                name + "/" + HexFormat.of().toHexDigits(new SecureRandom().nextInt()),
-                path.map(this::inherited).orElse(Promise.NONE)));
+        stored = known.orElseGet(
+                () -> new Stored(newId(), path.map(this::inherited).orElse(Promise.NONE)));
         if (folder.isPresent()) {
             folder.get().write(Records.encode(Stored.class, stored));
         }
@@ -83,6 +84,17 @@ public final class MachineIdentity implements AutoCloseable {
                 folder.get().close();
             }
             return new MachineIdentity(Optional.empty(), name, notices);
+        }
+    }
+
+    private String newId() {
+        return name + "/" + HexFormat.of().toHexDigits(new SecureRandom().nextInt());
+    }
+
+    /** Under a fixed leader: gives the next process another identity, because another machine has this one. */
+    void renew() throws IOException {
+        if (folder.isPresent()) {
+            folder.get().write(Records.encode(Stored.class, new Stored(newId(), Promise.NONE)));
         }
     }
 

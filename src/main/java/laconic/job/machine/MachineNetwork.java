@@ -39,8 +39,15 @@ interface MachineNetwork extends AutoCloseable {
     /** Blocks until a leader has admitted this machine. Returns the workers' endpoint; empty with {@code --server}. */
     Optional<WorkerEndpoint> awaitAdmission() throws ClusterException, InterruptedException;
 
-    /** Completes when a fixed leader has compared the machines' identities: with a sentence if this machine has another's. */
-    CompletableFuture<Optional<String>> copyVerdict();
+    /** Completes with a sentence if a fixed leader finds that another machine has this one's identity. */
+    default CompletableFuture<String> objection() {
+        return new CompletableFuture<>();
+    }
+
+    /** Completes when a leader has accepted this machine's identity. */
+    default CompletableFuture<Void> leaderHeard() {
+        return new CompletableFuture<>();
+    }
 
     /** The configuration of this machine's members, once it is admitted or leads for good. */
     JoinMembers members();

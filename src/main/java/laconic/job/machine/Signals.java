@@ -13,7 +13,7 @@ public final class Signals implements AutoCloseable {
     void onSignal(Runnable tell) {
         hook = Optional.of(new Thread(
                 () -> {
-                    Notice.current().begin();
+                    Notice.current().begin(); // The time until the kill begins to count.
                     tell.run();
                     closed.join();
                 },
