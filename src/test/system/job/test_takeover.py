@@ -2,6 +2,7 @@
 
 import json
 import os
+import re
 import shutil
 import signal
 import time
@@ -167,7 +168,8 @@ def test_a_finished_run_trains_longer_under_a_new_invitation_and_outlives_its_le
     with ElectedJob(tmp_path, 3, OWN_LOOP, ["1", "own"], padding=0, patience=120) as job:
         assert job.run([]).exit_codes == [0, 0, 0]
         job.invite("next")
-        job.words = ["--continue", job.script, "4", "own"]
+        (run,) = re.findall(r"laconic kept --remove (\w+)", job.first.printed())
+        job.words = ["--continue", "--from", run, job.script, "4", "own"]
         for machine in job.machines:
             machine.pad(0.25)
         taken = len(job.first.steps())
