@@ -52,8 +52,11 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** A term that has yielded has released its run directory. */
     record TermClosed() implements Event {}
 
+    /** The term has begun to end or stop the run, so no standby will take over. */
+    record TermEnding() implements Event {}
+
     /** The term has ended the run, or could not begin. */
-    record TermEnded(Ending why) implements Event {}
+    record TermEnded(Ending why, boolean doesDirectoryHang) implements Event {}
 
     enum Phase implements Phases.Phase<Phase> {
         /** It trains under a leader, or waits for one. */
@@ -126,6 +129,8 @@ public final class Machine implements StateMachine<Machine.Event> {
     private boolean isSignalled;
     private boolean hasGivenUp;
     private boolean hasHandedOver;
+    private boolean isTermEnding;
+    private boolean doesDirectoryHang;
     private long heardLeader;
     private long joinedTerm;
 
@@ -226,9 +231,12 @@ public final class Machine implements StateMachine<Machine.Event> {
             onTermYielded(yielded.hasGivenUp());
         } else if (event instanceof TermClosed) {
             onTermClosed();
+        } else if (event instanceof TermEnding) {
+            isTermEnding = true;
         } else if (event instanceof TermEnded ended) {
             term = Optional.empty();
             termEnd = Optional.of(ended.why());
+            doesDirectoryHang = ended.doesDirectoryHang();
             end(ended.why());
         }
     }
@@ -399,10 +407,10 @@ public final class Machine implements StateMachine<Machine.Event> {
             end(Ending.unfinished(""));
         } else if (phases.is(Phase.LEADING)) {
             Steps steps = phases.enter(Phase.HANDING_OVER);
-            steps.supervise(steps.until(this::lacksStandby, SIGNALS_APART)
+            steps.supervise(steps.until(this::lacksSuccessor, SIGNALS_APART)
                     .thenCompose(isAlone -> isAlone ? Steps.done() : handOverWorkers(patience))
                     .thenRun(() -> {
-                        if (lacksStandby()) {
+                        if (lacksSuccessor()) {
                             phases.enter(Phase.STOPPING);
                             tellTerm(new Term.Stop());
                         } else {
@@ -412,8 +420,8 @@ public final class Machine implements StateMachine<Machine.Event> {
         }
     }
 
-    private boolean lacksStandby() {
-        return standing.standbys().isEmpty();
+    private boolean lacksSuccessor() {
+        return isTermEnding || standing.standbys().isEmpty();
     }
 
     /** The workers go first, because their departure needs the hub. The standbys' own signals may come meanwhile. */
@@ -421,7 +429,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         Steps steps = phases.steps();
         terminal.notice("a standby takes over, and the run goes on; laconic stop would stop the whole run");
         tellWorkers(new Workers.Leave(false));
-        return steps.until(() -> workers.isEmpty() || lacksStandby(), patience)
+        return steps.until(() -> workers.isEmpty() || lacksSuccessor(), patience)
                 .thenCompose(left -> steps.pause(Mirror.LAST_PASS));
     }
 
@@ -464,7 +472,9 @@ public final class Machine implements StateMachine<Machine.Event> {
                     if (copy.state().isOver() && termEnd.isEmpty()) {
                         terminal.notice("the run has ended; its result is in " + copy.where());
                     }
-                    deliver(termEnd.isPresent());
+                    // Only a finished run's result is worth the wait for a disk that hangs.
+                    deliver(termEnd.isPresent()
+                            && (!doesDirectoryHang || lastCopy().state().isOver()));
                 }));
     }
 

@@ -124,6 +124,13 @@ public final class Term implements StateMachine<Term.Event> {
 
     private boolean hasProposedEnd;
     private OptionalLong blockedSince = OptionalLong.empty();
+
+    /** Gives up the last {@link #attempt} that has the long time-out. */
+    private Consumer<Health.Obstacle> giveUpCall = obstacle -> {};
+
+    /** Whether the run directory hung at the last check of an end or a stop. */
+    private boolean hangsAtEnd;
+
     private boolean areVotesBlocked;
     private long listening;
 
@@ -260,6 +267,8 @@ public final class Term implements StateMachine<Term.Event> {
         lasting.every(Health.INTERVAL, () -> {
             if (phases.mayEnter(Phase.ENDING)) {
                 onHealth(health.check());
+            } else if (phases.is(Phase.ENDING) || phases.is(Phase.STOPPING)) {
+                onHealthAtEnd(health.check());
             }
         });
         steps.then(
@@ -329,6 +338,13 @@ public final class Term implements StateMachine<Term.Event> {
         }
     }
 
+    /** No standby can take over an end or a stop. So the term only waits less for a disk that hangs. */
+    private void onHealthAtEnd(Optional<Health.Obstacle> obstacle) {
+        Optional<Health.Obstacle> hanging = obstacle.filter(Health.Obstacle::hangs);
+        hangsAtEnd = hanging.isPresent();
+        hanging.ifPresent(giveUpCall);
+    }
+
     private void giveUp(String obstacle) {
         if (phases.mayEnter(Phase.YIELDING)) {
             terminal.notice("warning: this machine gives up the lead: " + obstacle);
@@ -352,6 +368,7 @@ public final class Term implements StateMachine<Term.Event> {
 
     private void end(Ending end, CompletableFuture<Boolean> latecomers) {
         Steps steps = phases.enter(Phase.ENDING);
+        siblings.machine.accept(new Machine.TermEnding());
         steps.supervise(steps.watch(latecomers)
                 .thenCompose(come -> outcome(server.stopRun(end)))
                 .thenCompose(outcome -> dismissAll(outcome, end))
@@ -375,6 +392,7 @@ public final class Term implements StateMachine<Term.Event> {
             close(Ending.unfinished(""), "");
         } else if (phases.mayEnter(Phase.STOPPING)) {
             Steps steps = phases.enter(Phase.STOPPING);
+            siblings.machine.accept(new Machine.TermEnding());
             steps.supervise(attempt("have a checkpoint written", server.checkpointAll(), Optional.empty())
                     .thenCompose(this::stopWith));
         }
@@ -442,10 +460,14 @@ public final class Term implements StateMachine<Term.Event> {
 
     /** One failed call must not keep the other machines waiting. A disk that is known to hang gets less time. */
     private <T> CompletableFuture<T> attempt(String task, CompletableFuture<T> work, T otherwise) {
-        Duration timeout = blockedSince.isPresent()
-                ? job.timeouts().disk()
-                : job.timeouts().checkpoint();
-        return phases.steps().call(task, timeout, work).exceptionally(failure -> {
+        boolean isBlocked = blockedSince.isPresent() || hangsAtEnd;
+        Duration timeout = isBlocked ? job.timeouts().disk() : job.timeouts().checkpoint();
+        CompletableFuture<T> call = phases.steps().call(task, timeout, work);
+        if (!isBlocked) {
+            giveUpCall = obstacle -> call.completeExceptionally(
+                    new Failure(Ending.unfinished("this machine could not " + task + ": " + obstacle.sentence())));
+        }
+        return call.exceptionally(failure -> {
             terminal.notice("warning: " + Failure.of(failure).getMessage());
             return otherwise;
         });
@@ -458,7 +480,7 @@ public final class Term implements StateMachine<Term.Event> {
         steps.supervise(steps.call("release its run directory", job.timeouts().disk(), server.close())
                 .exceptionally(failure -> null)
                 .thenRun(() -> {
-                    siblings.machine.accept(new Machine.TermEnded(end));
+                    siblings.machine.accept(new Machine.TermEnded(end, hangsAtEnd));
                     host.stop();
                 }));
     }
