@@ -70,6 +70,9 @@ final class SliceAssigner {
     /** Whether the slices are paused at that round, so that they can return to their first hosts. */
     private boolean balancing;
 
+    /** Whether a slice's host is lost or has restarted, and not every slice has a server again. */
+    private boolean lacksServer;
+
     private boolean hasHadCheckpoint;
     /** Holds until every slice has a server. */
     private boolean areAbsentGivenUp;
@@ -131,8 +134,21 @@ final class SliceAssigner {
         return connected.get(worker) && !aside.get(worker);
     }
 
+    boolean isCatchingUp(int worker) {
+        return aside.get(worker) && !leaving.get(worker);
+    }
+
     private void setAside(int worker) {
         aside.set(worker, setup.returnsInBackground());
+        lacksServer |= isServer(worker);
+    }
+
+    boolean isServer(int worker) {
+        return assignment.hosts().stream().anyMatch(host -> host.worker() == worker);
+    }
+
+    boolean lacksServer() {
+        return lacksServer;
     }
 
     List<Report.Absent> absent() {
@@ -327,6 +343,7 @@ final class SliceAssigner {
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
             areAbsentGivenUp = false;
+            lacksServer = false;
             listener.onSettled(out);
         } else {
             announce(round, hosts, new BitSet(), out);

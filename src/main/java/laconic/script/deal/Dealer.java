@@ -87,6 +87,8 @@ public final class Dealer {
             seat = seat(worker, note, nanos);
         } else if (note.count() <= seat.note.count()) {
             return null;
+        } else if (areAllLost()) {
+            seat = seat(worker, note, nanos);
         }
         // The others are judged as of this worker's last note. Else a pause of the hub would make them all look silent.
         long heard = seat.heardNanos;
@@ -129,10 +131,10 @@ public final class Dealer {
                 sites != null && sites.holds(seat));
     }
 
-    /** If no other worker is there, the model may have returned to a checkpoint. The dealing returns with it. */
+    /** If no other worker is there, the model may have returned to a checkpoint, or to this worker's replica. The dealing returns with it. */
     private Seat seat(int worker, Hand.Note note, long nanos) {
         onLost(worker);
-        if (seats.values().stream().allMatch(each -> each.isLost)) {
+        if (areAllLost()) {
             seats.clear();
             pool.clear();
             orphans.clear();
@@ -147,6 +149,10 @@ public final class Dealer {
         Seat seat = new Seat(note, nanos);
         seats.put(worker, seat);
         return seat;
+    }
+
+    private boolean areAllLost() {
+        return seats.values().stream().allMatch(each -> each.isLost);
     }
 
     public void onReachable(boolean areAll) {

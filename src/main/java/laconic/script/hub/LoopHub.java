@@ -123,7 +123,7 @@ public final class LoopHub extends NodeWrapper {
             if (!round.equals(kept.put(worker, round)) && round > 0 && end == null) {
                 node.onCheckpoint(round, this);
             }
-            Board answer = board.answer(worker, note, nanos());
+            Board answer = board.answer(worker, lacksModel(worker) ? note.withoutHands() : note, nanos());
             if (end == null) {
                 followPin();
             }
@@ -141,6 +141,15 @@ public final class LoopHub extends NodeWrapper {
         return request instanceof LoopRequest.FinalModel it && hasModel
                 ? RemoteCalls.model(0, end.ranges(), it.isFloat64())
                 : null;
+    }
+
+    /** Such a worker stays lost to the dealer. Else its ledger would be newer than its replica, and both may be all that survives. */
+    private boolean lacksModel(int worker) {
+        return end == null
+                && board.deals()
+                && !sites.exist()
+                && node instanceof SlicedHubNode slices
+                && slices.isCatchingUp(worker);
     }
 
     /** A run fails before its last evaluation if it can, because the continued run may end in an earlier round. */
@@ -201,6 +210,7 @@ public final class LoopHub extends NodeWrapper {
             if (!calls.onMessage(from, message, out) && end == null) {
                 meter.link().note(from, message, false, out.nanos());
                 node.onMessage(from, message, this);
+                awaitSilentIfServerIsLost();
             }
         });
     }
@@ -223,6 +233,7 @@ public final class LoopHub extends NodeWrapper {
         on(out, () -> {
             silence.onPeers(reachable);
             followReachable();
+            awaitSilentIfServerIsLost();
         });
     }
 
@@ -232,7 +243,18 @@ public final class LoopHub extends NodeWrapper {
                 && board.deals()
                 && !sites.exist()
                 && node instanceof SlicedHubNode slices
+                && !slices.lacksServer()
                 && silence.givesUp(meter.turnSeconds(), worker -> !slices.isServer(worker));
+    }
+
+    /**
+     * The run must not return to a checkpoint beside a live script, which would report the steps of the discarded model as trained. So the
+     * slices wait until a silent worker answers, or until the cluster removes it. A removed worker comes back as a new process.
+     */
+    private void awaitSilentIfServerIsLost() {
+        if (node instanceof SlicedHubNode slices && slices.lacksServer() && silence.forgiveAll()) {
+            followReachable();
+        }
     }
 
     private void followReachable() {

@@ -42,9 +42,11 @@ final class SilenceWatch {
         return reachable;
     }
 
-    /** Only the host gives a worker up from now on. */
-    void forgiveAll() {
+    /** The silent workers count as reachable again. Returns whether there was one. */
+    boolean forgiveAll() {
+        boolean hasAny = !silent.isEmpty();
         silent.clear();
+        return hasAny;
     }
 
     /** Returns whether the sender had been given up. */

@@ -27,6 +27,10 @@ public record Note(
         this(status, hands, timings, meter, site, null);
     }
 
+    public Note withoutHands() {
+        return new Note(status, Map.of(), timings, meter, site, logged);
+    }
+
     /**
      * @param kept the round of the worker's newest checkpoint; 0 for none
      * @param jump the round of the worker's newest update that was far beyond its recent ones, and has gone out because other workers had
