@@ -15,6 +15,9 @@ import laconic.simulator.job.SimulatedNetwork.Connection;
 /**
  * A leader's endpoint and members, in place of Akka's membership and of the placement. It relays the nodes' messages, and removes a member
  * whose link has ended. A machine always gets the same worker.
+ *
+ * <p>A worker outlives its server only if the next server recalls it: its member must be in that server's cluster before the hub starts. Any
+ * other member gets a new worker. The hub learns of a silent member only by its removal.
  */
 final class Cluster {
 
@@ -114,12 +117,16 @@ final class Cluster {
         return Stream.of(seats).filter(this::isReachable).map(this::linkOf).allMatch(Connection::carries);
     }
 
-    /** Places the workers, and starts the hub. */
-    void begin(NodeHost node, long ofSession, boolean resumes, Consumer<BitSet> listener) {
+    /**
+     * Places the workers, and starts the hub.
+     *
+     * @param former the processes that the last server's cluster had
+     */
+    void begin(NodeHost node, long ofSession, boolean resumes, List<Long> former, Consumer<BitSet> listener) {
         hub = node;
         session = ofSession;
         onReachable = listener;
-        place(resumes);
+        place(resumes, former);
         hub.on(own -> own.onStart(hub));
         tellReachable();
     }
@@ -134,7 +141,7 @@ final class Cluster {
             return;
         }
         if (hub != null) {
-            place(true);
+            place(true, List.of());
         }
         for (int worker = 0; worker < seats.length; worker++) {
             seats[worker] = seats[worker] != null && stays(seats[worker]) ? seats[worker] : null;
@@ -171,10 +178,11 @@ final class Cluster {
         return !seat.member.hasLeft() && seat.incarnation == seat.member.incarnation;
     }
 
-    private void place(boolean returning) {
+    private void place(boolean returning, List<Long> recalled) {
         for (Seat seat : seats) {
             if (isReachable(seat) && seat.worker == null && linkOf(seat).carries() && !seat.member.hasLeft()) {
-                if (seat.member.host(session, returning, hub.nanos())) {
+                if (!recalled.contains(seat.member.command.process) || !seat.member.recall(session)) {
+                    seat.member.host(session, returning, hub.nanos());
                     world.progress.onNewWorker(seat.member.command);
                 }
                 seat.worker = seat.member.worker;
@@ -186,7 +194,7 @@ final class Cluster {
         BitSet reachable = new BitSet();
         reachable.set(seats.length);
         IntStream.range(0, seats.length)
-                .filter(worker -> isReachable(seats[worker]) && seats[worker].worker != null)
+                .filter(worker -> seats[worker] != null && !seats[worker].isRemoved && seats[worker].worker != null)
                 .forEach(reachable::set);
         if (!reachable.equals(told)) {
             told = reachable;

@@ -111,7 +111,10 @@ final class Faults {
 
     /** Returns when the fault ends. */
     private long begin(Object victim, Episode episode, double secondsMin, double secondsMax) {
-        long nanos = dice.seconds(secondsMin, secondsMax);
+        return begin(victim, episode, dice.seconds(secondsMin, secondsMax));
+    }
+
+    private long begin(Object victim, Episode episode, long nanos) {
         world.story.tell(victim, episode, "for " + nanos / Clock.MILLI + " ms");
         return world.disturb(nanos);
     }
@@ -203,7 +206,8 @@ final class Faults {
         IntStream.rangeClosed(0, world.network.keeper)
                 .filter(each -> dice.oneIn(4))
                 .forEach(side::set);
-        world.network.cut(side, begin(side, Episode.PARTITION, 8, 60));
+        long nanos = dice.seconds(8, 60) + (world.lengths.oneIn(2) ? world.lengths.seconds(0, 240) : 0);
+        world.network.cut(side, begin(side, Episode.PARTITION, nanos));
     }
 
     /** A tunnel that dies closes its connections. */

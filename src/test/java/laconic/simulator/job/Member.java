@@ -57,12 +57,17 @@ final class Member implements WorkersPort {
         dismissal.complete(why);
     }
 
-    /** Keeps a worker of this run, unless a hub has ended its script. Returns whether the worker is a new one. */
-    boolean host(long session, boolean returning, long nanos) {
-        if (worker != null && worker.session == session && !worker.loop.isEnding) {
+    /** Keeps a worker of this run, unless a hub has ended its script. Returns whether the member has one. */
+    boolean recall(long session) {
+        boolean holds = worker != null && worker.session == session && !worker.loop.isEnding;
+        if (holds) {
             worker.on(node -> node.onNewRelay(worker));
-            return false;
         }
+        return holds;
+    }
+
+    /** Starts a new worker, in place of any earlier one. */
+    void host(long session, boolean returning, long nanos) {
         dropWorker();
         machine.accept(new Machine.Hosting(world.shape.hasOwnData()));
         command.files.owesFiles = command.hasKeeper() && !world.shape.hasOwnData();
@@ -77,7 +82,6 @@ final class Member implements WorkersPort {
                         + command.files.checkpoint(session).round());
         worker.on(node -> node.onStart(worker));
         worker.mailbox.every(POLL, worker::runScript);
-        return true;
     }
 
     private void dropWorker() {

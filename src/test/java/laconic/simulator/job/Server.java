@@ -213,7 +213,12 @@ final class Server implements ServerPort {
         }
         remaining.ifPresent(members -> hub.giveUpAbsent());
         long nanos = stored == null ? 0 : stored.nanos() + world.now() - stored.storedAt() - stillNanos;
-        cluster.begin(new Hub(nanos), session, stored != null, slots -> term.accept(new Term.Reachable(!slots.get(0))));
+        cluster.begin(
+                new Hub(nanos),
+                session,
+                stored != null,
+                stored == null ? List.of() : stored.former(),
+                slots -> term.accept(new Term.Reachable(!slots.get(0))));
     }
 
     long session() {

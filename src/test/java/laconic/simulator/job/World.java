@@ -21,6 +21,9 @@ final class World {
     /** For the faults and the operator. So a change of the product seldom changes the faults of a stored seed. */
     final Dice fate;
 
+    /** Lengthens some partitions. It takes no draw from the other streams, so it changes only the jobs that have such a partition. */
+    final Dice lengths;
+
     final Shape shape;
     final Scripts scripts;
     final JobNodes nodes;
@@ -42,6 +45,7 @@ final class World {
         shape = Shape.draw(random);
         fate = new Dice(random.split());
         delays = new Dice(random);
+        lengths = new Dice(new SplittableRandom(~seed));
         int n = shape.members().max();
         int steps = 2 * random.nextInt(40, 100);
         long[] stepNanos =
