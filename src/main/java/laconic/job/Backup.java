@@ -256,24 +256,31 @@ final class Backup implements StateMachine<Backup.Event> {
      * @param waitsItsTurn whether to send nothing while the keeper gets another machine's checkpoint. The result is then false
      */
     private CompletableFuture<Boolean> send(RunCopy of, boolean waitsItsTurn) {
-        BackupVersion version = keeper.versionOf(of);
-        boolean withModel = sendsModel.orElseThrow();
-        boolean leads = standing.filter(
-                        now -> now.entry().version().leader().equals(job.machine()) && now.term() == of.term())
-                .isPresent();
-        return calls.call(keeper.lastChange(version.session()))
+        BackupVersion hub = keeper.versionOf(of);
+        return calls.call(keeper.lastChange(hub.session()))
                 .thenCompose(change -> change == 0
                         ? Steps.done(true)
-                        : ownRound(version.session(), withModel)
-                                .thenCompose(round -> calls.call(keeper.stock()).thenCompose(stock -> {
-                                    if (!version.withRound(round).mayReplace(stock.version())) {
-                                        return Steps.done(true);
-                                    }
-                                    return waitsItsTurn && stock.isArriving()
-                                            ? Steps.done(false)
-                                            : calls.call(keeper.sendBackup(of, leads, withModel))
-                                                    .thenApply(arrived -> true);
-                                })));
+                        : ownRound(hub.session(), sendsModel.orElseThrow())
+                                .thenCompose(round -> sendIfNewer(of, hub.withRound(round), waitsItsTurn)));
+    }
+
+    private CompletableFuture<Boolean> sendIfNewer(RunCopy of, BackupVersion own, boolean waitsItsTurn) {
+        return calls.call(keeper.stock()).thenCompose(stock -> {
+            if (!own.mayReplace(stock.version())) {
+                return Steps.done(true);
+            }
+            if (waitsItsTurn && stock.isArriving()) {
+                return Steps.done(false);
+            }
+            return calls.call(keeper.sendBackup(of, hasRunDirectory(of), sendsModel.orElseThrow()))
+                    .thenApply(arrived -> true);
+        });
+    }
+
+    private boolean hasRunDirectory(RunCopy of) {
+        return standing.filter(now -> now.term() == of.term())
+                .filter(now -> now.entry().version().leader().equals(job.machine()))
+                .isPresent();
     }
 
     private CompletableFuture<Long> ownRound(long session, boolean counts) {
@@ -298,29 +305,31 @@ final class Backup implements StateMachine<Backup.Event> {
                 : ownRound(keeper.versionOf(known).session(), job.trains())
                         .thenApply(round -> job.trains() && round == 0);
         return needsKeeper.thenCompose(isNeeded -> {
-            Duration join = job.waits().join();
             // The other machines wait for the whole time-out, and must still be there if the run goes on.
+            Duration timeout = job.waits().join().dividedBy(isNeeded ? 1 : 2);
             return restoration
-                    .run(
-                            isNeeded ? join : join.dividedBy(2),
-                            known,
-                            job.trains(),
-                            () -> calls.call(job.isStopFinal() ? keeper.status() : keeper.resume()))
-                    .thenApply(newest -> {
-                        if (newest.isEmpty() && isNeeded) {
-                            throw new Failure(Ending.unfinished(
-                                    "the keeper does not answer, and may have a checkpoint of this run"));
-                        }
-                        if (!known.hasBegun()
-                                && newest.filter(each -> each.hasBegun() && !keeper.isOfRun(each))
-                                        .isPresent()) {
-                            throw new Failure(
-                                    Ending.badInput(
-                                            "the keeper has an unfinished run with other options, arguments or members; repeat those, or begin another run with an empty keeper, as under another name of the Helm release"));
-                        }
-                        return newest;
-                    });
+                    .run(timeout, known, job.trains(), this::statusForRestore)
+                    .thenApply(newest -> checked(newest, known, isNeeded));
         });
+    }
+
+    private CompletableFuture<KeeperStatus> statusForRestore() {
+        return calls.call(job.isStopFinal() ? keeper.status() : keeper.resume());
+    }
+
+    private Optional<RunCopy> checked(Optional<RunCopy> newest, RunCopy known, boolean needsKeeper) {
+        if (newest.isEmpty() && needsKeeper) {
+            throw new Failure(Ending.unfinished("the keeper does not answer, and may have a checkpoint of this run"));
+        }
+        boolean isOfOtherCommand = newest.filter(each -> each.hasBegun() && !known.hasBegun() && !keeper.isOfRun(each))
+                .isPresent();
+        if (isOfOtherCommand) {
+            throw new Failure(
+                    Ending.badInput(
+                            "the keeper has an unfinished run with other options, arguments or members;"
+                                    + " repeat those, or begin another run with an empty keeper, as under another name of the Helm release"));
+        }
+        return newest;
     }
 
     private CompletableFuture<Void> supply(RunCopy known) {

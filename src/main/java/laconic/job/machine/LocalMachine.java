@@ -7,7 +7,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import laconic.actor.member.ClusterMember;
@@ -25,13 +24,10 @@ import laconic.job.RunCopy;
 import laconic.job.ServerPort;
 import laconic.job.Term;
 import laconic.job.Terminal;
-import laconic.job.Voting;
 import laconic.job.VotingPort;
 import laconic.job.WorkersPort;
 import laconic.job.actor.Calls;
 import laconic.job.actor.JobSystem;
-import laconic.job.election.ElectionMessage;
-import laconic.job.election.Promise;
 import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Standing;
 import laconic.job.keeper.KeeperClient;
@@ -59,7 +55,7 @@ import laconic.script.process.TrainingLoop;
 import laconic.store.WorkerFolders;
 
 /** The {@link MachinePort} of a real machine. It makes the other ports, and runs the {@link Machine} under its actor. */
-final class LocalMachine implements MachinePort, VotingPort, Terminal {
+final class LocalMachine implements MachinePort, Terminal {
 
     private final Joining request;
     private final MachineIdentity identity;
@@ -247,7 +243,7 @@ final class LocalMachine implements MachinePort, VotingPort, Terminal {
 
     @Override
     public VotingPort voting() {
-        return this;
+        return new LocalVoting(identity, network, request.first().isPresent(), calls);
     }
 
     @Override
@@ -303,40 +299,5 @@ final class LocalMachine implements MachinePort, VotingPort, Terminal {
             duty.ifPresent(
                     each -> calls.run(each.assignment(copy.writer(), next.self().id())::run));
         }
-    }
-
-    @Override
-    public Promise stored() {
-        return identity.stored().promise();
-    }
-
-    @Override
-    public OptionalInt knownPlace() {
-        return request.first().isPresent() ? OptionalInt.of(0) : OptionalInt.empty();
-    }
-
-    @Override
-    public void connect(Consumer<Voting.Event> receiver) {
-        network.connect(receiver);
-    }
-
-    @Override
-    public void broadcast(ElectionMessage.Request message) {
-        network.broadcast(message);
-    }
-
-    @Override
-    public void send(String to, ElectionMessage message) {
-        network.send(to, message);
-    }
-
-    @Override
-    public void disconnect() {
-        network.disconnect();
-    }
-
-    @Override
-    public CompletableFuture<Void> store(Promise promise) {
-        return calls.run(() -> identity.store(promise));
     }
 }
