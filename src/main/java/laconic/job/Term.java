@@ -254,8 +254,10 @@ public final class Term implements StateMachine<Term.Event> {
         }
         terminal.error(failure);
         if (why.exitCode() == ExitCodes.BAD_INPUT && !copy.hasBegun()) {
+            // Further lines list this machine's other runs, which are nobody else's business.
+            String reason = why.reason().lines().findFirst().orElse("");
             siblings.voting.accept(
-                    new Voting.DismissAll(number, Ending.badInput("the leader cannot begin the run: " + why.reason())));
+                    new Voting.DismissAll(number, Ending.badInput("the leader cannot begin the run: " + reason)));
         }
         close(why, "");
     }
