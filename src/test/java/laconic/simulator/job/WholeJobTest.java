@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.stream.LongStream;
 import laconic.Seeds;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 
 /** Searches whole jobs for violations. {@code -Dseeds=5000} searches longer, and {@code -Dseed=N} prints one job's story. */
 class WholeJobTest {
@@ -69,10 +68,11 @@ class WholeJobTest {
     }
 
     @Test
-    @EnabledIfSystemProperty(named = "seed", matches = "\\d+")
     void replay() {
-        WholeJob job = new WholeJob(Long.getLong("seed"));
-        System.out.println(job.story());
+        WholeJob job = new WholeJob(Long.getLong("seed", 1));
+        if (System.getProperty("seed") != null) {
+            System.out.println(job.story());
+        }
         assertThat(job.violation()).isNull();
     }
 }
