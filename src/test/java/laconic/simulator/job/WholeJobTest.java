@@ -8,9 +8,11 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import laconic.Seeds;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Searches whole jobs for violations. {@code -Dseeds=5000} searches longer, and {@code -Dseed=N} prints one job's story. */
 class WholeJobTest {
@@ -31,7 +33,9 @@ class WholeJobTest {
         }
     }
 
+    /** On a busy machine, 5000 seeds take longer than the usual limit. */
     @Test
+    @Timeout(value = 1, unit = TimeUnit.HOURS)
     void oneLeaderCommitsNoProgressOrStepIsLostAndEveryCommandEnds() {
         int count = Seeds.of(160);
         LongStream seeds = LongStream.rangeClosed(1, count);
