@@ -62,9 +62,12 @@ class JobActorTest {
         assertThat(system.await(end)).containsExactly("start", "first event", "step", "second event");
     }
 
-    /** The timers of one scheduler fire in the order of their times, so the other actor's timer shows that the first has fired. */
+    /**
+     * The timers of one scheduler fire in the order of their times, so the other actor's timer shows that the first has fired. A fired timer
+     * reaches the mailbox through the actor's own thread. So only a later timer is sure to come after it.
+     */
     @Test
-    void aCancelledTimerDoesNotRunEvenIfItIsInTheMailbox() {
+    void aCancelledTimerDoesNotRunEvenIfItHasFired() {
         Consumer<Action> clock = system.spawn("clock", startingWith(host -> {}));
         system.spawn("top", startingWith(host -> {
             Runnable cancel = host.after(Duration.ofMillis(1), () -> seen.add("cancelled"));
@@ -74,7 +77,7 @@ class JobActorTest {
             clock.accept(other -> other.after(Duration.ofMillis(100), () -> fired.complete(null)));
             fired.join();
             cancel.run();
-            host.execute(() -> end.complete(seen));
+            host.after(Duration.ofMillis(1), () -> end.complete(seen));
         }));
         assertThat(system.await(end)).containsExactly("kept");
     }

@@ -9,11 +9,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import laconic.network.socket.Threads;
 
-/** A mapped port on the loopback: it forwards connections to another port, records their bytes, and can reset them. */
+/** A mapped port on the loopback: it forwards connections to another port, records their first bytes, and can reset them. */
 public final class Relay implements AutoCloseable {
 
     /** In place of a port: each connection is closed at once. */
     public static final int NOWHERE = 0;
+
+    /** The measurement of a link sends gigabytes, which would fill the heap. */
+    private static final int RECORDED_MAX = 16 << 20;
 
     private final ServerSocket outer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -51,7 +54,9 @@ public final class Relay implements AutoCloseable {
         try (to) {
             byte[] buffer = new byte[1 << 16];
             for (int count; (count = from.getInputStream().read(buffer)) >= 0; ) {
-                seen.write(buffer, 0, count);
+                if (seen.size() < RECORDED_MAX) {
+                    seen.write(buffer, 0, count);
+                }
                 to.getOutputStream().write(buffer, 0, count);
             }
         }
