@@ -5,6 +5,7 @@ import shutil
 
 import pytest
 from rig import switch
+from rig.elected import ElectedJob
 from rig.job import PORT, Job, again, sigterm, steps
 from rig.paths import SCRIPTS
 from rig.scripts import task
@@ -80,3 +81,23 @@ def test_with_common_data_a_clone_is_a_further_worker(tmp_path):
     assert result.exit_codes == [0, 0, 3, 0]
     assert result.models == 3 * [result.model_file]
     assert len(result.rows) == 2 * task.ROWS
+
+
+@pytest.mark.slow
+def test_with_an_invitation_a_clone_of_a_site_is_refused_although_it_has_another_name(tmp_path):
+    """Machine 3 has the rows of machine 1. Machine 0 leads, and machine 2 comes late."""
+    files = [SCRIPTS / "site_loop.py", SCRIPTS / "task.py"]
+    with ElectedJob(tmp_path, 4, files, ["1"], members="3", leaders=1, patience=90) as job:
+        job.inject([again(0, 1, 2), steps(30), sigterm(2), sigterm(0), again(0, 1)])
+        original, clone = job.machines[1], job.machines[CLONE]
+        shutil.copytree(original.folder / "state", clone.folder / "state")
+        clone.type(["--token", job.token, "--name", "copy", *job.words])
+        job.wait("a refusal", lambda: not (original.is_running and clone.is_running))
+        (refused,) = [each for each in (original, clone) if not each.is_running]
+        assert re.search(r"site 1 is in the run already, as worker \d, so this machine is a copy", refused.printed())
+        job.inject([again(2)])
+        result = job.finish()
+
+    assert result.exit_codes == [2 if each is refused else 0 for each in job.machines]
+    assert result.models == 3 * [result.model_file]
+    assert job.machines[2].steps()[-1].number > job.first.steps()[-1].number - 10

@@ -95,7 +95,7 @@ def kinds(shared: Shared) -> list[Kind]:
             {"model file": weights},
         ),
         Kind(
-            "the site's name, weight and batch size, and its numbers of rows and batches",
+            "the site's name, weight and batch size, its numbers of rows and batches, and a hash that finds a clone",
             "at the start",
             {
                 "field site_name": NAME,

@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
-from typing import Callable
+from typing import Any, Callable
 
+from laconic._data.generators import seed_of
 from laconic._data.loaders import length
 from laconic._data.pooled import Pooled, Shares
 from laconic._data.shard import Shard
@@ -140,13 +141,29 @@ class Sites:
     def _publish_arrival(self, mine: Entry, chosen: Roster | None) -> None:
         """chosen: the roster with which this site trains; None while the site has not decided."""
         arrival = {"entry": mine, "index": self.index, "continues": self._connection.is_continued, "roster": chosen}
-        self._peers.publish("arrival", arrival)
+        self._peers.publish("arrival", {**arrival, "mark": self._mark()})
+
+    def _mark(self) -> int:
+        """Equal for a site and its clone: a hash of the site's name, or else of its secret seed."""
+        return seed_of("mark", self.options.site or self._connection.sharing.seed)
+
+    def _refuse_clone(self, arrivals: dict[int, Any]) -> None:
+        """Of two live workers that are one site, the one that trains stays. If neither does, the lower rank stays."""
+        same = [worker for worker, each in arrivals.items() if each.get("mark") == self._mark()]
+        own = self._connection.sharing.worker
+        stays = min(same, key=lambda worker: (not arrivals[worker]["roster"], worker), default=own)
+        if stays != own:
+            raise UsageError(
+                f"{self.own_name()} is in the run already, as worker {stays}, so this machine is a copy: give it "
+                + ("its own name with site=" if self.options.site else "an empty LACONIC_STATE")
+            )
 
     def _follow_changes(self, mine: Entry) -> None:
         """With `--continue` the sites that come first renew the roster together. A later site takes their roster."""
         self._publish_arrival(mine, None)
         sharing, before = self._connection.sharing, self.roster
         found = {worker: each for worker, each in enumerate(self._peers.gathered("arrival", brief=True)) if each}
+        self._refuse_clone(found)
         if chosen := next((each["roster"] for each in found.values() if each["roster"]), None):
             self.roster = chosen
         elif any(each["continues"] for each in found.values()):
