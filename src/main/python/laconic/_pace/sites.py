@@ -31,6 +31,7 @@ class Sites:
         self.options, self._connection, self._peers = options, connection, peers
         self.roster: Roster = []
         self.index: int | None = None  # until `shares` is known, that of this machine's saved state
+        self.identity: object = None  # what this site's state folder says of it
         self.shares: Shares | None = None
         self.steps = 0  # this site's, for a run without a dealer
         self._score: dict[str, float] = {}
@@ -144,8 +145,8 @@ class Sites:
         self._peers.publish("arrival", {**arrival, "mark": self._mark()})
 
     def _mark(self) -> int:
-        """Equal for a site and its clone: a hash of the site's name, or else of its secret seed."""
-        return seed_of("mark", self.options.site or self._connection.sharing.seed)
+        """Equal for a site and its clone: a hash of the site's name, or else of its stored identity."""
+        return seed_of("mark", self.options.site or self.identity)
 
     def _refuse_clone(self, arrivals: dict[int, Any]) -> None:
         """Of two live workers that are one site, the one that trains stays. If neither does, the lower rank stays."""

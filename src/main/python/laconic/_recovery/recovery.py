@@ -128,6 +128,7 @@ class Recovery:
         identity = group.current.from_leader(
             lambda: site_identity.find(folder, name, worker, may_have_moved, self._damage.name)
         )
+        self._sites.identity = identity
         connection.sharing, self.salt = (
             connection.sharing._replace(seed=identity.secret),
             (site_identity.new_secret(connection.round),),
