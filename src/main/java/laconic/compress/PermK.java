@@ -1,6 +1,6 @@
 package laconic.compress;
 
-import java.util.Arrays;
+import java.util.BitSet;
 import laconic.math.Draw;
 
 /**
@@ -109,10 +109,16 @@ public record PermK() implements Sparsifier, Compressor.Unbiased {
     private static int[] block(int i, int n, int m, Draw draw) {
         int width = (m + n - 1) / n;
         int[] order = draw.common().permutation(Math.multiplyExact(width, n));
-        return Arrays.stream(order, i * width, (i + 1) * width)
-                .filter(j -> j < m)
-                .sorted()
-                .toArray();
+        BitSet own = new BitSet(order.length); // Several times faster than sorting the block.
+        for (int place = i * width; place < (i + 1) * width; place++) {
+            own.set(order[place]);
+        }
+        own.clear(m, order.length);
+        int[] positions = new int[own.cardinality()];
+        for (int k = 0, j = own.nextSetBit(0); j >= 0; j = own.nextSetBit(j + 1)) {
+            positions[k++] = j;
+        }
+        return positions;
     }
 
     private static int single(int i, int n, int m, Draw draw) {
