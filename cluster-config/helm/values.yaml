@@ -22,6 +22,8 @@ elastic: true
 minMachines: 2
 maxMachines: 8
 
+# A paper's method, such as mcm, in place of the automatic settings. Such a run is not elastic, and needs its leader's pod.
+method: ""
 # A graph such as ring, to train without a server. Such a run is not elastic.
 gossip: ""
 # Faults to inject, by --set-file faults=faults.conf.

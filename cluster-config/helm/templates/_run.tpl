@@ -1,14 +1,15 @@
 {{/* What the installation has fixed: an upgrade reads it from the cluster. Raise "pods" when a template of a pod changes. */}}
 {{- define "laconic.installed" -}}
 {{- $found := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name -}}
-{{- $values := omit .Values "machines" | toJson | sha256sum -}}
+{{- /* Earlier charts have no value method. */ -}}
+{{- $values := omit .Values "machines" (ternary "method" "" (empty .Values.method)) | toJson | sha256sum -}}
 {{- dig "metadata" "annotations" "laconic/installed" (dict "machines" .Values.machines "values" $values "pods" 2 | toJson) $found -}}
 {{- end }}
 
 {{/* The numbers of machines that may lead, that must train, and that may train. */}}
 {{- define "laconic.counts" -}}
 {{- $first := (include "laconic.installed" . | fromJson).machines | int -}}
-{{- $isElastic := and .Values.elastic (not .Values.gossip) -}}
+{{- $isElastic := and .Values.elastic (not .Values.gossip) (eq (.Values.method | default "auto") "auto") -}}
 leaders: {{ min 3 $first }}
 min: {{ ternary (min $first .Values.minMachines) $first $isElastic }}
 max: {{ ternary (max $first .Values.maxMachines) $first $isElastic }}

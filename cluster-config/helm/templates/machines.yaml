@@ -1,5 +1,6 @@
 {{- $path := include "laconic.path" . }}
 {{- $words := list $path "--out" "/state/run" "--metrics" "0.0.0.0:9551" }}
+{{- with .Values.method }}{{ $words = concat $words (list "--method" .) }}{{ end }}
 {{- with .Values.gossip }}{{ $words = concat $words (list "--gossip" .) }}{{ end }}
 {{- if .Values.faults }}{{ $words = concat $words (list "--faults" "/etc/laconic/faults.conf") }}{{ end }}
 {{- if and (gt (int .Values.gpus) 1) (not (include "laconic.typedGpus" .)) }}

@@ -61,6 +61,9 @@ def sync(
     model, also after `break`, and after `stop` has left the block early. If the run is interrupted or fails, nothing
     after the block runs. If Laconic has not started the script, it trains alone.
 
+    With `--method` and `optimizer.step(closure)`, the paper's method replaces the optimizer. It calls the closure at
+    each point at which it needs a gradient, and takes its step size from the optimizer's learning rate.
+
     model: a module, or a list or dict of modules.
     optimizer: whose steps count. Of a list the last one counts.
     state: what else a restarted script needs, such as {"ema": ema, "scaler": scaler}: dicts, and objects with a

@@ -62,7 +62,14 @@ def test_the_defaults_have_standbys_a_new_secret_and_no_shared_volume():
 
 @pytest.mark.parametrize(
     ("values", "members"),
-    [("machines=3", "2..8"), ("machines=12", "2..12"), ("machines=4,gossip=ring", "4"), ("elastic=false", "3")],
+    [
+        ("machines=3", "2..8"),
+        ("machines=12", "2..12"),
+        ("machines=4,gossip=ring", "4"),
+        ("elastic=false", "3"),
+        ("method=mcm", "3"),
+        ("method=auto", "2..8"),
+    ],
 )
 def test_the_members(values, members):
     variables = rendered(*LEAST, f"--set={values}")["ConfigMap/train"]["data"]
@@ -72,14 +79,15 @@ def test_the_members(values, members):
 
 def test_the_values_reach_the_machines():
     made = rendered(
-        "--set=image=a:1,script=/srv/main.py,gpus=2,gossip=ring,faults=x,prometheus.podMonitor=true",
+        "--set=image=a:1,script=/srv/main.py,gpus=2,method=choco,gossip=ring,faults=x,prometheus.podMonitor=true",
         "--set=options={--strict}",
         '--set-json=arguments=["--rate","0.01",5000000]',
         f"--set-file=prometheus.rules={ROOT}/dashboards/alerts.yml",
     )
     [container] = pod(made["Deployment/train-2"])["containers"]
     assert " ".join(container["args"]).endswith(
-        "--gossip ring --faults /etc/laconic/faults.conf --processes-per-worker 2 --strict main.py --rate 0.01 5000000"
+        "--method choco --gossip ring --faults /etc/laconic/faults.conf --processes-per-worker 2 "
+        "--strict main.py --rate 0.01 5000000"
     )
     assert container["resources"]["limits"]["nvidia.com/gpu"] == "2"
     assert made["PrometheusRule/train"]["spec"] == yaml.safe_load((ROOT / "dashboards/alerts.yml").read_text())

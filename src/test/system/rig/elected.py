@@ -14,9 +14,7 @@ from collections.abc import Collection
 from typing import Any
 
 from rig import switch, witness
-from rig.job import PORT, Fault, Job, Machine, kill
-
-METRICS_PORT = 9551
+from rig.job import METRICS_PORT, PORT, Fault, Job, Machine, kill
 
 
 class ElectedJob(Job):
@@ -53,15 +51,6 @@ class ElectedJob(Job):
         role = ["--no-training"] if machine.number in self._idle else []
         machine.trains = not role
         machine.type([*way, *role, "--metrics", str(METRICS_PORT), *self.words])
-
-    def on(self, number: int, *command: str) -> str:
-        """Runs a further command on a machine, and returns its output."""
-        words = ["ip", "netns", "exec", switch.namespace(number), *command]
-        return subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True, timeout=300).stdout
-
-    def metrics(self, number: int) -> dict[str, float]:
-        text = self.on(number, "curl", "-sf", "--noproxy", "*", f"http://127.0.0.1:{METRICS_PORT}/metrics")
-        return {name: float(value) for name, value in re.findall(r"^(laconic_\S+) (\S+)$", text, re.MULTILINE)}
 
 
 def term_of(machine: Machine) -> int:

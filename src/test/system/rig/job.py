@@ -35,7 +35,7 @@ from rig import switch, witness
 from rig.launcher import build, token_in
 from rig.paths import LACONIC
 
-PORT = 2551
+PORT, METRICS_PORT = 2551, 9551
 POLL_SECONDS = 0.2
 
 IN_PARTS = ("--set", "slice-parts=8")
@@ -236,6 +236,15 @@ class Job:
         until = min((later for later in self._stops if later > stop), default=float("inf"))
         pairs = [pair for machine in self.machines for pair in zip(machine.steps(), machine.steps()[1:])]
         return max([0, *(before.number + 1 - after.number for before, after in pairs if stop < after.time <= until)])
+
+    def on(self, number: int, *command: str) -> str:
+        """Runs a further command on a machine, and returns its output."""
+        words = ["ip", "netns", "exec", switch.namespace(number), *command]
+        return subprocess.run(words, check=True, stdout=subprocess.PIPE, text=True, timeout=300).stdout
+
+    def metrics(self, number: int) -> dict[str, float]:
+        text = self.on(number, "curl", "-sf", "--noproxy", "*", f"http://127.0.0.1:{METRICS_PORT}/metrics")
+        return {name: float(value) for name, value in re.findall(r"^(laconic_\S+) (\S+)$", text, re.MULTILINE)}
 
     def note_stop(self) -> None:
         self._stops.append(time.monotonic())

@@ -28,8 +28,9 @@ final class ListCommand extends JsonCommand {
     @Parameters(
             arity = "0..*",
             paramLabel = "SECTION",
-            description = "methods, compressors, topologies, weights, problems, schedules, experiments or claims; by "
-                    + "default all.")
+            description =
+                    "methods, presets, compressors, topologies, weights, problems, schedules, experiments or claims; by "
+                            + "default all.")
     private List<String> names = new ArrayList<>();
 
     @Override
@@ -119,6 +120,9 @@ final class ListCommand extends JsonCommand {
             text.append(("  %-" + width + "s  %s\n").formatted(entry.name(), entry.summary()));
             if (!entry.source().isEmpty()) {
                 text.append(indent).append(entry.source()).append('\n');
+            }
+            if (section == Catalogue.Section.PRESETS) {
+                text.append(entry.example().indent(indent.length()));
             }
             if (!entry.keys().isEmpty()) {
                 text.append(indent)

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import laconic.command.option.FaultsOption;
 import laconic.command.option.GossipOption;
+import laconic.command.option.MethodOption;
 import laconic.command.option.MetricsOption;
 import laconic.command.option.ParticipationOption;
 import laconic.command.option.Subcommand;
@@ -32,6 +33,9 @@ final class RunCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private MethodOption method;
 
     @Mixin
     private ParticipationOption participation;
@@ -82,7 +86,7 @@ final class RunCommand extends Subcommand {
         if (example) {
             takeExample();
         }
-        experiment = participation.applyTo(gossip.applyTo(experiment));
+        experiment = participation.applyTo(gossip.applyTo(method.applyTo(experiment)));
         experiment = faults.addTo(experiment, () -> experiment.read().workers());
         if (faults.isGiven()) { // With fixed settings nobody would take over a lost worker's batches.
             experiment.chooseAutomatic();

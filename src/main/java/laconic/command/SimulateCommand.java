@@ -3,6 +3,7 @@ package laconic.command;
 import java.io.PrintWriter;
 import java.nio.file.Path;
 import java.util.List;
+import laconic.command.option.MethodOption;
 import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -27,6 +28,9 @@ final class SimulateCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private MethodOption method;
 
     @Mixin
     private OutputOptions output;
@@ -58,6 +62,7 @@ final class SimulateCommand extends Subcommand {
     @Override
     public Integer call() throws Exception {
         PrintWriter out = out();
+        experiment = method.applyTo(experiment);
         if (replay != null) {
             RunReplay recorded =
                     new RunReplay(replay, experiment.overrides(), ProgressLine.notices(output.quiet(), err()));

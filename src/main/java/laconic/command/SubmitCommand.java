@@ -6,6 +6,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import laconic.actor.client.ClusterSubmission;
+import laconic.command.option.MethodOption;
 import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -27,6 +28,9 @@ final class SubmitCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private MethodOption method;
 
     @Mixin
     private OutputOptions output;
@@ -65,6 +69,7 @@ final class SubmitCommand extends Subcommand {
                     "--detach and --out are both given, but --detach writes nothing here; laconic runs"
                             + " takes --out when it follows the run");
         }
+        experiment = method.applyTo(experiment);
         Experiment checked = ExperimentOptions.refusingCrashes(experiment.readForCluster());
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {

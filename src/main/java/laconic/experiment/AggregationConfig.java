@@ -35,7 +35,11 @@ public final class AggregationConfig {
     /** Whether the method could split, and takes the mean only because no rule is named. */
     public static boolean isLeftOut(Experiment experiment) {
         Settings method = experiment.method().settings();
-        return method.has(KEY) && method.get(KEY) == null && !experiment.isAutomatic() && !experiment.gossips();
+        return method.has(KEY)
+                && method.get(KEY) == null
+                && !experiment.isAutomatic()
+                && !experiment.gossips()
+                && experiment.preset().isEmpty();
     }
 
     /** Replaces {@code auto}. */

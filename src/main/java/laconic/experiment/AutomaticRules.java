@@ -55,7 +55,7 @@ final class AutomaticRules {
 
     private boolean apply() {
         Object steps = value(LOCAL, LocalConfig.STEPS);
-        return AUTO.equals(steps) || steps == null && hasScript() && !namesMethod();
+        return value(Preset.KEY) == null && (AUTO.equals(steps) || steps == null && hasScript() && !namesMethod());
     }
 
     private AutomaticSettings settings() {
@@ -72,7 +72,7 @@ final class AutomaticRules {
         }
         checkWholeRounds();
         // A run with known layers but without fragments was begun by release 024cb729.
-        boolean isEarlier = hasBegun() && value(FRAGMENTS) == null;
+        boolean isEarlier = hasBegun(root) && value(FRAGMENTS) == null;
         int least = (int) WorkerRange.number(root, ExperimentKeys.WORKERS_MIN, workers);
         ServerRule mean = isEarlier ? new ServerRule(false, 1) : ServerRule.mean(least);
         boolean hasSlices = value(SLICES) != null || value(SLICE_SHARES) != null;
@@ -123,8 +123,8 @@ final class AutomaticRules {
     }
 
     /** Only the text of a run that has begun has the script's layers. */
-    private boolean hasBegun() {
-        return value(PROBLEM, ProcessProblem.LAYERS) != null;
+    static boolean hasBegun(ConfigObject root) {
+        return root.toConfig().hasPath(PROBLEM.name() + "." + ProcessProblem.LAYERS.name());
     }
 
     /**
@@ -141,7 +141,7 @@ final class AutomaticRules {
     private boolean serverSplits() {
         Key<AggregationConfig.Rule> key = AggregationConfig.KEY;
         return value(METHOD, key) == null
-                ? !hasBegun()
+                ? !hasBegun(root)
                 : key.kind().parse(given(METHOD, key), place(METHOD, key)) != AggregationConfig.Rule.MEAN;
     }
 

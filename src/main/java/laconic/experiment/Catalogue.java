@@ -17,6 +17,7 @@ public final class Catalogue {
     /** One list of the catalogue. */
     public enum Section {
         METHODS,
+        PRESETS,
         COMPRESSORS,
         TOPOLOGIES,
         WEIGHTS,
@@ -57,6 +58,11 @@ public final class Catalogue {
     public static List<? extends Entry<?>> entries(Section section) {
         return switch (section) {
             case METHODS -> Methods.entries();
+            case PRESETS ->
+                Preset.ALL.stream()
+                        .map(each -> new Entry<>(
+                                each.name(), "preset", each.title(), each.source(), List.of(), each.keys(), each))
+                        .toList();
             case COMPRESSORS -> Compressors.entries();
             case TOPOLOGIES -> Topologies.ENTRIES;
             case WEIGHTS ->

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import laconic.compress.Senders;
 import laconic.compress.Wire;
 import laconic.compress.coding.Sha256;
@@ -82,8 +83,9 @@ public final class Experiment {
         return of(Hocon.parse(text, source, overrides), directory, "experiment");
     }
 
-    private static Experiment of(ConfigObject root, Path directory, String name) {
-        Place place = Place.whole(root);
+    private static Experiment of(ConfigObject file, Path directory, String name) {
+        Place place = Place.whole(file);
+        ConfigObject root = Preset.fill(file, place);
         if (root.get("method") instanceof ConfigObject method) {
             ExperimentKeys.checkKind(method, place.inside("method", method.origin()));
         }
@@ -308,6 +310,10 @@ public final class Experiment {
         return with(settings.with(ExperimentKeys.PROBLEM, problem().with(moved), null));
     }
 
+    public Optional<Preset> preset() {
+        return Optional.ofNullable(settings.get(Preset.KEY));
+    }
+
     public String methodName() {
         return method().name();
     }
@@ -344,6 +350,11 @@ public final class Experiment {
     /** Whether the run chooses its local steps and compression itself. */
     public boolean isAutomatic() {
         return LocalConfig.isAutomatic(settings);
+    }
+
+    /** Whether the run chooses its local steps itself: with the automatic settings, or with a preset's compressors. */
+    public boolean choosesSteps() {
+        return LocalConfig.choosesSteps(settings);
     }
 
     /** The directory that data files are relative to. */

@@ -155,6 +155,7 @@ public final class ExperimentKeys {
             WORKERS,
             WORKERS_MIN,
             PROBLEM,
+            Preset.KEY,
             METHOD,
             LOCAL,
             PARTICIPATION,

@@ -7,7 +7,7 @@ import laconic.node.ModelRetention;
 /** The experiment's section {@code keep}: which models and state a run retains besides its last model. */
 public final class KeepConfig {
 
-    private static final Key<Long> EVERY = Key.optional(
+    static final Key<Long> EVERY = Key.optional(
             "every",
             Kind.whole(1, Long.MAX_VALUE),
             "keeps a model every so many rounds, as model-500.npz; a multiple of evaluate.every");

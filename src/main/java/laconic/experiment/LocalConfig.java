@@ -1,11 +1,14 @@
 package laconic.experiment;
 
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Locale;
 import laconic.method.Method;
 import laconic.node.event.Wording;
 import laconic.script.choice.GossipRule;
 import laconic.script.choice.LocalStepPlan;
+import laconic.script.choice.PresetRule;
 import laconic.script.choice.RoundRule;
 import laconic.script.choice.ServerRule;
 
@@ -19,7 +22,8 @@ public final class LocalConfig {
     static final Key<Long> STEPS = Key.required(
             "steps",
             orAuto(Kind.whole(1, STEPS_MAX)),
-            "steps in place of each gradient, or of a script's optimizer. auto: a training loop's automatic settings");
+            "steps in place of each gradient, or of a script's optimizer. auto: a training loop's automatic settings,"
+                    + " or with a preset as many as the link needs");
     static final Key<Long> DELAY = Key.optional(
             "delay",
             orAuto(Kind.whole(0, STEPS_MAX)),
@@ -33,7 +37,33 @@ public final class LocalConfig {
     /** A server step that applies less than this fraction of the local displacement is probably a mistake. */
     private static final double FOLLOWS = 0.5;
 
+    /** The steps of a preset's round in one process, as of a script without a method. */
+    private static final long STEPS_WITHOUT_LINK = 16;
+
     private LocalConfig() {}
+
+    /** The section of a preset that takes local steps. */
+    static Settings ofPreset(boolean isAlone) {
+        Defaults none = Defaults.of("the preset");
+        Defaults keys = isAlone
+                ? none.with(STEPS, STEPS_WITHOUT_LINK)
+                : none.with(STEPS, AUTO).with(DELAY, AUTO);
+        return ExperimentKeys.LOCAL
+                .kind()
+                .parse(keys.section(), Place.of("local", keys.section().origin()));
+    }
+
+    /** For a file with a preset: a section without steps has them chosen. Chosen steps go on while the answer travels. */
+    static ConfigObject withChosenSteps(ConfigObject file) {
+        if (!(file.get(ExperimentKeys.LOCAL.name()) instanceof ConfigObject local)) {
+            return file;
+        }
+        ConfigValue steps = local.get(STEPS.name());
+        Defaults none = Defaults.of("the preset");
+        Defaults chosen =
+                none.withSection(ExperimentKeys.LOCAL, none.with(STEPS, AUTO).with(DELAY, AUTO));
+        return steps == null || "auto".equals(steps.unwrapped()) ? file.withFallback(chosen.section()) : file;
+    }
 
     static Kind<Long> orAuto(Kind<Long> number) {
         return orWord("auto", AUTO, number);
@@ -55,6 +85,10 @@ public final class LocalConfig {
     }
 
     static boolean isAutomatic(Settings experiment) {
+        return choosesSteps(experiment) && experiment.get(Preset.KEY) == null;
+    }
+
+    static boolean choosesSteps(Settings experiment) {
         Settings local = experiment.get(ExperimentKeys.LOCAL);
         return local != null && local.get(STEPS) == AUTO;
     }
@@ -70,7 +104,7 @@ public final class LocalConfig {
 
     public static LocalStepPlan rounds(Experiment experiment) {
         return new LocalStepPlan(
-                experiment.isAutomatic() ? LocalStepPlan.AUTO : experiment.localSteps(),
+                experiment.choosesSteps() ? LocalStepPlan.AUTO : experiment.localSteps(),
                 experiment.localDelay(),
                 hasResidualInModel(experiment.settings()) || experiment.gossipsInFragments(),
                 experiment.fragments(),
@@ -86,6 +120,9 @@ public final class LocalConfig {
                     Topologies.period(experiment.topology(), experiment.workers()),
                     AggregationConfig.splits(experiment));
         }
+        if (experiment.preset().isPresent()) {
+            return new PresetRule();
+        }
         return AggregationConfig.splits(experiment) ? ServerRule.SPLIT : ServerRule.mean(experiment.workersMin());
     }
 
@@ -98,9 +135,10 @@ public final class LocalConfig {
                     .refuse("is missing: " + Wording.ONLY_FOR_LOOPS
                             + " with laconic.sync or laconic.steps; take method.type = sgd with a step");
         }
-        if (delay(local) != 0) {
-            throw local.place(DELAY)
-                    .refuse("is for a script with laconic.sync or laconic.steps; this one serves its model");
+        if (delay(local) != 0 || choosesSteps(experiment)) {
+            throw local.place(choosesSteps(experiment) ? STEPS : DELAY)
+                    .refuse((choosesSteps(experiment) ? "= auto " : "")
+                            + "is for a script with laconic.sync or laconic.steps; this one serves its model");
         }
     }
 
@@ -185,6 +223,9 @@ public final class LocalConfig {
             throw local.place().refuse("says nothing on problem.type = consensus, whose f is 0 everywhere");
         }
         boolean script = problem.name().equals(ProcessProblem.NAME);
+        if (!script && local.get(STEPS) == AUTO) {
+            throw local.place(STEPS).refuse("must be a number: auto is for a script's training loop");
+        }
         checkDelay(local, script);
         if (script && corrects(method.entry())) {
             throw local.place()

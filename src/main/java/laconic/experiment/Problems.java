@@ -33,6 +33,7 @@ public final class Problems {
      * @param randomness of the problem, independent of the run's seed
      * @param peers whether there is no server, so that each node has a model of its own
      * @param rounds the local steps that replace each gradient
+     * @param hasPreset whether a script may take local steps although {@code rounds} has none yet
      * @param scripts that may be run here; null for none
      * @param range coordinates that are copied, stored or sent at a time
      * @param sendsModel whether evaluations send a script's model to a worker and back
@@ -46,6 +47,7 @@ public final class Problems {
             Randomness randomness,
             boolean peers,
             LocalStepPlan rounds,
+            boolean hasPreset,
             Scripts scripts,
             int range,
             boolean sendsModel,

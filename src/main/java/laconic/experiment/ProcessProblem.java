@@ -8,6 +8,7 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -46,7 +47,7 @@ public final class ProcessProblem {
             Kind.listOf(Kind.text("a text", ".*")),
             List.of(),
             "arguments of the script (sys.argv); $RANK stands for the worker's number in a training loop");
-    private static final Key<Double> WEIGHT_DECAY =
+    static final Key<Double> WEIGHT_DECAY =
             Key.of("weight-decay", Kind.atLeast(0), 0.0, "weight decay, added to every gradient");
     private static final Key<ScriptSetup.Split> SPLIT = Key.of(
             "split",
@@ -83,6 +84,11 @@ public final class ProcessProblem {
     public static final Key<Boolean> OWN_DATA =
             Key.optional("own-data", Kind.flag(), "whether the loop has data=\"own\"; set by the script");
 
+    static final Key<Double> LEARNING_RATE = Key.optional(
+            "learning-rate",
+            Kind.above(0),
+            "the rate from which a preset has its step size; the closure's gradients follow its changes; set by the script");
+
     static final Entry<Problems.Builder> ENTRY = new Entry<>(
             NAME,
             "a model of one's own",
@@ -102,6 +108,7 @@ public final class ProcessProblem {
                     LOOP,
                     FLOAT64,
                     OWN_DATA,
+                    LEARNING_RATE,
                     SampleKeys.DATA_DIGEST),
             "script = train.py",
             ProcessProblem::make);
@@ -124,7 +131,21 @@ public final class ProcessProblem {
                         processes, rows, given.peers() && !given.rounds().gossips(), given.sendsModel()),
                 given.rounds(),
                 s.get(WEIGHT_DECAY),
+                learningRate(s),
                 !given.scripts().closed());
+    }
+
+    private static OptionalDouble learningRate(Settings problem) {
+        Double rate = problem.get(LEARNING_RATE);
+        return rate == null ? OptionalDouble.empty() : OptionalDouble.of(rate);
+    }
+
+    /** A script's problem for an experiment that has changed with the script's first answer. */
+    public static Problems.Made following(Problems.Made made, Experiment changed) {
+        Settings settings =
+                made.settings().with(LEARNING_RATE, changed.problem().settings().get(LEARNING_RATE), null);
+        ScriptModel script = made.script().with(LocalConfig.rounds(changed), learningRate(settings));
+        return new Problems.Made(made.problem(), settings, script, made.rows());
     }
 
     private static Problems.Made make(Settings s, Problems.Given given) {
@@ -210,12 +231,14 @@ public final class ProcessProblem {
     private static ModelProcesses started(Script script, Settings s, Problems.Given given) {
         // A run with layers but without the key has begun in float32, perhaps with an earlier release.
         boolean float64 = s.get(FLOAT64) == null ? s.get(LAYERS) == null : s.get(FLOAT64);
+        // A loop with a closure needs no local steps.
+        boolean mayLoop = given.hasPreset() ? !script.seemsToServe() : script.seemsToLoop();
         ScriptSetup setup = new ScriptSetup(
                 given.seed(),
                 given.workers(),
                 s.get(SPLIT),
                 s.get(SampleKeys.DIRICHLET_ALPHA),
-                given.rounds().steps() != 0,
+                given.rounds().steps() != 0 || mayLoop,
                 given.range(),
                 float64 && given.wire() == Wire.FLOAT64);
         Duration timeout = timeout(System.getenv(Watchdog.VARIABLE), setup.steps());
@@ -352,6 +375,7 @@ public final class ProcessProblem {
             throw problem.place(WEIGHT_DECAY).refuse("contradicts local: give it to the script's own optimizer");
         }
         if (!local
+                && experiment.get(Preset.KEY) == null
                 && MethodKeys.takesSteps(method.entry())
                 && how.get(MethodKeys.STEP).theory()) {
             throw how.place(MethodKeys.STEP)
@@ -360,7 +384,7 @@ public final class ProcessProblem {
         }
         for (Key<Part<Function<Settings, Compressor>>> key :
                 List.of(MethodKeys.UP, MethodKeys.DOWN, MethodKeys.GOSSIP)) {
-            how = how.has(key) ? how.with(key, CompressorKeys.byLayers(how.get(key)), null) : how;
+            how = how.getOr(key, null) != null ? how.with(key, CompressorKeys.byLayers(how.get(key)), null) : how;
         }
         return experiment
                 .with(ExperimentKeys.EVALUATE, evaluate, null)

@@ -190,7 +190,7 @@ public final class SliceRules {
         Settings method = experiment.get(ExperimentKeys.METHOD).settings();
         for (Key<Part<Function<Settings, Compressor>>> key :
                 List.of(MethodKeys.UP, MethodKeys.DOWN, MethodKeys.GOSSIP)) {
-            if (method.has(key)) {
+            if (method.getOr(key, null) != null) {
                 check(method.get(key), method.place(key), "the whole vector, which " + parts + " do not have; take ");
             }
         }

@@ -2,6 +2,7 @@ package laconic.experiment;
 
 import static laconic.experiment.MethodKeys.CONSTANT_STEP;
 import static laconic.experiment.MethodKeys.DIRECTIONS;
+import static laconic.experiment.MethodKeys.DOWN;
 import static laconic.experiment.MethodKeys.INIT;
 import static laconic.experiment.MethodKeys.MOMENTUM;
 import static laconic.experiment.MethodKeys.MOMENTUM_RATE;
@@ -38,6 +39,10 @@ import laconic.method.StepSize;
 
 /** The catalogue entries of the methods that compress only uplinks, or nothing. */
 final class UplinkMethods {
+
+    /** It has no default, so that members of earlier releases can read a run that omits it. */
+    private static final Key<?> EF_DOWN = Key.optional(
+            DOWN.name(), DOWN.kind(), "compressor of the server's answer, with error feedback; the paper has none");
 
     static final List<Entry<MethodMaker>> ENTRIES = List.of(
             entry(
@@ -77,7 +82,7 @@ final class UplinkMethods {
                     "ef-sgd",
                     "biased compression with error feedback",
                     "Beznosikov et al. 2020, arXiv:2002.12410, algorithm 1",
-                    List.of(STEP, UP, RESIDUAL_DECAY, MOMENTUM, NESTEROV),
+                    List.of(STEP, UP, EF_DOWN, RESIDUAL_DECAY, MOMENTUM, NESTEROV),
                     "up { type = top-k, ratio = 0.25 }",
                     UplinkMethods::efSgd),
             entry(
@@ -233,7 +238,8 @@ final class UplinkMethods {
     private static Method efSgd(Recipe r) {
         Compressor up = r.contractive(UP);
         Optimiser.Sgd sgd = r.sgd("alpha / (28 L)", () -> r.alpha(UP) / (28 * r.l()));
-        return new EfSgd(r.n(), r.x0(), sgd, r.get(RESIDUAL_DECAY), up, r.copies());
+        EfSgd method = new EfSgd(r.n(), r.x0(), sgd, r.get(RESIDUAL_DECAY), up, r.copies());
+        return r.get(DOWN) == null ? method : method.withDownlink(r.contractive(DOWN));
     }
 
     private static Method scaffold(Recipe r) {

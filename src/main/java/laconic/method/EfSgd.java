@@ -1,7 +1,10 @@
 package laconic.method;
 
+import java.util.List;
 import laconic.compress.Compressor;
+import laconic.compress.Identity;
 import laconic.math.Formula;
+import laconic.replica.Fold;
 import laconic.replica.Local;
 import laconic.replica.Reader;
 import laconic.replica.Stream;
@@ -12,12 +15,13 @@ import laconic.replica.Writer;
  *
  * <p>Round t: worker i sends g̃_i = C(e_i + η g_i) and sets e_i ← e_i + η g_i − g̃_i; the server takes x ← x − mean_i g̃_i and sends x. The
  * step size multiplies inside. A missing uplink contributes nothing and leaves its residual as it was. With a residual that decays, e_i ← β
- * e_i + η g_i − g̃_i, and local steps for g_i it is SparseLoCo (2508.15706).
+ * e_i + η g_i − g̃_i, and local steps for g_i it is SparseLoCo (2508.15706). Its workers gather each other's sparse
+ * messages. In their place the server may compress x − x̂, as in {@link Ef21P}.
  *
  * <p>Symbols (paper → here): x → {@code x}; e_i → {@code residual}; η → {@code optimiser}; C → {@code up}; δ → 1/alpha.
  */
 public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream downlink, Stream uplink)
-        implements TwoStreams.SendingModel, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
+        implements TwoStreams, ServerMethod.Asynchronous, ServerMethod.Coordinatewise {
 
     /**
      * @param n workers
@@ -29,6 +33,17 @@ public record EfSgd(Optimiser.Sgd optimiser, double residualDecay, Stream downli
      */
     public EfSgd(int n, double[] x0, Optimiser.Sgd optimiser, double residualDecay, Compressor up, int copies) {
         this(optimiser, residualDecay, Model.dense(x0, copies), Stream.messages("c", n, x0.length, up));
+    }
+
+    /** The same method, whose server compresses what the workers' copies of the model lack. */
+    public EfSgd withDownlink(Compressor down) {
+        Stream xHat = Stream.perWorker(downlink.name(), downlink.copies(), downlink.start(), Fold.add(1), down);
+        return new EfSgd(optimiser, residualDecay, xHat, uplink);
+    }
+
+    @Override
+    public List<Stream> modelStreams() {
+        return downlink.compressor() instanceof Identity ? List.of(downlink) : List.of();
     }
 
     @Override

@@ -2,6 +2,7 @@ package laconic.method;
 
 import laconic.compress.Compressor;
 import laconic.math.Purpose;
+import laconic.math.Vectors;
 import laconic.replica.Fold;
 import laconic.replica.Local;
 import laconic.replica.Reader;
@@ -71,18 +72,48 @@ public record M3(
 
     @Override
     public ServerHalf server(ServerEnds ends) {
-        double[] x = ends.vector(downlink.start());
-        double[] mean = ends.vector(new double[x.length]);
-        Memories memories = new Memories(ends, uplink, mean);
-        WorkerModels models = new WorkerModels(ends, downlink, x, optimiser);
-        return ServerHalf.of(
-                () -> x,
-                (t, participants) -> {
-                    if (t >= 0) {
-                        models.move(mean, t, ends.toss(Purpose.COIN, t, syncProbability));
-                        ends.toss(Purpose.SECOND_COIN, t, upSyncProbability);
-                    }
-                },
-                (t, responders) -> memories.mean(responders));
+        return new Server(ends);
+    }
+
+    /** A round begins with its step. A run may end in an open round, as when its scripts leave, and that step then does not count. */
+    private final class Server implements ServerHalf {
+
+        private final ServerEnds ends;
+        private final double[] x;
+        private final double[] mean;
+        private final double[] beforeRound;
+        private final Memories memories;
+        private final WorkerModels models;
+        private boolean isOpen;
+
+        Server(ServerEnds ends) {
+            this.ends = ends;
+            x = ends.vector(downlink.start());
+            mean = ends.vector(new double[x.length]);
+            beforeRound = new double[x.length];
+            memories = new Memories(ends, uplink, mean);
+            models = new WorkerModels(ends, downlink, x, optimiser);
+        }
+
+        @Override
+        public void open(long t, int[] participants) {
+            if (t >= 0) {
+                Vectors.copy(x, beforeRound);
+                isOpen = true;
+                models.move(mean, t, ends.toss(Purpose.COIN, t, syncProbability));
+                ends.toss(Purpose.SECOND_COIN, t, upSyncProbability);
+            }
+        }
+
+        @Override
+        public void close(long t, Responders responders) {
+            memories.mean(responders);
+            isOpen = false;
+        }
+
+        @Override
+        public double[] model() {
+            return isOpen ? beforeRound : x;
+        }
     }
 }

@@ -116,6 +116,16 @@ public record Script(
         }
     }
 
+    /** Whether the script's own file names a function for training loops, and not {@code laconic.serve}. */
+    public boolean seemsToLoop() {
+        try {
+            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            return LOOPS.matcher(text).find() && !SERVES.matcher(text).find();
+        } catch (IOException e) {
+            return false; // Starting it will report the error.
+        }
+    }
+
     /** Guesses from the source, because a script may fail on its rows before it says that it has {@code data="own"}. */
     public boolean seemsToHaveOwnData() {
         try {

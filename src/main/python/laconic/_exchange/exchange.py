@@ -22,6 +22,7 @@ import torch
 from laconic import _device
 from laconic._channel import group
 from laconic._exchange import host_pass, sharded
+from laconic._exchange.gradients import Gradients
 from laconic._exchange.motion import Motion
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
@@ -53,6 +54,7 @@ class Exchange:
         self.motion = Motion(trained)
         self.vector = torch.empty(0)
         self.merges = False  # whether the worker keeps its own model; else each answer replaces the model
+        self.gradients: Gradients | None = None  # only for a loop that reports gradients
         self.is_finite = True  # of all that this process has written for the last report
         self._rounding_errors: dict[int, torch.Tensor] = {}
         """The rounding errors of parameters that are narrower than the vector.
@@ -87,12 +89,14 @@ class Exchange:
 
     def report(self, spans: Spans, downloads: _device.Downloads | None = None) -> None:
         """Writes these spans of the model to the vector. If answers replace the model, it writes how far the steps have
-        moved them.
+        moved them, or else the gradient.
 
         downloads: other pending copies from a GPU. The call waits once for all of them.
         """
         downloads = downloads or _device.Downloads()
-        if self._is_reported:
+        if self.gradients:
+            self.is_finite = self.gradients.report(self.vector, downloads)
+        elif self._is_reported:
             self._is_reported = False
             downloads.wait()
         else:

@@ -21,8 +21,8 @@ class Answers:
     def __init__(self, script: ConnectedScript, tensors: Tensors, parts: Parts) -> None:
         self._script, self._tensors, self._parts = script, tensors, parts
 
-    def description(self, ends: bool) -> dict[str, Any]:
-        """The answer to `begin`. ends: whether the script ends the run."""
+    def description(self, ends: bool, closure_rate: float | None) -> dict[str, Any]:
+        """The answer to `begin`. The arguments are those of `Loop.start`."""
         script, trained = self._script, self._tensors.trained
         return {
             "dimension": trained.size,
@@ -44,6 +44,7 @@ class Answers:
             "ends": ends,
             "side": script.channel.is_child,
             "deals": self._parts.pace is not None,
+            **({} if closure_rate is None else {"closure_rate": closure_rate}),
         }
 
     def handlers(self) -> dict[str, Handler]:

@@ -43,7 +43,7 @@ class Block:
                 raise UsageError(
                     f"the optimizer is a {type(each).__name__}: it must be a torch.optim.Optimizer, or a list of them"
                 )
-        self._counted_optimizer = given[-1]
+        self._counted_optimizer, self._has_one_optimizer = given[-1], len(given) == 1
         self._hooks: list[Any] = []
         self._stepping = False
         self._step, self._has_own_pace = 0, own_pace
@@ -159,7 +159,8 @@ class Block:
             if self._norms:
                 self._norms.release()
 
-    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> Any:
+        """May return other arguments for the step."""
         self._stepping |= optimizer is self._counted_optimizer
 
     def _post_hook(self, optimizer: Optimizer, *_: Any) -> None:

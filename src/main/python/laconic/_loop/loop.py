@@ -19,6 +19,7 @@ from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.deal_channel import DealChannel
 from laconic._loop.answers import Answers
+from laconic._loop.closure_steps import ClosureSteps
 from laconic._loop.connected_script import ConnectedScript
 from laconic._loop.optimizer_hooks import OptimizerHooks
 from laconic._loop.parts import Parts
@@ -97,15 +98,23 @@ class Loop(ConnectedScript):
         self.log = optimizers.untraced(lambda numbers: self.logged.add(numbers, self.position.step))
         self.left_by: str | None = None  # the exception that has left the block of laconic.sync
         self.pace: OwnPace | None = None  # None unless steps are dealt to this worker, from `start` on
+        self.closure: ClosureSteps | None = None  # None unless the method takes gradients, from `start` on
         self._tally = Tally(self)
         self._final_weights: Weights = lambda: None
         self._is_returning = False
         self._stepped_to: int | None = None  # the position after this worker's last dealt step of `run.steps`
 
-    def start(self, ends: bool, caller: FrameType | None, trainer: TrainerSettings = NO_TRAINER) -> None:
+    def start(
+        self,
+        ends: bool,
+        caller: FrameType | None,
+        trainer: TrainerSettings = NO_TRAINER,
+        closure_rate: float | None = None,
+    ) -> None:
         """Describes the model to the JVM, and opens the first round.
 
         ends: whether the script ends the run. caller: the frame with the script's variables.
+        closure_rate: the learning rate of a script that calls `optimizer.step(closure)`; None for other scripts.
         """
         with self.reporting_errors():
             self.check_start()
@@ -123,7 +132,7 @@ class Loop(ConnectedScript):
         deals = self._open_channels()
         parts.begin_pace(deals)
         self.pace = parts.pace
-        self.channel.send(answers.description(ends))
+        self.channel.send(answers.description(ends, closure_rate))
         if request := self.connection.next_round():
             with self.reporting_errors():
                 if deals:
@@ -148,6 +157,8 @@ class Loop(ConnectedScript):
         """request: this process's first one for steps."""
         merges, folder = request["residual"] or request["delay"] != 0, request.get("folder")
         self.tensors.exchange.open(request["vector"], merges, self.tensors.ranges.dtype)
+        if request.get("gradients"):
+            self.closure = ClosureSteps(self.connection, self.rounds, self.tensors.exchange, request.get("rate"))
         self.rounds.begin(request)
         self.plan.begin(is_on_cluster=folder is not None)
         if request.get("keep"):

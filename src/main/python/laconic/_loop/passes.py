@@ -58,6 +58,11 @@ class Passes:
         """False in a prefetching thread, which may run during a step."""
         return not self.open and threading.current_thread() is self._thread
 
+    @property
+    def exchanges_in_step(self) -> bool:
+        """Whether rounds end in the optimizer's step, and not before a batch."""
+        return self.is_read_by_next or self._loop.closure is not None
+
     def shard(self, loader: Any, begins_pass: bool = False) -> Shard:
         """Chooses how a loader is shared. Once the rounds have begun, the workers agree on the choice."""
         with self._loop.reporting_errors():
@@ -127,7 +132,7 @@ class Passes:
                     loop.rounds.exchange()
                 self._loop.recovery.snapshots.rng_states, places.before_batch = None, {}
                 # An epoch keeps its first batch, because the script may divide by their number.
-                if (due or trains and self.is_read_by_next) and done and self._catch_up(index):
+                if (due or trains and self.exchanges_in_step) and done and self._catch_up(index):
                     done = loop.resumption.on_pass(index)[0]
                     if done is None or loop.ended:
                         return

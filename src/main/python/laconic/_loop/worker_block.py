@@ -24,12 +24,13 @@ from laconic._data.shard import shard_of
 from laconic._data.sized_iterable import SizedIterable
 from laconic._exchange import sharded
 from laconic._loop.block import Block, Range
+from laconic._loop.closure_steps import Arguments, learning_rate
 from laconic._loop.loop import Loop
 from laconic._loop.means import Means
 from laconic._loop.passes import Passes
 from laconic._loop.saved_files import SavedFiles
 from laconic._pace.own_pace import OwnPace
-from laconic._script import source
+from laconic._script import closures, source
 from laconic._script.optimizers import variables
 from laconic._script.position import Position
 from laconic.errors import UsageError
@@ -47,7 +48,8 @@ class Stopped(BaseException):
 class WorkerBlock(Block):
     """A worker's `run`.
 
-    A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step.
+    A round ends before the next batch of a `for` loop over `shard`, and else in the optimizer's step. A round that
+    needs the closure always ends in that step, because the closure's variables may change afterwards.
     """
 
     def __init__(self, loop: Loop, optimizer: Optimizer | Sequence[Optimizer], own_pace: bool) -> None:
@@ -106,7 +108,8 @@ class WorkerBlock(Block):
         caller = sys._getframe(1)
         files = {caller.f_code.co_filename, getattr(sys.modules["__main__"], "__file__", None) or ""}
         self._shards = any(".shard" in source.names_used(file) for file in files)
-        self._loop.start(True, caller)
+        has_closure = self._has_one_optimizer and closures.are_used(files, caller)
+        self._loop.start(True, caller, closure_rate=learning_rate(self._counted_optimizer) if has_closure else None)
         self._inside = True
         if self._loop.sharing.split != "own" and not self._loop.sites and not self._loop.sharing.process:
             self._files.start()  # A site's files stay there.
@@ -228,7 +231,7 @@ class WorkerBlock(Block):
     def _is_outside_training(self) -> bool:
         return self._loop.started and (not self._inside or self._loop.parts.common.evaluating)
 
-    def _pre_hook(self, optimizer: Optimizer, *_: Any) -> None:
+    def _pre_hook(self, optimizer: Optimizer, *arguments: Any) -> Arguments | None:
         self._check()
         self._files.before_step()
         self._unseen.before_step(optimizer)
@@ -237,7 +240,9 @@ class WorkerBlock(Block):
             self._loop.pace.before_step()
             self._loop.first_steps.before_step(optimizer, self._loop.pace.timeline.optimizer_steps)
         self._loop.hooks.scale_rate(optimizer)
+        closure = self._loop.closure if optimizer is self._counted_optimizer and not self._stepping else None
         super()._pre_hook(optimizer)
+        return closure.begin(optimizer, arguments) if closure else None
 
     def _on_step(self) -> None:
         loop, passes = self._loop, self._passes
@@ -247,9 +252,11 @@ class WorkerBlock(Block):
         if passes.has_common_seed:  # The script draws these batches itself.
             passes.seed_own(loop.sharing.seed, "step", self.step)
         self._step_read = 0
-        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and (passes.is_read_by_next or not passes.open):
+        if loop.rounds.taken > loop.rounds.steps or loop.rounds.due and (passes.exchanges_in_step or not passes.open):
             self._loop.position.unfinished = "iteration"
             loop.rounds.exchange()
+            if loop.closure:
+                loop.closure.end()
             self._check()
 
     def steps(self, count: int) -> Iterable[int]:

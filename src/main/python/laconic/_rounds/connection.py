@@ -84,6 +84,8 @@ class Connection:
             )
             if request["do"] != "steps":
                 self._handle(request)
+            elif request.get("again") and "again" in self.handlers:  # A new process has no handler, and takes a step.
+                self._handle({**request, "do": "again"})
             elif self.state.is_in(Phase.LEFT, Phase.FAILED):
                 self.channel.send(LEFT)
             else:

@@ -93,6 +93,8 @@ class Rounds:
 
     def describe(self, steps: str) -> str:
         """The exchange schedule as a phrase for the user. steps: what a round counts."""
+        if self._exchange.gradients:
+            return "as the gradients of each step's closure"
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"
         part = f"1/{self.fragments} of the model " if self.fragments > 1 else ""
@@ -109,6 +111,10 @@ class Rounds:
     def waiting(self, whether: bool = True) -> AbstractContextManager[None]:
         """Counts the `with` block as waiting."""
         return self._timer.counting("waited") if whether else nullcontext()
+
+    def training(self) -> AbstractContextManager[None]:
+        """Counts the `with` block as training, also within an exchange."""
+        return self._timer.counting("trained")
 
     def holding(self) -> AbstractContextManager[None]:
         """Counts the `with` block as waiting for a slower worker."""

@@ -122,7 +122,7 @@ def untraced(function: Callable[..., Any]) -> Callable[..., Any]:
     return torch.compiler.disable(function) if hasattr(torch, "compiler") else function  # type: ignore[no-untyped-call]  # since PyTorch 2.1
 
 
-def hook_steps(before: Callable[..., None], after: Callable[..., None]) -> list[Any]:
+def hook_steps(before: Callable[..., Any], after: Callable[..., None]) -> list[Any]:
     """Has these functions called around each step of any optimizer, outside of what `torch.compile` traces.
 
     Returns the hooks' handles.

@@ -42,7 +42,7 @@ class ExperimentOptionsTest {
             stop.rounds=9 seed=2                      | stop.rounds                         |
             participation.quorum=0.8                  | participation.quorum                |
             local.steps=8                             | local.steps                         | local.steps
-            evaluate.every=5 participation.deadline=2s | evaluate.every, participation.deadline | participation.deadline
+            evaluate.every=5 participation.deadline=2s | participation.deadline | participation.deadline
             """)
     void theKeysThatTurnTheAutomaticSettingsOffAreNamedWithTheWayBack(String typed, String keys, String leftOut)
             throws IOException {
@@ -64,6 +64,12 @@ class ExperimentOptionsTest {
     @ValueSource(strings = {"seed=2", "slice-shares=[1,1,1,0]", "method.type=ef-sgd"})
     void otherKeysAndAChosenMethodNeedNoWord(String override) throws IOException {
         assertThat(whyNot(List.of(override), true)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"evaluate.every=5", "stop.seconds=60", "keep.every=100"})
+    void aKeyThatSaysNothingOfTheExchangeLeavesTheSettingsAutomatic(String override) throws IOException {
+        assertThat(options(List.of(override)).readForCluster().isAutomatic()).isTrue();
     }
 
     @Test

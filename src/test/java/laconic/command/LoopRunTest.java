@@ -327,7 +327,7 @@ class LoopRunTest {
     void itsMistakesAreReported() throws IOException {
         assertThat(run(LOOP, TEXT.replace("local.steps = 5", "method.step = 0.1"))
                         .err())
-                .contains("laconic.steps needs local.steps in the experiment, such as local.steps = 16");
+                .contains("needs local.steps in the experiment, such as local.steps = 16");
         assertThat(run("import torch; torch.distributed.init_process_group('gloo') # steps(", TEXT)
                         .err())
                 .contains("leave out init_process_group, whose place Laconic takes");

@@ -101,7 +101,9 @@ class ExperimentFileReferenceTest {
                         "; for a script $2 | $1 |");
         renewed = replaced(renewed, "reading", merged(table(DataSource.READING)));
         for (Catalogue.Section section : Catalogue.Section.values()) {
-            renewed = replaced(renewed, section.name().toLowerCase(Locale.ROOT), section(section));
+            if (section != Catalogue.Section.PRESETS) { // A preset has no keys of its own. The guide compares them.
+                renewed = replaced(renewed, section.name().toLowerCase(Locale.ROOT), section(section));
+            }
         }
         check(page, renewed);
     }

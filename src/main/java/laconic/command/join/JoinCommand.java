@@ -13,6 +13,7 @@ import laconic.actor.rules.Roster;
 import laconic.command.option.FaultsOption;
 import laconic.command.option.GossipOption;
 import laconic.command.option.ImpliedOverrides;
+import laconic.command.option.MethodOption;
 import laconic.command.option.MetricsOption;
 import laconic.command.option.ParticipationOption;
 import laconic.command.option.Subcommand;
@@ -58,6 +59,9 @@ public final class JoinCommand extends Subcommand {
 
     @Mixin
     private ExperimentOptions experiment;
+
+    @Mixin
+    private MethodOption method;
 
     @Mixin
     private ParticipationOption participation;
@@ -144,7 +148,7 @@ public final class JoinCommand extends Subcommand {
 
     private int join() throws Exception {
         place.check();
-        experiment = participation.applyTo(gossip.applyTo(experiment));
+        experiment = participation.applyTo(gossip.applyTo(method.applyTo(experiment)));
         Token token = place.token();
         checkOptions(token != null);
         // Java would remember a name for 30 s, and a replaced pod has a new address.

@@ -1,8 +1,8 @@
 package laconic.command.option;
 
-import java.util.ArrayList;
 import java.util.List;
 import laconic.experiment.BadInputException;
+import laconic.experiment.Preset;
 import laconic.experiment.Topologies;
 import laconic.job.training.ExperimentOptions;
 import picocli.CommandLine.Option;
@@ -18,7 +18,8 @@ public final class GossipOption {
             names = "--gossip",
             paramLabel = "TOPOLOGY",
             description =
-                    "Trains a script without a server, by Choco-SGD with the peers' split rule, on a graph such as ring. The run chooses the other settings.")
+                    "Trains a script without a server, by Choco-SGD with the peers' split rule, on a graph such as ring. The run chooses the other settings."
+                            + " With --method choco it only names the graph.")
     private String topology;
 
     public ExperimentOptions applyTo(ExperimentOptions typed) {
@@ -29,7 +30,10 @@ public final class GossipOption {
             throw new BadInputException("--gossip " + topology + " is not allowed; it must be one of "
                     + String.join(", ", Topologies.names()));
         }
-        if (!typed.named() || !ExperimentOptions.isScript(typed.typed())) {
+        if (typed.preset().isPresent()) {
+            return withPreset(typed, typed.preset().get());
+        }
+        if (!typed.namesScript()) {
             throw new BadInputException(
                     "--gossip needs a Python script; an experiment file has the keys method.type = choco-sgd and topology.type");
         }
@@ -40,8 +44,14 @@ public final class GossipOption {
                                 + ": the run chooses its rounds, and of the method only method.consensus-step and method.aggregation may be set");
             }
         }
-        List<String> all = new ArrayList<>(List.of("local.steps=auto", "topology.type=" + topology));
-        all.addAll(typed.overrides());
-        return ExperimentOptions.of(typed.typed(), all);
+        return typed.after(List.of("local.steps=auto", "topology.type=" + topology));
+    }
+
+    private ExperimentOptions withPreset(ExperimentOptions typed, Preset preset) {
+        if (!preset.gossips()) {
+            throw new BadInputException("--gossip contradicts --method " + preset.name()
+                    + ", which has a server; take --method choco, or leave one of them out");
+        }
+        return typed.after(List.of("topology.type=" + topology));
     }
 }

@@ -16,6 +16,7 @@ public final class ImpliedOverrides {
         }
         ParseResult typed = command.getParseResult();
         String text = named(bad.getMessage(), typed, "--gossip", "local\\.steps=auto|topology\\.type=[\\w-]+");
+        text = named(text, typed, "--method", "preset=[\\w-]+|local\\.steps=auto");
         if (typed.originalArgs().stream().noneMatch(each -> each.matches("(--set=)?workers(-min)?=.*"))) {
             text = named(text, typed, "--members", "workers(-min)?=\\d+");
         }

@@ -2,8 +2,10 @@ package laconic.command.option;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import laconic.experiment.BadInputException;
 import laconic.experiment.LocalConfig;
+import laconic.experiment.Preset;
 import laconic.job.training.ExperimentOptions;
 import picocli.CommandLine.Option;
 
@@ -17,7 +19,7 @@ public final class ParticipationOption {
             names = "--participation",
             paramLabel = "SHARE",
             description =
-                    "The share of the workers that sends in a round, such as 0.5. A script gets the automatic settings, and all its workers train on.")
+                    "The share of the workers that sends in a round, such as 0.5. A script without --method gets the automatic settings, and all its workers train on.")
     private Double share;
 
     /** Workers that keep their unsent progress rotate. The workers of other experiments are sampled. */
@@ -30,11 +32,13 @@ public final class ParticipationOption {
                     "--participation " + share + " is not allowed; it must be above 0, and at most 1");
         }
         List<String> all = new ArrayList<>(typed.overrides());
+        Optional<Preset> preset = typed.preset();
+        preset.ifPresent(this::requireSampling);
         if (all.stream().anyMatch(each -> each.startsWith("topology"))) {
             throw new BadInputException("--participation needs a server; in gossip, --set topology.activation=" + share
                     + " uses that share of the edges in a round");
         }
-        boolean isScript = typed.named() && ExperimentOptions.isScript(typed.typed());
+        boolean isScript = typed.namesScript() && preset.isEmpty();
         List<String> fixing =
                 all.stream().filter(each -> each.matches(FIXES_ROUNDS)).toList();
         if (isScript && fixing.isEmpty()) {
@@ -49,5 +53,13 @@ public final class ParticipationOption {
             all.addAll(List.of("participation.sampling=fixed", "participation.fraction=" + share));
         }
         return ExperimentOptions.of(typed.typed(), all);
+    }
+
+    private void requireSampling(Preset preset) {
+        if (preset.paper() != Preset.Paper.SAMPLED_GRADIENTS) {
+            throw new BadInputException("--participation contradicts --method " + preset.name()
+                    + ", whose paper has all workers in each round; take mcm, rand-mcm or auto, or leave the paper with --set "
+                    + (preset.gossips() ? "topology.activation=" : "participation.fraction=") + share);
+        }
     }
 }

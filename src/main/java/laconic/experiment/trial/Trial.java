@@ -288,12 +288,12 @@ public final class Trial implements NodeFactory {
 
     /** The numbers that were computed, one sentence each, such as {@code step = 0.21 (theory: 1/L with L = 4.7, n = 20)}. */
     public List<String> notes() {
-        return TrialNotes.computed(experiment, workload);
+        return TrialNotes.computed(experiment, method(), workload);
     }
 
     /** Without the need of memory. A stored experiment has the last choice as fixed settings, which need more than the run does. */
     public List<String> notesOfContinuedRun() {
-        return TrialNotes.computed(experiment, workload.withoutMemory());
+        return TrialNotes.computed(experiment, method(), workload.withoutMemory());
     }
 
     /**

@@ -12,6 +12,7 @@ import laconic.experiment.FaultsConfig;
 import laconic.experiment.KeepConfig;
 import laconic.experiment.Key;
 import laconic.experiment.LocalConfig;
+import laconic.experiment.LoopMethod;
 import laconic.experiment.MeasureConfig;
 import laconic.experiment.OptimumCache;
 import laconic.experiment.OptimumConfig;
@@ -77,6 +78,7 @@ final class TrialAssembler {
                 new SeededRandomness(experiment.dataSeed(), n),
                 experiment.gossips(),
                 LocalConfig.rounds(experiment),
+                experiment.preset().isPresent(),
                 scripts,
                 experiment.range() == 0 ? ScriptSetup.RANGE : Math.min(experiment.range(), ScriptSetup.RANGE),
                 experiment.sendsModel(),
@@ -91,10 +93,11 @@ final class TrialAssembler {
                     && (!script.description().loop() || script.description().countsBatches())) {
                 experiment = ProcessProblem.evaluating(ifServed, scripts);
             }
+            experiment = LoopMethod.resolved(
+                    experiment, script == null ? null : script.description(), script != null && script.isAlone());
             experiment = SliceRules.withParts(experiment, made.problem().dimension());
             if (experiment != asked && script != null) {
-                script = script.with(LocalConfig.rounds(experiment));
-                made = new Problems.Made(made.problem(), made.settings(), script, made.rows());
+                made = ProcessProblem.following(made, experiment);
             }
             experiment = AggregationConfig.resolved(
                     experiment, script != null && script.description().ownPace());

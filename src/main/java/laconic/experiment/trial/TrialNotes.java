@@ -42,10 +42,11 @@ final class TrialNotes {
     }
 
     /** As {@link Trial#notes}. */
-    static List<String> computed(Experiment experiment, Workload workload) {
+    static List<String> computed(Experiment experiment, Method method, Workload workload) {
         Problem problem = workload.problem();
         Optional<ScriptModel> script = workload.script();
-        List<String> notes = new ArrayList<>();
+        boolean isAlone = script.filter(ScriptModel::isAlone).isPresent();
+        List<String> notes = new ArrayList<>(MethodNotes.of(experiment, method, isAlone));
         for (Settings settings :
                 List.of(experiment.problem().settings(), experiment.method().settings())) {
             settings.notes().forEach((key, note) -> notes.add(key + " = " + settings.textOf(key) + " (" + note + ")"));
@@ -71,7 +72,6 @@ final class TrialNotes {
             notes.add("range = " + experiment.range() + " (coordinates that are compressed at a time)");
         }
         Optional.ofNullable(RangeRules.note(experiment, problem.dimension())).ifPresent(notes::add);
-        boolean isAlone = script.filter(ScriptModel::isAlone).isPresent();
         workload.memory().ifPresent(it -> notes.add("memory = " + (isAlone ? it.inOneJvm() : it.onCluster())));
         IntSummaryStatistics rows = IntStream.range(0, problem.n())
                 .map(i -> problem.local(i).rows())

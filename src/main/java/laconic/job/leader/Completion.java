@@ -164,7 +164,8 @@ final class Completion {
                     Experiment experiment = now.experiment;
                     MemberRange range = asked.members();
                     boolean startsEarly = experiment.needsScript()
-                            && experiment.localSteps() > 0
+                            && (experiment.localSteps() > 0
+                                    || experiment.preset().isPresent())
                             && experiment.workers() == range.max();
                     int present = Math.max(range.min(), now.members.size());
                     return !startsEarly

@@ -178,9 +178,10 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
         try {
             String stored = Experiment.parse(directory.experiment(), RunRecord.FILE, Path.of(""), List.of())
                     .text();
-            // In earlier releases, faults turned the automatic settings off.
-            boolean wasFixed =
-                    directory.followsScriptText() || !asked.read().faults().none();
+            // In earlier releases, faults and more keys turned the automatic settings off.
+            boolean wasFixed = directory.followsScriptText()
+                    || !asked.read().faults().none()
+                    || asked.experiment().hadFixedSettings();
             Experiment former = wasFixed ? asked.options(List.of()).ifServed() : null;
             // Up to release 6ea7c4b2, --gossip meant Choco-SGD as published.
             String typed = portable(asked.read());

@@ -8,9 +8,10 @@ import laconic.experiment.BadInputException;
 public final class SharedSettings {
 
     /** The section {@code problem} is missing, because it has the script, its arguments and the data files. */
-    private static final String KEYS = "seed|data-seed|workers|workers-min|method|local|participation|mode|slices"
-            + "|slice-shares|slice-parts|range|fragments|topology|membership|network|faults|precision|evaluate"
-            + "|durability|stop|keep|optimum";
+    private static final String KEYS =
+            "seed|data-seed|workers|workers-min|preset|method|local|participation|mode|slices"
+                    + "|slice-shares|slice-parts|range|fragments|topology|membership|network|faults|precision|evaluate"
+                    + "|durability|stop|keep|optimum";
 
     /** A value has numbers, words, lists and sections. It has no quotes, no slashes and no substitutions. */
     private static final Pattern ALLOWED = Pattern.compile(" *(" + KEYS + ")(\\.[\\w.-]+)? *=[\\w .,:={}\\[\\]-]*");

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
+import laconic.experiment.Preset;
 import laconic.node.ScriptQuestion;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -28,9 +29,17 @@ public final class ExperimentOptions {
     /** Matches the keys of the method, but for the one that the automatic settings accept. */
     private static final String METHOD = "method(?!\\.aggregation\\b)";
 
-    /** Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. */
-    private static final String OF_ROUNDS =
-            "\\s*(" + METHOD + "|local|participation|mode|slices|fragments|stop|evaluate|keep)\\b.*";
+    /**
+     * Matches an override that sets the method, or assumes one server and rounds of known length. {@code slice-shares} does neither. The
+     * automatic settings have thousands of short rounds, so {@code stop.rounds} would end the training at once.
+     */
+    private static final String OF_ROUNDS = "\\s*(" + METHOD
+            + "|preset|local|participation|mode|slices|fragments|stop\\b.*rounds|evaluate\\b.*send-model)\\b.*";
+
+    /** Matches the further overrides that turned the automatic settings off up to release c86f3c81. */
+    private static final String FORMERLY_OF_ROUNDS = "\\s*(stop|evaluate|keep)\\b.*";
+
+    private static final String PRESET = "\\s*preset\\s*=.*";
 
     /** Matches those of them that the automatic settings refuse. */
     private static final String CONTRADICTING =
@@ -72,6 +81,13 @@ public final class ExperimentOptions {
         return options;
     }
 
+    /** With the overrides that an option stands for. The user's own come later, and so prevail. */
+    public ExperimentOptions after(List<String> implied) {
+        List<String> all = new ArrayList<>(implied);
+        all.addAll(overrides());
+        return of(file, all);
+    }
+
     /** The file's absolute path, or the name of a built-in experiment; null for none. */
     public String file() {
         return file == null || !Files.exists(Path.of(file))
@@ -96,6 +112,23 @@ public final class ExperimentOptions {
         return file != null;
     }
 
+    public boolean namesScript() {
+        return named() && isScript(file);
+    }
+
+    /** The preset that an override names, as that of {@code --method} does. */
+    public Optional<Preset> preset() {
+        return overrides.stream()
+                .filter(each -> each.matches(PRESET))
+                .reduce((earlier, later) -> later)
+                .flatMap(each -> Preset.named(each.replaceFirst(".*=", "").strip()));
+    }
+
+    /** Whether an earlier release gave this command fixed settings for one of its overrides. */
+    public boolean hadFixedSettings() {
+        return !keys(FORMERLY_OF_ROUNDS).isEmpty();
+    }
+
     /** The command-line arguments that select the same experiment. */
     public String arguments() {
         StringBuilder arguments = new StringBuilder(file == null ? "" : file + " ");
@@ -109,10 +142,9 @@ public final class ExperimentOptions {
      * @param varied the further overrides of a sweep
      */
     public void chooseRuleByPace(List<String> varied) {
-        if (named()
-                && isScript(file)
+        if (namesScript()
                 && Stream.concat(overrides.stream(), varied.stream())
-                        .noneMatch(each -> each.matches("\\s*(method|topology)\\b.*"))) {
+                        .noneMatch(each -> each.matches("\\s*(method|preset|topology)\\b.*"))) {
             overrides.add("method.aggregation=auto");
         }
     }
@@ -149,7 +181,7 @@ public final class ExperimentOptions {
 
     /** Whether the command names a script, and no override decides on its rounds. On a cluster the script's first answer then decides. */
     private boolean leavesSettingsOpen() {
-        return named() && isScript(file) && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS));
+        return namesScript() && overrides.stream().noneMatch(each -> each.matches(OF_ROUNDS));
     }
 
     /** What replaces {@link #readForCluster} if the script turns out to have no training loop; null if nothing does. */
@@ -167,14 +199,14 @@ public final class ExperimentOptions {
      * @param answered the experiment with the script's first answer
      */
     public Optional<String> whyNotAutomatic(Experiment answered) {
-        return answered.hasLoop() && !answered.isAutomatic() && named() && isScript(file)
+        return answered.hasLoop() && !answered.isAutomatic() && namesScript() && preset().isEmpty()
                 ? whyNotAutomatic()
                 : Optional.empty();
     }
 
     /** For a run on several machines, before the script has started: how the overrides change the automatic choice. */
     public Optional<String> changeOfChoice() {
-        if (!named() || !isScript(file)) {
+        if (!namesScript() || preset().isPresent()) {
             return Optional.empty();
         }
         boolean isAutomatic = readForCluster().isAutomatic();
@@ -224,12 +256,13 @@ public final class ExperimentOptions {
     }
 
     private static Experiment ofScript(Path script, List<String> overrides, boolean unasked) {
-        boolean automatic = unasked || overrides.stream().anyMatch(each -> each.matches(AUTOMATIC));
+        boolean hasMethod =
+                unasked || overrides.stream().anyMatch(each -> each.matches(AUTOMATIC) || each.matches(PRESET));
         String name = script.getFileName().toString();
         String text = OF_SCRIPT.formatted(
                 ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
         return Experiment.parse(
-                text + (automatic ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
+                text + (hasMethod ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
     }
 
     /** @throws BadInputException also if the experiment needs the simulator */

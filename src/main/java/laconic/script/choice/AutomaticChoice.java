@@ -101,6 +101,9 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
     }
 
     public String keys(RoundRule rule, int rank) {
+        if (rule instanceof PresetRule) {
+            return "local.steps = " + steps + "\n";
+        }
         return "local { steps = " + steps + ", delay = auto }\nfragments = " + fragments + "\n" + method(rule, rank);
     }
 
@@ -109,7 +112,7 @@ public record AutomaticChoice(int steps, int fragments, int bits) {
         return String.format(
                 Locale.ROOT,
                 "%s, with %s%s; a step takes %.3g s, and an exchange %.3g s",
-                this,
+                rule instanceof PresetRule ? "an exchange after every " + steps + " steps" : this,
                 hasFactors(rank) ? "a low-rank part in each uplink and " : "",
                 rule.explained(ownPace),
                 step,

@@ -7,7 +7,7 @@ import laconic.node.event.MeasuredLinks;
 import laconic.node.event.RunEvent;
 import laconic.node.slice.SliceLayout;
 
-/** Finds and follows the automatic settings in the hub. It collects the workers' times, asks its {@link Chooser}, and decides from which round on. */
+/** Finds and follows the automatic settings in the hub. It collects the workers' times, asks its {@link Search}, and decides from which round on. */
 public final class Calibration {
 
     /**
@@ -23,7 +23,7 @@ public final class Calibration {
      * The settings from a round on.
      *
      * @param count of the decisions of the process {@code hub}
-     * @param result as {@link Chooser#result}
+     * @param result as {@link Search#result}
      */
     public record Decision(long hub, long count, long from, AutomaticChoice choice, List<Measurement> result) {}
 
@@ -44,7 +44,7 @@ public final class Calibration {
     private final SliceLayout slices;
     private final int sliceLength;
     private final Map<Integer, RecentTimes> recent = new TreeMap<>();
-    private Chooser chooser;
+    private Search chooser;
     private Decision decision;
     private ChosenRound chosenRound;
     private long measuredFrom;
@@ -57,7 +57,13 @@ public final class Calibration {
         this.rule = rule;
         this.slices = slices;
         sliceLength = slices.widest(dimension);
-        decision = new Decision(process, 0, 0, AutomaticChoice.smallest(1, sliceLength), List.of());
+        AutomaticChoice first = choosesCompression() ? AutomaticChoice.smallest(1, sliceLength) : StepSearch.FIRST;
+        decision = new Decision(process, 0, 0, first, List.of());
+    }
+
+    /** False if the run chooses only its local steps. */
+    public boolean choosesCompression() {
+        return !(rule instanceof PresetRule);
     }
 
     /** Null while this hub does not know whether the run has chosen. */
@@ -81,7 +87,9 @@ public final class Calibration {
         RecentTimes own = recent.computeIfAbsent(worker, absent -> new RecentTimes());
         told.rounds.forEach(own::add);
         if (chooser == null || worker == 0 && chooser.isOpening()) { // The first machine knows all links first.
-            chooser = new Chooser(sliceLength, bitsPerLoad() / told.links.slowest(), told.links.roundTrip());
+            chooser = choosesCompression()
+                    ? new Chooser(sliceLength, bitsPerLoad() / told.links.slowest(), told.links.roundTrip())
+                    : new StepSearch();
         }
         if (chooser.isOpening() && !told.result.isEmpty()) {
             decide(told.newestRound + 1, chooser.resume(told.result));
@@ -113,7 +121,7 @@ public final class Calibration {
     }
 
     private void measure(long end, long newestRound, boolean ownPace) {
-        int onlyHost = rule instanceof ServerRule && slices.count() == slices.parts()
+        int onlyHost = !(rule instanceof GossipRule) && slices.count() == slices.parts()
                 ? slices.hosts().get(0)
                 : -1;
         Measurement measured = RecentTimes.combine(

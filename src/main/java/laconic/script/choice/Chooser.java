@@ -3,7 +3,7 @@ package laconic.script.choice;
 import java.util.List;
 
 /**
- * Decides from one {@link Measurement} after the other which settings a run takes next.
+ * The {@link Search} of the automatic settings: it chooses the steps, the fragments and the bits.
  *
  * <p>A search starts with the smallest messages, which show the fixed costs. Each further trial has larger messages, but only as large as
  * the last measurement shows to be safe. If the links' rates are known, the first trial is already sized for them. The search ends when
@@ -13,7 +13,7 @@ import java.util.List;
  * <p>A meeting of the workers, as in {@code run.average()}, takes a whole turn, and the turn restarts when the fragments change. So no
  * search begins during a meeting, and an open search continues only to leave the small messages behind.
  */
-final class Chooser {
+final class Chooser implements Search {
 
     /** The longest that a trial exchange can take, even if the last one was all transfer time. Long steps allow more. */
     private static final double TRIAL_SECONDS = 1;
@@ -109,27 +109,30 @@ final class Chooser {
         this.transferPerLoad = transferPerLoad;
     }
 
-    /** Whether nothing has been measured yet, so that the messages carry almost nothing of the model. */
-    boolean isOpening() {
+    /** The messages then carry almost nothing of the model. */
+    @Override
+    public boolean isOpening() {
         return smallest == null;
     }
 
-    boolean hasChosen() {
+    @Override
+    public boolean hasChosen() {
         return phase == Phase.CHOSEN;
     }
 
-    /** A round lasts at least the slowest step. If that is long, so is each trial, and a search must do with few of them. */
-    boolean hasLongSteps() {
+    /** A round lasts at least the slowest step. If that is long, so is each trial. */
+    @Override
+    public boolean hasLongSteps() {
         return TRIAL_SHARE * step > TRIAL_SECONDS;
     }
 
-    /** What another chooser needs to {@link #resume} the last finished search; empty during a search. */
-    List<Measurement> result() {
+    @Override
+    public List<Measurement> result() {
         return hasChosen() ? List.of(smallest, chosen) : List.of();
     }
 
-    /** Takes over another chooser's {@link #result}, and returns its choice. */
-    AutomaticChoice resume(List<Measurement> result) {
+    @Override
+    public AutomaticChoice resume(List<Measurement> result) {
         phase = Phase.CHOSEN;
         smallest = result.get(0);
         chosen = result.get(1);
@@ -137,8 +140,8 @@ final class Chooser {
         return announced;
     }
 
-    /** The settings for the next rounds, after those of a measurement. */
-    AutomaticChoice next(Measurement measured) {
+    @Override
+    public AutomaticChoice next(Measurement measured) {
         if (hasChosen()) {
             return watch(measured);
         }
@@ -251,8 +254,8 @@ final class Chooser {
         return changed ? AutomaticChoice.smallest(now.choice().steps(), sliceLength) : proposal;
     }
 
-    /** Takes the measurement of a choice that the user has not been told; null for none, or for one much like the last. */
-    Measurement takeNews() {
+    @Override
+    public Measurement takeNews() {
         if (!hasChosen() || announced != null && isAlike(announced, chosen.choice())) {
             return null;
         }

@@ -41,10 +41,18 @@ public record LocalStepPlan(
         return rule instanceof GossipRule;
     }
 
+    /** Whether the hub measures the rounds, and chooses their settings. */
+    public boolean measuresRounds() {
+        return steps == AUTO && (fragments != 0 || rule instanceof PresetRule);
+    }
+
     /** The automatic settings of a run; null if the experiment fixes the settings. */
     public RoundSettings automatic(List<Layer> layers, boolean ownData) {
         if (steps != AUTO) {
             return null;
+        }
+        if (rule instanceof PresetRule) {
+            return SettingsSchedule.ofSteps();
         }
         return fragments == 0
                 ? new EarlierChoice()
@@ -53,13 +61,15 @@ public record LocalStepPlan(
 
     /** The hub's side of a {@link SettingsSchedule}; null for other settings. */
     public Calibration calibration(List<Layer> layers, boolean ownData, long process) {
-        return steps == AUTO && fragments != 0
+        return measuresRounds()
                 ? new Calibration(rule, slices, dimension(layers), factors(layers, ownData), process)
                 : null;
     }
 
     private UplinkFactors factors(List<Layer> layers, boolean ownData) {
-        return ownData && !gossips() ? UplinkFactors.of(layers, slices.bounds(dimension(layers))) : UplinkFactors.NONE;
+        return ownData && rule instanceof ServerRule
+                ? UplinkFactors.of(layers, slices.bounds(dimension(layers)))
+                : UplinkFactors.NONE;
     }
 
     private static int dimension(List<Layer> layers) {

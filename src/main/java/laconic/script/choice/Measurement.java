@@ -23,6 +23,10 @@ public record Measurement(
         return new Measurement(choice, seconds, skew, exchange, quickest, pause, meeting);
     }
 
+    Measurement withChoice(AutomaticChoice other) {
+        return new Measurement(other, step, skew, exchange, quickest, pause, meeting);
+    }
+
     /** With exchanges of at most these seconds. */
     Measurement atMost(double seconds) {
         return new Measurement(

@@ -29,10 +29,23 @@ public final class SettingsSchedule implements RoundSettings {
 
     /** @param spreadsUplinks false in gossip, where neighbours must send the same coordinates */
     public SettingsSchedule(SliceLayout slices, int dimension, UplinkFactors factors, boolean spreadsUplinks) {
+        this(
+                AutomaticChoice.smallest(1, slices.widest(dimension)),
+                new UplinkSchedule(dimension, factors),
+                factors.rank(),
+                spreadsUplinks);
+    }
+
+    /** For a run that chooses only its local steps. */
+    static SettingsSchedule ofSteps() {
+        return new SettingsSchedule(StepSearch.FIRST, new UplinkSchedule(1, UplinkFactors.NONE), 0, false);
+    }
+
+    private SettingsSchedule(AutomaticChoice first, UplinkSchedule uplink, int uplinkRank, boolean spreadsUplinks) {
         this.spreadsUplinks = spreadsUplinks;
-        uplinkRank = factors.rank();
-        uplink = new UplinkSchedule(dimension, factors);
-        decision = new Calibration.Decision(0, 0, 0, AutomaticChoice.smallest(1, slices.widest(dimension)), List.of());
+        this.uplinkRank = uplinkRank;
+        this.uplink = uplink;
+        decision = new Calibration.Decision(0, 0, 0, first, List.of());
         schedule.put(Long.MIN_VALUE, decision.choice());
     }
 

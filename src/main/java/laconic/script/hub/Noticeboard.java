@@ -168,7 +168,7 @@ final class Noticeboard {
     /** Reports the progress, and the batches that failures have repeated or lost since the last call. */
     void report(long nanos) {
         LoopProgress progress = meter.take(nanos, deals());
-        if (calibration != null && calibration.decision() != null) {
+        if (calibration != null && calibration.choosesCompression() && calibration.decision() != null) {
             int bits = calibration.decision().choice().bits();
             progress.lines().forEach(line -> line.set(LoopProgress.Field.ENTRY_BITS, bits));
             limit.onReport(progress, calibration.takeChosenRound());

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalDouble;
 import java.util.concurrent.CompletableFuture;
 import laconic.compress.Payload;
 import laconic.compress.coding.DecodeException;
@@ -18,7 +19,10 @@ import laconic.node.Message;
 import laconic.script.choice.LocalStepPlan;
 import laconic.script.choice.RoundSettings;
 
-/** A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. */
+/**
+ * A worker's model in its training loop. The displacement of a round's steps comes through the {@link LoopVector}. In a run without local
+ * steps, the gradient of the loop's closure comes in the same way.
+ */
 final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     private static final float[] NONE = {};
@@ -29,14 +33,21 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     private final LocalStepPlan plan;
+    private final OptionalDouble learningRate;
     private final LoopVector vector;
     private boolean checkpointed;
     /** The result of {@link TrainingLoop#prepareReturn}; null unless the worker is returning in the background. */
     private CompletableFuture<Void> prepared;
 
-    LoopModel(ModelProcesses processes, ScriptEvaluator evaluator, int worker, LocalStepPlan plan) {
+    LoopModel(
+            ModelProcesses processes,
+            ScriptEvaluator evaluator,
+            int worker,
+            LocalStepPlan plan,
+            OptionalDouble learningRate) {
         super(processes, evaluator, worker);
         this.plan = plan;
+        this.learningRate = learningRate;
         vector = processes.vector(worker, plan);
         vector.invalidate();
     }
@@ -58,14 +69,19 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         Map<String, Object> fields = new HashMap<>(vector.prepare(round, x, z));
         fields.put("delay", plan.delay());
         fields.put("gossip", plan.gossips());
-        fields.put("screen", plan.steps() == LocalStepPlan.AUTO && plan.fragments() != 0);
+        fields.put("screen", plan.measuresRounds());
+        if (plan.steps() == 0) {
+            fields.put("gradients", true);
+            fields.put(ScriptRequest.Steps.AGAIN, !earlier.isEmpty());
+            learningRate.ifPresent(rate -> fields.put("rate", rate));
+        }
         if (checkpointed) {
             checkpointed = false;
             fields.put("keep", true);
         }
         RoundSettings automatic = processes.automatic();
         ScriptRequest request = new ScriptRequest.Steps(
-                worker, round, automatic == null ? plan.steps() : automatic.steps(round), fields);
+                worker, round, automatic == null ? Math.max(1, plan.steps()) : automatic.steps(round), fields);
         CompletableFuture<Map<String, Double>> future = processes.ask(worker, request, x, NONE, NONE);
         vector.onRequestSent(future);
         return new Answer<>(request, x, new Result(), future);
@@ -73,7 +89,9 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
 
     @Override
     Oracle.Gradient accept(Answer<Result> answer, boolean whole) {
-        evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
+        if (!((ScriptRequest.Steps) answer.request()).isAgain()) {
+            evaluator.recordAnswer(worker, answer.x(), NONE, answer.future().join());
+        }
         if (answer.result().copy != null) {
             return answer.result().copy;
         }

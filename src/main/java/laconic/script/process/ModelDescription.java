@@ -3,6 +3,8 @@ package laconic.script.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalDouble;
+import java.util.stream.DoubleStream;
 import laconic.node.event.Devices.Device;
 import laconic.objective.Layer;
 import laconic.script.vector.Precision;
@@ -24,6 +26,8 @@ import laconic.script.vector.StoredVector;
  * @param countsBatches whether that loop's rounds count batches, not optimizer steps. It gets automatic settings only if it asks for them
  * @param ownPace whether that loop has {@code pace="own"}, and other workers beside it
  * @param ownData whether that loop has {@code data="own"}
+ * @param hasClosure whether that loop calls {@code optimizer.step(closure)}, and so can give gradients
+ * @param learningRate of such a loop's optimizer; else empty
  * @param memory the process's memory use in bytes; 0 if not reported
  * @param leastMemory the bytes that a training loop certainly needs for itself when it trains; 0 if not reported
  * @param hasFloat64 whether a training loop has a float64 parameter
@@ -44,6 +48,8 @@ public record ModelDescription(
         boolean countsBatches,
         boolean ownPace,
         boolean ownData,
+        boolean hasClosure,
+        OptionalDouble learningRate,
         long memory,
         long leastMemory,
         boolean hasFloat64,
@@ -116,6 +122,10 @@ public record ModelDescription(
                 begun.path("batches").asBoolean(),
                 begun.path("deals").asBoolean(),
                 begun.path("own_data").asBoolean(),
+                begun.has("closure_rate"),
+                DoubleStream.of(begun.path("closure_rate").asDouble())
+                        .filter(rate -> rate > 0)
+                        .findAny(),
                 begun.path("memory").asLong(),
                 begun.path("least_memory").asLong(),
                 begun.path("float64").asBoolean(),

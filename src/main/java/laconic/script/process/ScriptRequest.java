@@ -49,6 +49,13 @@ public sealed interface ScriptRequest {
     /** The displacement x − x′, where {@code count} steps of the script's own optimizer lead from x to x′. */
     record Steps(int worker, long round, int count, Map<String, Object> extraFields) implements ScriptRequest {
 
+        static final String AGAIN = "again";
+
+        /** Whether a loop with a closure has reported this round, and is asked for the same batch's gradient at a further point. */
+        boolean isAgain() {
+            return (boolean) extraFields.getOrDefault(AGAIN, false);
+        }
+
         /** The rounds in which a training loop reports every coordinate once. */
         int turnRounds() {
             return (int) extraFields.getOrDefault("fragments", 1);

@@ -6,7 +6,7 @@ package laconic.script.process;
  * @param seed determines shares and batches
  * @param workers n, the number of workers that share the training set
  * @param alpha the concentration of {@link Split#DIRICHLET}; null for other splits
- * @param steps whether {@link ScriptRequest.Steps} will be requested, which needs an optimizer in the script
+ * @param steps whether {@link ScriptRequest.Steps} may be requested, which needs an optimizer in the script
  * @param range the number of coordinates that are copied, stored or sent at a time
  * @param keepsFloat64 whether a training loop with float64 parameters exchanges float64
  */

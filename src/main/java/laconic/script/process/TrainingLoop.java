@@ -216,7 +216,7 @@ public final class TrainingLoop implements Loop {
 
     /** As {@link ModelProcess#ask}. */
     CompletableFuture<Map<String, Double>> ask(ScriptRequest request, Parameters x) {
-        if (!(request instanceof ScriptRequest.Steps steps)) {
+        if (!(request instanceof ScriptRequest.Steps steps) || steps.isAgain()) {
             return process.ask(request, x);
         }
         published.away = false;

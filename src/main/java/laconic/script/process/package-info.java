@@ -69,6 +69,11 @@
  * workers, and whether the {@code residual} stays in the model. On a cluster {@code steps} names the {@code folder} for the loop's
  * states, and sets {@code keep} if the worker has written a checkpoint of this round.
  *
+ * <p>A loop that calls {@code optimizer.step(closure)} has {@code closure_rate} in its reply to {@code begin}: its learning rate. In a run
+ * without local steps, {@code steps} sets {@code gradients}, and the loop reports one step's gradient at x. With {@code rate} it multiplies
+ * that gradient by its present learning rate, divided by that number. With {@code again} the loop takes no step, and reports the gradient
+ * of the last step's batch at another x.
+ *
  * <p>The request {@code stop} names the {@code round} of a checkpoint that was written while the rounds stood still. The loop sends
  * {@code kept} before its reply, unless an earlier state fits that checkpoint better.
  *

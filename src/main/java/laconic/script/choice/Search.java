@@ -1,0 +1,27 @@
+package laconic.script.choice;
+
+import java.util.List;
+
+/** Decides from one {@link Measurement} after the other which settings a run takes next. The {@link Calibration} feeds it. */
+interface Search {
+
+    /** Whether nothing has been measured yet. */
+    boolean isOpening();
+
+    boolean hasChosen();
+
+    /** Whether a round lasts so long that the search must do with few of them. */
+    boolean hasLongSteps();
+
+    /** What another search needs to {@link #resume} this one; empty until this one has chosen. */
+    List<Measurement> result();
+
+    /** Takes over another search's {@link #result}, and returns its choice. */
+    AutomaticChoice resume(List<Measurement> result);
+
+    /** The settings for the next rounds, after those of a measurement. */
+    AutomaticChoice next(Measurement measured);
+
+    /** Takes the measurement of a choice that the user has not been told; null for none, or for one much like the last. */
+    Measurement takeNews();
+}
