@@ -18,7 +18,7 @@ class Series(NamedTuple):
     runs: Sequence[Sequence[Point]]  # for each length, one run of each seed
 
 
-def _ticks(low: float, high: float) -> list[float]:
+def ticks(low: float, high: float) -> list[float]:
     """Round numbers, of which the first and the last enclose the range."""
     unit = 10 ** math.floor(math.log10((high - low) / 7))
     step = next(each * unit for each in (1, 2, 5, 10) if 7 * each * unit >= high - low)
@@ -27,8 +27,8 @@ def _ticks(low: float, high: float) -> list[float]:
 
 def svg(title: str, series: Sequence[Series]) -> Iterator[str]:
     points = [point for each in series for seeds in each.runs for point in seeds]
-    times = _ticks(0, max(each.seconds for each in points))
-    losses = _ticks(min(each.loss for each in points), max(each.loss for each in points))
+    times = ticks(0, max(each.seconds for each in points))
+    losses = ticks(min(each.loss for each in points), max(each.loss for each in points))
 
     def x(seconds: float) -> float:
         return round(LEFT + (RIGHT - LEFT) * seconds / times[-1], 1)
