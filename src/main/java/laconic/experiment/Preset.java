@@ -1,10 +1,12 @@
 package laconic.experiment;
 
+import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
 import com.typesafe.config.ConfigValue;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * A paper's method with that paper's compressors: the value of {@code --method}, and of an experiment's key {@code preset}. A preset has no
@@ -121,6 +123,16 @@ public record Preset(String name, String title, String arxiv, Paper paper, Strin
 
     public boolean gossips() {
         return root().containsKey(ExperimentKeys.TOPOLOGY.name());
+    }
+
+    /** Whether an experiment still has this preset's types of compressors. */
+    public boolean hasCompressorsOf(Experiment experiment) {
+        Config own = root().toConfig().getConfig(ExperimentKeys.METHOD.name());
+        Settings method = experiment.method().settings();
+        return Stream.of(MethodKeys.UP, MethodKeys.DOWN, MethodKeys.GOSSIP)
+                .filter(key -> own.hasPath(key.name()) && method.get(key) != null)
+                .allMatch(key -> own.getString(key.name() + ".type")
+                        .equals(method.get(key).name()));
     }
 
     private ConfigObject root() {

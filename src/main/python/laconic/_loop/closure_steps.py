@@ -52,7 +52,7 @@ class ClosureSteps:
             self._connection.fail(
                 UsageError(
                     "the run takes its gradients from optimizer.step(closure), but this step has no closure: "
-                    "give each step one, or take local steps with --set local.steps=16"
+                    "give each step one, or take local steps (--set local.steps=16)"
                 )
             )
         if not self._has_begun:

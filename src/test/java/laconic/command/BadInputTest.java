@@ -40,7 +40,7 @@ class BadInputTest {
                 bad(
                         head + "method { type = diana, down { type = qsgd } }",
                         ", line 3: method.down is not a key of diana; its keys are step, up, init, up-memory-rate,"
-                                + " momentum, nesterov, second-momentum; other types have it, such as bi-qsgd"),
+                                + " momentum, nesterov, second-momentum; other types have it, such as ef-sgd"),
                 bad(
                         "workers = many",
                         ", line 1: workers = many is not allowed; it must be a whole number from 1 to 1000000"),
@@ -404,7 +404,7 @@ class BadInputTest {
                         .err())
                 .startsWith("laconic: --detach and --out are both given");
         assertThat(Cli.run("list", "metods").err())
-                .startsWith("laconic: list metods is not allowed; it must be one of methods, compressors, ");
+                .startsWith("laconic: list metods is not allowed; it must be one of methods, presets, ");
         assertThat(Cli.run("bench", "roundz").code()).isEqualTo(2);
         assertThat(Cli.run("compare", directory.resolve("none")).code()).isEqualTo(2);
         assertThat(Cli.run(

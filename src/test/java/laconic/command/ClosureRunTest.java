@@ -86,7 +86,8 @@ class ClosureRunTest {
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(Double.parseDouble(printed())).isCloseTo(0, within(1e-12));
-        assertThat(ran.out() + ran.err()).contains("as published", "The learning rate is not always 0.05");
+        assertThat(ran.out() + ran.err())
+                .contains("not as published: a compressor is of another type", "The learning rate is not always 0.05");
     }
 
     @Test

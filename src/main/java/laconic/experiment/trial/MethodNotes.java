@@ -47,6 +47,9 @@ final class MethodNotes {
             changes.add("local steps take the place of gradients"
                     + (experiment.hasLoop() ? " (a loop with optimizer.step(closure) gives gradients)" : ""));
         }
+        if (!preset.hasCompressorsOf(experiment)) {
+            changes.add("a compressor is of another type");
+        }
         if (experiment.localDelay() != 0) {
             changes.add("the workers train on while their messages travel");
         }

@@ -113,6 +113,7 @@ public record TrainingDescription(
                 .or(() -> inArguments(server))
                 .or(() -> differing("--members", members, server.members))
                 .or(() -> inSetting("problem.type", server))
+                .or(() -> differing("--method", settings.get("preset"), server.settings.get("preset")))
                 .or(() -> inSetting("local.steps", server)) // The automatic settings change many other keys.
                 .or(() -> inSettings(server));
     }

@@ -71,6 +71,11 @@ class TrainingCheckTest {
     }
 
     @Test
+    void anotherMethodIsNamedAsItsOption() {
+        assertRefused("--method differs: it is mcm, but not given on the first machine", ARGUMENTS, "preset=mcm");
+    }
+
+    @Test
     void anotherNameAndOtherLineEndingsAreTheSameTraining() throws IOException {
         write("second/copy.py", SCRIPT.replace("\n", "\r\n"));
         TrainingCheck member = member("second/copy.py", false, ARGUMENTS);
