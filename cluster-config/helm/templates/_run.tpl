@@ -1,8 +1,12 @@
+{{/* Of the values that cannot change in a run. Earlier charts have no value method. */}}
+{{- define "laconic.digest" -}}
+{{- omit .Values "machines" (ternary "method" "" (empty .Values.method)) | toJson | sha256sum -}}
+{{- end }}
+
 {{/* What the installation has fixed: an upgrade reads it from the cluster. Raise "pods" when a template of a pod changes. */}}
 {{- define "laconic.installed" -}}
 {{- $found := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name -}}
-{{- /* Earlier charts have no value method. */ -}}
-{{- $values := omit .Values "machines" (ternary "method" "" (empty .Values.method)) | toJson | sha256sum -}}
+{{- $values := include "laconic.digest" . -}}
 {{- dig "metadata" "annotations" "laconic/installed" (dict "machines" .Values.machines "values" $values "pods" 2 | toJson) $found -}}
 {{- end }}
 
@@ -55,7 +59,7 @@ max: {{ ternary (max $first .Values.maxMachines) $first $isElastic }}
     {{- fail (printf "podLabels has %s, by which the chart finds its pods; give that label another name" .) }}
   {{- end }}
 {{- end }}
-{{- if ne (include "laconic.installed" . | fromJson).values (omit .Values "machines" | toJson | sha256sum) }}
+{{- if ne (include "laconic.installed" . | fromJson).values (include "laconic.digest" .) }}
   {{- fail "only machines may change in a run, with --reuse-values; for another value, stop the run, and install it again" }}
 {{- end }}
 {{- $counts := include "laconic.counts" . | fromYaml }}

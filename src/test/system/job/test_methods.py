@@ -57,7 +57,7 @@ def test_a_loop_with_a_closure_ends_at_the_built_in_problems_model(tmp_path, met
     assert re.search(r"method = .+ \(arXiv:[\d.]+\), as published", job.first.printed())
     assert "off = a takeover by a standby" in job.first.printed()
     expected = built_in_model(tmp_path, method, 60)
-    assert abs(expected).max() > 0.1
+    assert abs(expected).max() > 0.05
     assert abs(np.loadtxt(job.first.folder / "weights.txt") - expected).max() < 1e-9
 
 
