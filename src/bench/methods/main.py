@@ -67,7 +67,7 @@ def published(results: Results, data: Path, panels: Panels) -> Iterator[str]:
         side = name.split()[-1].lower()
         short = Training("with_closure.py", data, SEED, 256, 0, 3, [*options, *RARE_EVALUATIONS])
         rate = results.tuned(side, short, sides.in_one_process, (0.03, 0.1, 0.3)).rate
-        training = short._replace(steps=768, rate=rate)
+        training = short._replace(steps=512, rate=rate)
         outcomes[name] = end = results.of(f"token_{side}", training, partial(sides.by_token, faults=[_kill_and_return]))
         yield _row(name, f"{rate:g}", f"{end.loss:.3f}", f"{end.up:.0f}", f"{end.down:.0f}", end.steps)
 
