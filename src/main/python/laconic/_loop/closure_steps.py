@@ -139,4 +139,6 @@ class ClosureSteps:
             )
 
     def _remark(self, text: str) -> None:
-        self._connection.tell({"remark": text})
+        """All workers have the same optimizer, so only the first one speaks of it."""
+        if self._connection.sharing.worker == 0:
+            self._connection.tell({"remark": text})

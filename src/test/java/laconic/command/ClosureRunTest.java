@@ -88,6 +88,7 @@ class ClosureRunTest {
         assertThat(Double.parseDouble(printed())).isCloseTo(0, within(1e-12));
         assertThat(ran.out() + ran.err())
                 .contains("not as published: a compressor is of another type", "The learning rate is not always 0.05");
+        assertThat(Files.readString(directory.resolve("run/log.txt"))).containsOnlyOnce("The learning rate is not");
     }
 
     @Test
