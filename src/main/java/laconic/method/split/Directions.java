@@ -109,18 +109,13 @@ public abstract class Directions<A> {
         return SeededRandomness.mix((long) k * columns + j + 1) * 0x1p-63;
     }
 
-    /**
-     * For each direction, how many times as far as the steepest one it may go. Only the steepest needs the whole caution of a mean. The
-     * others hold much of what a short fine-tuning must learn.
-     *
-     * @param grade the exponent of the ratio of their energies
-     */
-    final double[] room(double grade) {
+    /** For each direction, the energy of the steepest direction divided by its own. */
+    final double[] flatness() {
         double[] energies = new double[rank];
         Arrays.setAll(energies, k -> Math.abs(energy(k)));
         double most = Arrays.stream(energies).max().orElseThrow();
         return Arrays.stream(energies)
-                .map(each -> each > 0 ? StrictMath.pow(most / each, grade) : Double.POSITIVE_INFINITY)
+                .map(each -> each > 0 ? most / each : Double.POSITIVE_INFINITY)
                 .toArray();
     }
 

@@ -16,7 +16,7 @@ final class PeerMatrix {
     /** About so many entries are given to the mover at a time. */
     static final int PIECE = 1 << 18;
 
-    /** As {@link Directions#room} takes it. */
+    /** A direction's room is this power of its {@link Directions#flatness}: it may go so many times as far as the steepest direction. */
     private static final double GRADE = 0.3;
 
     /** A row's progress with so many times its usual energy is <b>sudden</b>, and may be a change by hand. */
@@ -104,7 +104,8 @@ final class PeerMatrix {
 
     /** A direction with this share goes as far in the end as its room allows. */
     private double[] flatShares(Directions<float[]> directions) {
-        return Arrays.stream(directions.room(GRADE))
+        return Arrays.stream(directions.flatness())
+                .map(flatness -> StrictMath.pow(flatness, GRADE))
                 .map(room -> Double.isFinite(room) ? Math.min(1, (room - 1) / (1 + momentum * room)) : 1)
                 .toArray();
     }

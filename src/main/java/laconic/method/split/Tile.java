@@ -14,8 +14,11 @@ import laconic.math.Vectors;
  */
 final class Tile<A> {
 
-    /** As {@link Directions#room} takes it. A higher one helps a fine-tuning, and harms a training from scratch. */
-    private static final double GRADE = 0.25;
+    /**
+     * A direction gets the mean up to this {@link Directions#flatness}, and more in proportion beyond it. From scratch all directions are about
+     * as steep as the first, and need the mean. In a short fine-tuning most are far flatter, and hold much of what the model must learn.
+     */
+    private static final double STEEP_FLATNESS_MAX = 16;
 
     private final Updates<A> updates;
     private final Span span;
@@ -42,7 +45,9 @@ final class Tile<A> {
         measure(whole, flat);
         Factors factors = updates.factors(whole, straightness);
         double flatMax = factors.flatMax(flat) * (caution == null ? 1 : caution.after(factors.hasOvershot(flat)));
-        double[] room = directions.room(GRADE);
+        double[] room = Arrays.stream(directions.flatness())
+                .map(flatness -> Math.max(1, flatness / STEEP_FLATNESS_MAX))
+                .toArray();
         ParallelPasses.each(
                 rows, blockRows * Math.max(1, ParallelPasses.LENGTH / 2 / columns / blockRows), (from, to) -> {
                     for (int first = from; first < to; first += blockRows) {

@@ -96,22 +96,22 @@ class SplitRuleTest {
     }
 
     /**
-     * The numbers are from a prototype in PyTorch, with torch.linalg.qr. It gives these updates 1/4 of the steepest direction, more of the
-     * others by their energies, and 1.5 of the rest.
+     * The numbers are from a prototype in PyTorch, with torch.linalg.qr. It gives these updates 1/4 of the steep directions, more of those
+     * with under 1/16 of the steepest one's energy, and 1.5 of the rest.
      */
     @Test
     void threeTurnsGiveTheNumbersOfPyTorch() {
         double[][] entriesAndEnergy = {
-            {-0.05235993472, 0.4408331019, -1.491360287, 781.5131925},
-            {1.498601257, 0.3399853586, -0.1670843093, 783.5502882},
-            {-0.03475262847, 0.5627937495, 1.235826847, 776.7354302}
+            {-0.01641097851, 0.181827376, -1.678246123, 860.2644036},
+            {1.448042286, 0.3673461824, -0.2068353437, 836.3367092},
+            {-0.2047585044, 0.6616155143, 1.032622037, 815.0792941}
         };
         takeMatrix(24, 64);
         Vectors.axpy(0.01, lehmer(7, 8 * 64), sketch);
         double[] direction = lehmer(5, 64);
         for (int turn = 0; turn < 3; turn++) {
             double[] weights = lehmer(50 + turn, 24);
-            double[] common = vector(24 * 64, j -> weights[j / 64] * direction[j % 64] / 4);
+            double[] common = vector(24 * 64, j -> weights[j / 64] * direction[j % 64] / 2);
             List<double[]> updates = IntStream.range(100 + 10 * turn, 104 + 10 * turn)
                     .mapToObj(seed -> lehmer(seed, 24 * 64))
                     .toList();
