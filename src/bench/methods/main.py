@@ -28,6 +28,11 @@ Panels = dict[str, dict[str, Outcome]]
 OF_PAPERS = "mcm", "rand-mcm", "ef", "marina-p", "m3", "2direction", "choco"
 SGD = ["--method", "ef", "--set", "method.up={type=identity}"]
 RARE_EVALUATIONS = ["--set", "evaluate.every=100000"]
+RATES = 0.03, 0.1, 0.3
+UNTRAINED_LOSS = 2.3
+TUNING_ROUNDS, GRADIENTS = 256, 512
+FEWER_ROUNDS = {"m3": 288, "2direction": 256}
+"""For as many gradients: M3 takes a second gradient in seven of nine rounds, and 2Direction in each."""
 
 ON_LOCAL_STEPS = "auto", "mcm", "rand-mcm", "ef", "marina-p", "choco", "diloco", "sparseloco"
 SIGNS = "{type=block-signs}"
@@ -61,15 +66,20 @@ def _kill_and_return(job: Job) -> None:
 
 
 def published(results: Results, data: Path, panels: Panels) -> Iterator[str]:
+    """A run that ends no better than an untrained model keeps its row, and is repeated with the next lower rate."""
+    through_a_kill = partial(sides.by_token, faults=[_kill_and_return])
     yield _head("method", "learning rate", "test loss", "MB up", "MB down", "gradients")
     outcomes = panels["As published: Fashion-MNIST, 3 machines"] = {}
     for name, options in {"uncompressed SGD": SGD, **{each: ["--method", each] for each in OF_PAPERS}}.items():
         side = name.split()[-1].lower()
-        short = Training("with_closure.py", data, SEED, 256, 0, 3, [*options, *RARE_EVALUATIONS])
-        rate = results.tuned(side, short, sides.in_one_process, (0.03, 0.1, 0.3)).rate
-        training = short._replace(steps=512, rate=rate)
-        outcomes[name] = end = results.of(f"token_{side}", training, partial(sides.by_token, faults=[_kill_and_return]))
-        yield _row(name, f"{rate:g}", f"{end.loss:.3f}", f"{end.up:.0f}", f"{end.down:.0f}", end.steps)
+        short = Training("with_closure.py", data, SEED, TUNING_ROUNDS, 0, 3, [*options, *RARE_EVALUATIONS])
+        best = results.tuned(side, short, sides.in_one_process, RATES).rate
+        for rate in reversed(RATES[: RATES.index(best) + 1]):
+            training = short._replace(steps=FEWER_ROUNDS.get(name, GRADIENTS), rate=rate, options=options)
+            outcomes[name] = end = results.of(f"token_{side}", training, through_a_kill)
+            yield _row(name, f"{rate:g}", f"{end.loss:.3f}", f"{end.up:.0f}", f"{end.down:.0f}", end.steps)
+            if end.loss < UNTRAINED_LOSS:
+                break
 
 
 def _served(training: Training, folder: Path) -> Outcome:
@@ -91,9 +101,7 @@ def claims(results: Results, data: Path, _: Panels) -> Iterator[str]:
     qsgd = "{type=qsgd,levels=4,blocks=512}"
     for method in "mcm", "artemis":
         options = [f"--set=method={{type={method},up{qsgd},down{qsgd}}}", *RARE_EVALUATIONS]
-        training = results.tuned(
-            method, Training("served.py", data, SEED, 400, 0, 4, options), _served, (0.03, 0.1, 0.3)
-        )
+        training = results.tuned(method, Training("served.py", data, SEED, 400, 0, 4, options), _served, RATES)
         ends = _over_seeds(results, method, training)
         sent = (f"{fmean(each.up for each in ends):.0f}", f"{fmean(each.down for each in ends):.0f}")
         yield _row(method, f"{training.rate:g}", _spread([each.loss for each in ends], 3), *sent)

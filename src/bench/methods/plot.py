@@ -7,7 +7,7 @@ from collections.abc import Iterator, Mapping
 
 from worth.plot import ticks
 
-from methods.sides import Outcome
+from methods.sides import DIVERGED, Outcome
 
 PANEL, HEIGHT = 400, 400
 LEFT, RIGHT, TOP, BOTTOM = 56, 388, 44, 340
@@ -19,7 +19,8 @@ COLOURS = {"auto": ORANGE, "all-reduce": GREY, "uncompressed SGD": GREY, "diloco
 
 
 def _panel(title: str, sides: Mapping[str, Outcome]) -> Iterator[str]:
-    """A side without bytes is a level line."""
+    """A side without bytes is a level line. A side that has diverged is left out."""
+    sides = {name: each for name, each in sides.items() if each.loss < DIVERGED}
     points = {name: (math.log10(each.up + each.down), each.loss) for name, each in sides.items() if each.up}
     least, most = (math.floor(end(power for power, _ in points.values())) for end in (min, max))
     losses = ticks(*(end(each.loss for each in sides.values()) for end in (min, max)))

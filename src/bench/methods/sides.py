@@ -47,6 +47,8 @@ class Training(NamedTuple):
 
 def _outcome(run: Path, steps: int) -> Outcome:
     summary = json.loads((run / "summary.json").read_text())
+    if summary["outcome"] == "diverged":
+        return Outcome(DIVERGED, 0, 0, steps)
     finals = list(run.parents[run.parent.name == "runs"].glob(witness.FINAL))
     loss = json.loads(finals[0].read_text())["loss"] if finals else summary.get("test_loss")
     with (run / "rounds.csv").open() as file:

@@ -20,6 +20,7 @@ optimizer = torch.optim.SGD(task.model.parameters(), rate)
 
 
 def closure(number: int) -> float:
+    witness.step(number)  # So the benchmark counts gradients.
     optimizer.zero_grad()
     loss = task.loss(tasks.generator_of(seed, number), 1)
     loss.backward()  # type: ignore[no-untyped-call]
@@ -28,7 +29,6 @@ def closure(number: int) -> float:
 
 with laconic.sync(task.model, optimizer, evaluate=lambda: {"loss": task.test_loss()}) as run:
     for step in run.steps(steps):
-        witness.step(step)
         optimizer.step(partial(closure, step * run.workers + run.rank))
 if run.rank == 0:
     witness.final(task.model, task.test_loss())
