@@ -69,14 +69,13 @@ def published(results: Results, data: Path, panels: Panels) -> Iterator[str]:
     """A run that ends no better than an untrained model keeps its row, and is repeated with the next lower rate."""
     through_a_kill = partial(sides.by_token, faults=[_kill_and_return])
     yield _head("method", "learning rate", "test loss", "MB up", "MB down", "gradients")
-    outcomes = panels["As published: Fashion-MNIST, 3 machines"] = {}
-    for name, options in {"uncompressed SGD": SGD, **{each: ["--method", each] for each in OF_PAPERS}}.items():
-        side = name.split()[-1].lower()
+    outcomes = panels["3 machines by token, with a closure"] = {}
+    for name, options in {"sgd": SGD, **{each: ["--method", each] for each in OF_PAPERS}}.items():
         short = Training("with_closure.py", data, SEED, TUNING_ROUNDS, 0, 3, [*options, *RARE_EVALUATIONS])
-        best = results.tuned(side, short, sides.in_one_process, RATES).rate
+        best = results.tuned(name, short, sides.in_one_process, RATES).rate
         for rate in reversed(RATES[: RATES.index(best) + 1]):
             training = short._replace(steps=FEWER_ROUNDS.get(name, GRADIENTS), rate=rate, options=options)
-            outcomes[name] = end = results.of(f"token_{side}", training, through_a_kill)
+            outcomes[name] = end = results.of(f"token_{name}", training, through_a_kill)
             yield _row(name, f"{rate:g}", f"{end.loss:.3f}", f"{end.up:.0f}", f"{end.down:.0f}", end.steps)
             if end.loss < UNTRAINED_LOSS:
                 break
@@ -133,8 +132,8 @@ def _racer(results: Results, name: str, training: Training, rates: list[float]) 
 def race(results: Results, data: Path, panels: Panels) -> Iterator[str]:
     """Each side tries three rates with 4 workers. With 16 it keeps the best of these."""
     yield _head("side", *(f"{count} workers: {each}" for count in (4, 16) for each in ("rate", "test loss", "MB")))
-    few = panels[f"Local steps: a small GPT, 4 machines at {RACE_MBIT} Mbit/s"] = {}
-    many = panels["The same with 16 workers, and fixed settings"] = {}
+    few = panels[f"4 machines by token, at {RACE_MBIT} Mbit/s"] = {}
+    many = panels["16 workers, with fixed settings"] = {}
     for name in "one machine", "all-reduce", *ON_LOCAL_STEPS:
         cells, rates = [], [0.004, 0.008, 0.016]
         for count, outcomes in (4, few), (16, many):
@@ -142,7 +141,7 @@ def race(results: Results, data: Path, panels: Panels) -> Iterator[str]:
             training = Training("with_steps.py", data, SEED, RACE_STEPS * workers, 0, workers, [])
             rate, outcomes[name] = _racer(results, name, training, rates)
             end, rates = outcomes[name], [rate]
-            cells += [f"{rate:g}", f"{end.loss:.3f}", f"{end.up + end.down:.{int(end.up < 5)}f}"]
+            cells += [f"{rate:g}", f"{end.loss:.3f}", f"{end.up + end.down:.0f}"]
         yield _row(name, *cells)
 
 

@@ -11,11 +11,30 @@ from methods.sides import DIVERGED, Outcome
 
 PANEL, HEIGHT = 400, 400
 LEFT, RIGHT, TOP, BOTTOM = 56, 388, 44, 340
-LINE = 13
-"""The height of a label."""
+LETTER, LINE = 7, 13
+"""The width of a label's letter, and a label's height."""
+
+CROWD = 80
+"""The labels of points that are closer than this would overlap in one row."""
 
 GREY, BLUE, ORANGE = "#777777", "#0072b2", "#d55e00"
-COLOURS = {"auto": ORANGE, "all-reduce": GREY, "uncompressed SGD": GREY, "diloco": GREY, "sparseloco": GREY}
+COLOURS = {"auto": ORANGE, "all-reduce": GREY, "sgd": GREY, "diloco": GREY, "sparseloco": GREY}
+
+
+def _points(places: Mapping[str, tuple[float, float]]) -> Iterator[str]:
+    """The label of a point in a crowd stands below the crowd, with a line to its point."""
+    labels: list[tuple[float, float]] = []
+    for name, (x, y) in sorted(places.items(), key=lambda each: -each[1][0]):
+        colour, width = COLOURS.get(name, BLUE), LETTER * len(name)
+        column, row = (x + 8 if x + 8 + width < RIGHT else x - 8 - width), y
+        while any(abs(at - x) < CROWD and abs(other - row) < LINE for at, other in labels):
+            row += LINE
+        labels.append((x, row))
+        if row != y:
+            yield f'<path d="M{x} {y}V{row:.1f}h{6 if column > x else -6}" stroke="{colour}" fill="none"/>'
+        yield f'<circle cx="{x}" cy="{y}" r="4" fill="{colour}"/>'
+        place = f'x="{column:.1f}"' if column > x else f'x="{x - 8:.1f}" text-anchor="end"'
+        yield f'<text {place} y="{row + 4:.1f}" fill="{colour}">{name}</text>'
 
 
 def _panel(title: str, sides: Mapping[str, Outcome]) -> Iterator[str]:
@@ -44,23 +63,16 @@ def _panel(title: str, sides: Mapping[str, Outcome]) -> Iterator[str]:
     for name in sides.keys() - points.keys():
         level = y(sides[name].loss)
         yield f'<path d="M{LEFT} {level}H{RIGHT}" stroke="{GREY}" stroke-dasharray="4 3"/>'
-        yield f'<text x="{RIGHT - 4}" y="{level - 4}" text-anchor="end" fill="{GREY}">{name}</text>'
-    labels: list[tuple[float, float]] = []
-    for name, (power, loss) in sorted(points.items(), key=lambda each: -each[1][1]):
-        colour, row, is_left = COLOURS.get(name, BLUE), y(loss), x(power) > RIGHT - 7 * len(name) - 10
-        column = x(power) + (-8 - 6 * len(name) if is_left else 8)
-        row = max([row, *(other + LINE for at, other in labels if abs(at - column) < 60)])
-        labels.append((column, row))
-        yield f'<circle cx="{x(power)}" cy="{y(loss)}" r="4" fill="{colour}"/>'
-        place = f'x="{x(power) - 8}" text-anchor="end"' if is_left else f'x="{column}"'
-        yield f'<text {place} y="{row + 4}" fill="{colour}">{name}</text>'
+        yield f'<text x="{LEFT + 4}" y="{level - 4}" fill="{GREY}">{name}</text>'
+    yield from _points({name: (x(power), y(loss)) for name, (power, loss) in points.items()})
 
 
 def svg(panels: Mapping[str, Mapping[str, Outcome]]) -> Iterator[str]:
     width = PANEL * len(panels)
     font = 'font-family="sans-serif" font-size="12"'
-    yield f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {HEIGHT}" {font}>'
-    yield f'<rect width="{width}" height="{HEIGHT}" fill="#fff"/>'
+    size = f'width="{width}" height="{HEIGHT}"'
+    yield f'<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 {width} {HEIGHT}" {size} {font}>'
+    yield f'<rect {size} fill="#fff"/>'
     for place, (title, sides) in enumerate(panels.items()):
         yield f'<g transform="translate({place * PANEL})">'
         yield from _panel(title, sides)

@@ -61,7 +61,7 @@ def _outcome(run: Path, steps: int) -> Outcome:
     return Outcome(
         loss if loss is not None and loss < DIVERGED and summary["outcome"] == "stopped" else DIVERGED,
         (summary["up_bits"] + summary["gossip_bits"]) / 8e6,
-        (summary["down_bits"] + summary["resync_bits"]) / 8e6,
+        summary["down_bits"] / 8e6,
         steps,
         "".join(choices).lstrip("# "),
         curve,
