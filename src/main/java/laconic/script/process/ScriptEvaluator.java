@@ -100,13 +100,18 @@ public final class ScriptEvaluator {
 
         private final CompletableFuture<Message> answer;
 
+        /** A new answer is always pending. Otherwise the script's speed would order the simulator's events. */
+        private boolean isNew = true;
+
         Answer(long round, CompletableFuture<Message> message) {
             answer = message.exceptionally(e -> new Message.EvaluationFailure(round, cause(e).getMessage()));
         }
 
         @Override
         public Message answer() {
-            return answer.getNow(null);
+            Message ready = isNew ? null : answer.getNow(null);
+            isNew = false;
+            return ready;
         }
 
         @Override
@@ -116,6 +121,7 @@ public final class ScriptEvaluator {
 
         @Override
         public void await() {
+            isNew = false;
             answer.join();
         }
     }

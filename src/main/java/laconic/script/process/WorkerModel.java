@@ -166,8 +166,11 @@ public abstract sealed class WorkerModel<R> implements Gradients, AsyncEvaluator
                 newest = obstacle;
                 return null;
             }
-            Answer<R> answer = awaited && answers.size() == 1 ? answers.get(0) : findOrAsk.get();
-            awaited = !answer.future.isDone();
+            int earlier = answers.size();
+            Answer<R> answer = awaited && earlier == 1 ? answers.get(0) : findOrAsk.get();
+            // A served model's new request is always pending. Otherwise the script's speed would order the simulator's
+            // events.
+            awaited = !model.loop() && answers.size() > earlier || !answer.future.isDone();
             if (awaited) {
                 newest = answer.future;
                 return null;
