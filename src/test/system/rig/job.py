@@ -140,6 +140,9 @@ class Job:
     bits_a_second: int | None = None
     """The rate of each machine's link; None for no limit."""
 
+    further_hosts = 0
+    """The hosts on the switch that are no machines. Their numbers follow those of the machines."""
+
     def __init__(
         self,
         folder: Path,
@@ -188,7 +191,7 @@ class Job:
             for file in *self._files, Path(witness.__file__):
                 shutil.copyfile(file, machine.folder / file.name)
             machine.pad(self._padding)
-        self._cleanup.enter_context(switch.hosts(len(self.machines)))
+        self._cleanup.enter_context(switch.hosts(len(self.machines) + self.further_hosts))
         if self.bits_a_second:
             switch.limit(len(self.machines), self.bits_a_second)
         return self

@@ -64,6 +64,19 @@ def reset(rank: int) -> None:
     _call(f"ip netns exec {namespace(rank)} ss -K -t state established")
 
 
+def silence_connections(rank: int) -> None:
+    """Drops all further packets of a host's present TCP connections, both ways. New connections work."""
+    nft = f"ip netns exec {namespace(rank)} nft"
+    lines = _call(f"ip netns exec {namespace(rank)} ss -4Htn").splitlines()
+    outgoing = [[end.split(":") for end in line.split()[3:5]] for line in lines]
+    for hook, pairs in ("output", outgoing), ("input", [pair[::-1] for pair in outgoing]):
+        rules = " ".join(
+            f"ip saddr {source} tcp sport {source_port} ip daddr {target} tcp dport {target_port} drop;"
+            for (source, source_port), (target, target_port) in pairs
+        )
+        _call(f"{nft} table ip silence {{ chain {hook} {{ type filter hook {hook} priority 0; {rules} }}; }}")
+
+
 def _remove(name: str) -> None:
     kill(name)
     _call(f"ip netns del {name}")
