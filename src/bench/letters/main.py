@@ -16,6 +16,8 @@ forms: letters race TEXT OUT                                  all runs of plan.p
   --name NAME        the row for settings of Laconic; without settings it takes its automatic ones
                      with one-port, only the first host opens a port
   --timeout SECONDS  from the first step to the final model, by default 1800
+  --compare OLD NEW  with run and the side laconic: pairs of runs of two checkouts, each in a folder of OUT
+  --pairs COUNT      with --compare, by default 3
 
 The side torchft needs torchft==0.2.0 and 'opentelemetry-sdk<1.40'.
 """
@@ -27,6 +29,8 @@ import dataclasses
 import signal
 import sys
 from pathlib import Path
+
+from rig import pairs
 
 from letters import figure, plan, record, results, rule
 from letters.record import Order, Record
@@ -44,6 +48,17 @@ def run_once(order: Order, arguments: argparse.Namespace) -> Record:
         f"{order}: {done.seconds:.1f} s, test loss {done.loss:.4f}, steps overran by {done.overrun:.1f} s", flush=True
     )
     return done
+
+
+def compare(order: Order, arguments: argparse.Namespace) -> None:
+    def figures(launcher: str, name: str) -> pairs.Figures:
+        done = run(order, arguments.text.resolve(), arguments.out.resolve() / name, arguments.timeout, launcher)
+        return {"seconds": done.seconds, "loss": done.loss}
+
+    old, new = arguments.compare
+    for launcher in old, new:
+        pairs.prepare(launcher)
+    pairs.compare(old, new, arguments.pairs, figures)
 
 
 def reach(order: Order, arguments: argparse.Namespace) -> None:
@@ -108,6 +123,9 @@ def parse() -> argparse.Namespace:
             command.add_argument("steps", type=int)
             command.add_argument("--set", type=setting, action="append", default=[])
             command.add_argument("--name", default="")
+        if name == "run":
+            command.add_argument("--compare", nargs=2, type=pairs.launcher_of, metavar=("OLD", "NEW"))
+            command.add_argument("--pairs", type=pairs.count, default=3)
     arguments = parser.parse_args()
     if arguments.command == "results" and not arguments.out.is_dir():
         parser.error(f"{arguments.out} is not a folder")
@@ -118,6 +136,8 @@ def parse() -> argparse.Namespace:
             parser.error("a run needs at least one step")
         if arguments.side == "laconic" and arguments.set and not arguments.name:
             parser.error("settings for Laconic need a --name")
+    if arguments.command == "run" and arguments.compare and arguments.side != "laconic":
+        parser.error("--compare needs the side laconic")
     return arguments
 
 
@@ -132,7 +152,7 @@ def main() -> None:
         order = Order(
             arguments.side, arguments.link, arguments.seed, arguments.steps, dict(arguments.set), arguments.name
         )
-        (reach if arguments.command == "reach" else run_once)(order, arguments)
+        (reach if arguments.command == "reach" else compare if arguments.compare else run_once)(order, arguments)
 
 
 if __name__ == "__main__":

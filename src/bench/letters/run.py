@@ -38,7 +38,7 @@ def _token(folder: Path) -> str:
     return found
 
 
-def _command(order: Order, folder: Path, rank: int) -> list[str]:
+def _command(order: Order, folder: Path, rank: int, launcher: str) -> list[str]:
     if order.side != "laconic":
         return [sys.executable, str(HERE / "rival.py"), str(folder)]
     if rank == 0:
@@ -47,10 +47,10 @@ def _command(order: Order, folder: Path, rank: int) -> list[str]:
         options = ["--token", _token(folder), *([] if order.name == ONE_PORT else ["--listen", str(PORT)])]
     for key, value in order.settings.items():
         options += ["--set", f"{key}={value}"]
-    return [LACONIC, "join", *options, str(HERE / "with_laconic.py"), str(folder)]
+    return [launcher, "join", *options, str(HERE / "with_laconic.py"), str(folder)]
 
 
-def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
+def _start(order: Order, folder: Path, rank: int, launcher: str) -> subprocess.Popen[bytes]:
     environment = {
         **os.environ,
         "OMP_NUM_THREADS": "1",
@@ -66,7 +66,7 @@ def _start(order: Order, folder: Path, rank: int) -> subprocess.Popen[bytes]:
             HOST_ADDRESS=switch.address(rank),
             GLOO_SOCKET_IFNAME="eth0",
         )
-    command = ["ip", "netns", "exec", switch.namespace(rank), *_command(order, folder, rank)]
+    command = ["ip", "netns", "exec", switch.namespace(rank), *_command(order, folder, rank, launcher)]
     with (folder / f"host-{rank}.log").open("w") as log:
         return subprocess.Popen(command, cwd=folder, env=environment, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
 
@@ -86,7 +86,7 @@ def _await_files(folder: Path, kind: str, processes: list[subprocess.Popen[bytes
         time.sleep(0.05)
 
 
-def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
+def run(order: Order, text: Path, out: Path, timeout: float, launcher: str = LACONIC) -> Record:
     """Replaces an earlier run of the same order. Logs and Laconic's run directory stay in a folder."""
     folder = out / str(order)
     shutil.rmtree(folder, ignore_errors=True)
@@ -94,12 +94,12 @@ def run(order: Order, text: Path, out: Path, timeout: float) -> Record:
     folder.mkdir(parents=True)
     (folder / "order.json").write_text(json.dumps({**asdict(order), "text": str(text)}))
     if order.side == "laconic":  # compiles if needed, which the hosts cannot: they reach no repository
-        subprocess.run([LACONIC, "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
+        subprocess.run([launcher, "--version"], check=True, stdout=subprocess.DEVNULL, timeout=START_TIMEOUT)
     with switch.hosts(HOSTS):
         # It measures the links as it starts. The rivals start without a limit.
         if order.link != FREE and order.side == "laconic":
             switch.limit(HOSTS, LINKS[order.link])
-        processes = [_start(order, folder, rank) for rank in range(HOSTS)]
+        processes = [_start(order, folder, rank, launcher) for rank in range(HOSTS)]
         _await_files(folder, "ready", processes, START_TIMEOUT)
         if order.link != FREE:
             switch.limit(HOSTS, LINKS[order.link])

@@ -2,6 +2,7 @@
 loss, CUBIC.
 
 Needs root, and takes two minutes. A worker and the server exchange dense vectors, one direction at a time.
+With --compare it leaves out the TCP stream. The figure is a rate, so a ratio below 1 means that NEW is slower.
 """
 
 from __future__ import annotations
@@ -11,9 +12,12 @@ import os
 import subprocess
 import sys
 import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
 from pathlib import Path
 from typing import Any
 
+from rig import pairs
 from rig.launcher import build, token_in
 from rig.members import rows
 from rig.network import NETWORK, hosts_up_to, inside, limit
@@ -53,12 +57,12 @@ def plain_rate() -> float:
         return float(receiver.stdout.read())
 
 
-def laconic_rate(folder: Path) -> float:
+def laconic_rate(launcher: str, folder: Path) -> float:
     """The rounds' time includes their computing, so this is a lower bound."""
     (folder / "dense.conf").write_text(EXPERIMENT)
     where: dict[str, Any] = {"cwd": folder, "env": dict(os.environ, LACONIC_STATE=""), "stderr": subprocess.DEVNULL}
     invite = [
-        LACONIC,
+        launcher,
         "join",
         "--invite",
         "10.99.0.10:40001",
@@ -73,23 +77,44 @@ def laconic_rate(folder: Path) -> float:
     with subprocess.Popen([*inside(0), *invite], stdout=subprocess.PIPE, text=True, **where) as first:
         assert first.stdout
         token = next(filter(None, map(token_in, first.stdout)))
-        subprocess.run([*inside(1), LACONIC, "join", "--token", token, "dense.conf"], check=True, **where)
+        subprocess.run([*inside(1), launcher, "join", "--token", token, "dense.conf"], check=True, **where)
         first.communicate()
     seconds = [float(row["time_s"]) for row in rows(folder / "run" / "rounds.csv")]
     return 2 * 32e-6 * DIMENSION * (ROUNDS - 1) / (seconds[ROUNDS] - seconds[1])
 
 
-def main() -> None:
-    argparse.ArgumentParser(description=__doc__).parse_args()
-    build(LACONIC)
-    with hosts_up_to(1):
+@contextmanager
+def lossy_network() -> Iterator[Path]:
+    """Makes the hosts and their routers, and yields a folder for their run."""
+    with hosts_up_to(1), tempfile.TemporaryDirectory() as folder:
         for words in "router 0 25 0.15 40001=2551", "router 1 25 0.15":
             subprocess.run([NETWORK, *words.split()], check=True)
         limit("50mbit", "100ms")
+        yield Path(folder)
+
+
+def figures(launcher: str) -> pairs.Figures:
+    """Each run has new hosts, because Linux remembers what TCP has learned of a route."""
+    with lossy_network() as folder:
+        return {"mbit_per_s": laconic_rate(launcher, folder)}
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser("lossy", description=__doc__)
+    parser.add_argument("--compare", nargs=2, type=pairs.launcher_of, metavar=("OLD", "NEW"), help="two checkouts")
+    parser.add_argument("--pairs", type=pairs.count, default=3, help="of runs, with --compare (default: 3)")
+    given = parser.parse_args()
+    if given.compare:
+        old, new = given.compare
+        for launcher in old, new:
+            pairs.prepare(launcher)
+        pairs.compare(old, new, given.pairs, lambda launcher, _: figures(launcher))
+        return
+    build(LACONIC)
+    with lossy_network() as folder:
         plain = plain_rate()
         print(f"one TCP stream: {plain:.1f} Mbit/s", flush=True)
-        with tempfile.TemporaryDirectory() as folder:
-            rate = laconic_rate(Path(folder))
+        rate = laconic_rate(LACONIC, folder)
         print(f"Laconic: {rate:.1f} Mbit/s, {rate / plain:.1f} times as much")
 
 

@@ -2,7 +2,8 @@
 
 The checkout that runs first alternates. Each run is measured over its whole rounds from 35 to 75 s after the first
 step. The pause is the time in a turn that the loop counts for copying, merging and screening. The share of training is
-that of the steps' 0.25 s, so it also shows every other delay. A run's figures are means of both hosts.
+that of the steps' 0.25 s, so it also shows every other delay. These figures are means of both hosts.
+The last two figures are the peak resident memory of each host's JVM, from its start to the end of the run.
 
 It needs root, PyTorch, an idle machine, and 12 GB of memory at the default size.
 """
@@ -44,11 +45,12 @@ def of_host(file: Path, began: float) -> Figures:
     return Figures(copied / turns, seconds / turns, training, sent * 8e-6 / seconds, (len(measured) - 1) / turns)
 
 
-def measure(launcher: str, run: argparse.Namespace, out: Path | None) -> Figures:
+def measure(launcher: str, run: argparse.Namespace, out: Path | None) -> pairs.Figures:
     with busy.network(run.hosts, run.rates[0]) as folder:
         with busy.running(launcher, run, folder):
             busy.wait("the first step", lambda: busy.step_times(folder, 1))
             time.sleep(TO_SECONDS)
+            peaks = {f"jvm_{host}_mb": busy.jvm_peak(host) / 1e6 for host in range(run.hosts)}
         if out:
             out.mkdir(parents=True, exist_ok=True)
             for file in [each for pattern in LOGS for each in folder.glob(pattern)]:
@@ -57,7 +59,7 @@ def measure(launcher: str, run: argparse.Namespace, out: Path | None) -> Figures
         hosts = [of_host(folder / f"rounds-{host}", began) for host in range(run.hosts)]
     for host, figures in enumerate(hosts):
         pairs.show(f"  host {host}", figures._asdict())
-    return Figures(*map(statistics.mean, zip(*hosts)))
+    return {**Figures(*map(statistics.mean, zip(*hosts)))._asdict(), **peaks}
 
 
 def main() -> None:
@@ -76,7 +78,7 @@ def main() -> None:
         args.old,
         args.new,
         args.pairs,
-        lambda launcher, name: measure(launcher, run, args.out and args.out / name)._asdict(),
+        lambda launcher, name: measure(launcher, run, args.out and args.out / name),
     )
 
 
