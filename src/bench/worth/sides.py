@@ -6,6 +6,7 @@ import shutil
 import time
 from collections.abc import Sequence
 from pathlib import Path
+from statistics import fmean
 
 from letters.model import BATCH, Trainer
 from letters.terms import STEP_SECONDS
@@ -31,8 +32,36 @@ def in_one_process(text: Path, seed: int, steps: int, rate: int, speeds: Sequenc
     return Point(steps * STEP_SECONDS, trainer.test_loss())
 
 
+def _ticks() -> tuple[int, int]:
+    """The idle time and the whole time of this computer's cores."""
+    ticks = [int(each) for each in Path("/proc/stat").read_text().split()[1:9]]
+    return ticks[3] + ticks[4], sum(ticks)
+
+
+def _await_training(job: Job, paddings: Sequence[float]) -> None:
+    """Waits for the training's end, and prints whether the cores have sufficed."""
+    job.wait("the first step", lambda: any(machine.steps() for machine in job.machines))
+    before = _ticks()
+    job.wait("the training's end", lambda: any((machine.folder / "ended").exists() for machine in job.machines))
+    idle, whole = (after - first for first, after in zip(before, _ticks()))
+    lengths = [
+        (later.time - step.time) / padding
+        for machine, padding in zip(job.machines, paddings)
+        for step, later in zip(machine.steps(), machine.steps()[1:])
+    ]
+    if whole and lengths:
+        print(f"the cores were {1 - idle / whole:.0%} busy; the steps overran by {fmean(lengths) - 1:.1%}", flush=True)
+
+
 def by_token(
-    text: Path, seed: int, steps: int, speeds: Sequence[float], mbit: float, options: Sequence[str], folder: Path
+    text: Path,
+    seed: int,
+    steps: int,
+    speeds: Sequence[float],
+    mbit: float,
+    options: Sequence[str],
+    folder: Path,
+    step_seconds: float = STEP_SECONDS,
 ) -> tuple[Point, list[int]]:
     """The clock runs from the first step until all machines have the final model.
 
@@ -42,9 +71,11 @@ def by_token(
     words = [str(text.resolve()), str(seed), str(round(steps * sum(speeds))), str(RATE)]
     with Job(folder, len(speeds), [Path(__file__).with_name("train.py")], words, options=options) as job:
         switch.limit(len(speeds), round(1e6 * mbit))
-        for machine, speed in zip(job.machines, speeds):
-            machine.pad(STEP_SECONDS / speed)
+        paddings = [step_seconds / speed for speed in speeds]
+        for machine, padding in zip(job.machines, paddings):
+            machine.pad(padding)
         job.inject([again(*range(len(speeds)))])
+        _await_training(job, paddings)
         job.await_end(job.machines)
         result = job.finish()
         sent = switch.lift_limit(len(speeds))
@@ -52,7 +83,7 @@ def by_token(
         raise JobFailed(f"{result}; see the logs in {folder}")
     began = (
         min(step.time for machine in job.machines for step in machine.steps())
-        - STEP_SECONDS
+        - step_seconds
         + time.time()
         - time.monotonic()
     )
