@@ -45,6 +45,7 @@
     <!-- Their Change Dates have passed, too: 2026-10-16 and 2026-05-09. -->
     <akka.http.version>10.5.3</akka.http.version>
     <akka.management.version>1.4.0</akka.management.version>
+    <netty.version>4.2.21.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -71,6 +72,13 @@
         <groupId>com.fasterxml.jackson</groupId>
         <artifactId>jackson-bom</artifactId>
         <version>${jackson.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.netty</groupId>
+        <artifactId>netty-bom</artifactId>
+        <version>${netty.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -205,6 +213,29 @@
       <groupId>com.typesafe.akka</groupId>
       <artifactId>akka-slf4j_${scala.binary.version}</artifactId>
       <version>${akka.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler-proxy</artifactId>
+    </dependency>
+    <!-- Linux's native transport. Elsewhere Netty uses Java's own. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-x86_64</classifier>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
     </dependency>
     <!-- Members without fixed addresses, as in Kubernetes, find each other with these three. They start when asked to only. -->
     <dependency>
@@ -496,7 +527,8 @@
           <!-- Surefire hands -D options of the command line (golden.dir) to the tests' JVM as system properties. -->
           <forkCount>${forks}</forkCount>
           <reportsDirectory>${reports}</reportsDirectory>
-          <argLine>-Xmx2g ${jvm.compiler} ${jvm.pages} ${jvm.unsafe}</argLine>
+          <!-- A small computer would have one event loop, which hides the races of a large computer. -->
+          <argLine>-Xmx2g -Dio.netty.eventLoopThreads=3 ${jvm.compiler} ${jvm.pages} ${jvm.unsafe}</argLine>
           <environmentVariables>
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             <LACONIC_TIMEOUTS>include required(file("${project.basedir}/src/test/resources/timeouts.conf"))</LACONIC_TIMEOUTS>
@@ -574,6 +606,7 @@
                   <mainClass>${main.class}</mainClass>
                   <manifestEntries>
                     <Multi-Release>true</Multi-Release>
+                    <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
                     <Implementation-Title>${project.name}</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
                   </manifestEntries>
@@ -868,7 +901,7 @@
         <jdk>[23,)</jdk>
       </activation>
       <properties>
-        <jvm.unsafe>--sun-misc-unsafe-memory-access=allow</jvm.unsafe>
+        <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvm.unsafe>
       </properties>
     </profile>
   </profiles>

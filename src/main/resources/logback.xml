@@ -14,6 +14,9 @@
   <logger name="akka.stream.Materializer" level="ERROR"/>
   <logger name="akka.stream.impl.io.TLSActor" level="ERROR"/>
 
+  <!-- Laconic says what a failed connection means for the run. -->
+  <logger name="io.netty" level="ERROR"/>
+
   <!-- Who waits for a cluster hears from Laconic what is wrong. -->
   <logger name="akka.cluster.Cluster" level="ERROR"/>
   <logger name="akka.remote.RemoteWatcher" level="ERROR"/>

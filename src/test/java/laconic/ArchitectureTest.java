@@ -225,8 +225,14 @@ class ArchitectureTest {
                         access -> openers.contains(access.getTarget().getName())))
                 .orShould()
                 .dependOnClassesThat()
-                .haveNameMatching("akka\\..*\\.(ActorCell|RemoteActorRefProvider|ArteryTcpTransport)")
+                .haveNameMatching(
+                        "akka\\..*\\.(ActorCell|RemoteActorRefProvider|ArteryTcpTransport|DefaultFailureDetectorRegistry)")
                 .check(MAIN);
+    }
+
+    @Test
+    void nettyStaysInTheNetwork() {
+        onlyIn(List.of("network", "actor.wire"), "io.netty..");
     }
 
     @Test

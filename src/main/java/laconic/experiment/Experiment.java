@@ -437,10 +437,6 @@ public final class Experiment {
             throw settings.place(ExperimentKeys.FAULTS)
                     .refuse("crash: node = server is for laconic simulate: no interceptor can bring a server back");
         }
-        if (!faults().limits().isEmpty()) {
-            throw settings.place(ExperimentKeys.FAULTS)
-                    .refuse("bandwidth is for laconic simulate; on a cluster limit the link itself, as with tc");
-        }
     }
 
     /** When the hub persists its state. {@code usual} applies if the experiment sets no mode. */

@@ -53,7 +53,7 @@ public record FaultsConfig(
     /** The worker number that stands for the server. */
     public static final int SERVER = -1;
 
-    /** Which messages a partition loses: both ways, those from its workers, or those to them. */
+    /** Which messages a partition loses, or a limit slows down: both ways, those from its workers, or those to them. */
     public enum Way {
         BOTH,
         OUT,
@@ -99,10 +99,24 @@ public record FaultsConfig(
     /**
      * A temporary bandwidth limit on the links of some workers.
      *
-     * @param bitsPerSecond at most in each direction, &gt; 0
+     * @param bitsPerSecond at most in each direction of {@code way}, &gt; 0
      * @param backNanos when the limit ends; {@link Long#MAX_VALUE} for never
      */
-    public record Limit(List<Integer> workers, double bitsPerSecond, long atNanos, long backNanos) {}
+    public record Limit(List<Integer> workers, double bitsPerSecond, long atNanos, long backNanos, Way way) {
+
+        /** In both directions. */
+        public Limit(List<Integer> workers, double bitsPerSecond, long atNanos, long backNanos) {
+            this(workers, bitsPerSecond, atNanos, backNanos, Way.BOTH);
+        }
+
+        /** @param direction {@link Way#OUT} or {@link Way#IN} */
+        public boolean holds(int worker, Way direction, long now) {
+            return workers.contains(worker)
+                    && (way == Way.BOTH || way == direction)
+                    && atNanos <= now
+                    && now < backNanos;
+        }
+    }
 
     /**
      * The simulated disk of a server that crashes.
@@ -174,13 +188,15 @@ public record FaultsConfig(
             List.of(),
             "workers whose messages are delayed: { nodes = [worker-3], delay = 200ms }");
     private static final Key<Double> RATE =
-            Key.required("rate", Kind.rate(), "bits per second at most, in each direction");
+            Key.required("rate", Kind.rate(), "bits per second at most, in each limited direction");
+    private static final Key<Way> LIMITED = Key.optional(
+            "way", Kind.choice(Way.class), "limited direction: from the nodes, or to them; by default both");
     private static final Key<List<Settings>> BANDWIDTH = Key.of(
             "bandwidth",
-            Kind.listOf(Settings.kind(List.of(NODES, RATE, FROM, WHOLE), "a limit")),
+            Kind.listOf(Settings.kind(List.of(NODES, RATE, LIMITED, FROM, WHOLE), "a limit")),
             List.of(),
             "links with less bandwidth for a while: { nodes = [worker-0], rate = 100 kbit, at = 1s, back = "
-                    + "3s }. simulate only");
+                    + "3s }. way: both, out or in");
     private static final Key<Long> DISK_LATENCY =
             Key.of("latency", Kind.duration(), 0L, "mean time until a write of the server is durable; simulate only");
     private static final Key<Double> TORN = Key.of(
@@ -238,7 +254,12 @@ public record FaultsConfig(
 
     private static Limit limit(Settings s, int workers) {
         checkBack(s, FROM, WHOLE);
-        return new Limit(numbers(s, workers), s.get(RATE), s.get(FROM), s.getOr(WHOLE, Long.MAX_VALUE));
+        return new Limit(
+                numbers(s, workers),
+                s.get(RATE),
+                s.get(FROM),
+                s.getOr(WHOLE, Long.MAX_VALUE),
+                s.getOr(LIMITED, Way.BOTH));
     }
 
     private static Pause pause(Settings s, int workers) {
@@ -294,6 +315,7 @@ public record FaultsConfig(
                 BANDWIDTH,
                 limits,
                 each -> names(each.workers) + ", " + assignment(RATE, each.bitsPerSecond)
+                        + (each.way == Way.BOTH ? "" : ", " + assignment(LIMITED, each.way))
                         + span(each.atNanos, each.backNanos),
                 parts);
         if (!disk.equals(Disk.FAST)) {
@@ -333,13 +355,14 @@ public record FaultsConfig(
         return ", " + assignment(AT, at) + (back < Long.MAX_VALUE ? ", " + assignment(BACK, back) : "");
     }
 
-    /** The crashes, partitions, pauses and spoiled workers, by their start. */
+    /** The crashes, partitions, pauses, spoiled workers and limits, by their start. */
     public List<Fault> timed() {
         List<Fault> all = new ArrayList<>();
         crashes.forEach(it -> all.add(new Fault(Fault.Kind.CRASH, List.of(it.worker), it.atNanos, it.backNanos)));
         partitions.forEach(it -> all.add(new Fault(Fault.Kind.PARTITION, it.workers, it.atNanos, it.backNanos)));
         pauses.forEach(it -> all.add(new Fault(Fault.Kind.PAUSE, List.of(it.worker), it.atNanos, it.backNanos)));
         spoils.forEach(it -> all.add(new Fault(Fault.Kind.SPOIL, List.of(it.worker), it.atNanos, it.backNanos)));
+        limits.forEach(it -> all.add(new Fault(Fault.Kind.BANDWIDTH, it.workers, it.atNanos, it.backNanos)));
         all.sort(Comparator.comparingLong(Fault::atNanos));
         return all;
     }
@@ -367,6 +390,14 @@ public record FaultsConfig(
                 .filter(each -> each.worker == worker && each.atNanos <= nanos && nanos < each.backNanos)
                 .mapToDouble(Spoil::factor)
                 .reduce(1, (product, factor) -> product * factor);
+    }
+
+    /** The bits a second of a worker's link in one direction, at a time; infinite without a limit. */
+    public double rate(int worker, Way direction, long nanos) {
+        return limits.stream()
+                .filter(each -> each.holds(worker, direction, nanos))
+                .mapToDouble(Limit::bitsPerSecond)
+                .reduce(Double.POSITIVE_INFINITY, Math::min);
     }
 
     /** The delay of a worker's messages. */

@@ -31,11 +31,10 @@ public final class FaultsFile {
         int own = (int) WorkerRange.number(root, ExperimentKeys.WORKERS, workers);
         Settings settings = ExperimentKeys.FAULTS.kind().parse(section, Place.of(key, section.origin()));
         FaultsConfig faults = FaultsConfig.of(settings, own);
-        if (faults.serverCrashes() > 0 || !faults.limits().isEmpty()) {
-            throw settings.place()
-                    .refuse("has " + (faults.limits().isEmpty() ? "a crash of the server" : "bandwidth")
-                            + ", which only laconic simulate injects");
+        if (faults.serverCrashes() > 0) {
+            throw settings.place().refuse("has a crash of the server, which only laconic simulate injects");
         }
+
         String text = oneLine(faults.text());
         if (root.containsKey(ExperimentKeys.WORKERS.name())) {
             text = WORKER.matcher(text)

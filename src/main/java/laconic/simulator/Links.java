@@ -179,7 +179,8 @@ final class Links {
         }
         int worker = down ? to : from;
         long[] free = down ? downFree : upFree;
-        free[worker] = sent(Math.max(start, free[worker]), bits, rate, worker);
+        free[worker] = sent(
+                Math.max(start, free[worker]), bits, rate, worker, down ? FaultsConfig.Way.IN : FaultsConfig.Way.OUT);
         return free[worker];
     }
 
@@ -188,15 +189,14 @@ final class Links {
     }
 
     /** The moment at which a link has carried so many bits, at the rates that it has meanwhile. */
-    private long sent(long begin, double bits, double usual, int worker) {
+    private long sent(long begin, double bits, double usual, int worker, FaultsConfig.Way direction) {
         long at = begin;
         double left = bits;
         while (true) {
             double rate = usual;
             long until = Long.MAX_VALUE;
             for (FaultsConfig.Limit each : config.limits()) {
-                boolean holds = each.workers().contains(worker) && at >= each.atNanos() && at < each.backNanos();
-                rate = holds ? Math.min(rate, each.bitsPerSecond()) : rate;
+                rate = each.holds(worker, direction, at) ? Math.min(rate, each.bitsPerSecond()) : rate;
                 until = each.atNanos() > at ? Math.min(until, each.atNanos()) : until;
                 until = each.backNanos() > at ? Math.min(until, each.backNanos()) : until;
             }

@@ -423,9 +423,6 @@ class BadInputTest {
         refuses(
                 "faults={ crash = [ { node = server, at = 1s, back = 2s } ] }",
                 "faults crash: node = server is for laconic simulate: no interceptor can bring a server back");
-        refuses(
-                "faults={ bandwidth = [ { nodes = [worker-0], rate = 1 kbit, at = 1s } ] }",
-                "faults bandwidth is for laconic simulate; on a cluster limit the link itself, as with tc");
     }
 
     private static void refuses(String override, String sentence) {

@@ -6,10 +6,12 @@ import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import laconic.experiment.FaultsConfig;
 import laconic.math.Purpose;
 import laconic.math.SeededRandomness;
 import laconic.network.routing.ServerEndpoint;
+import laconic.node.Message;
 import laconic.node.Odds;
 import laconic.node.event.Fault;
 
@@ -18,7 +20,7 @@ import laconic.node.event.Fault;
  * draw depends only on the run's seed, the link and the message's number on that link, not on timing.
  *
  * <p>The hub applies partitions between a worker and itself, in both directions, by its own clock. With a token the hub has
- * the machines cut their own links instead, so that the cluster reacts as to a real fault.
+ * the machines cut or limit their own links instead, so that the cluster reacts as to a real fault.
  */
 final class FaultInjector {
 
@@ -39,6 +41,11 @@ final class FaultInjector {
     private final long[] sent;
     private final int[] inFlight;
 
+    /** When this node's limited uplink has carried its messages, and when each receiver's limited downlink has. */
+    private long uplinkFreeAt;
+
+    private final long[] downlinksFreeAt;
+
     FaultInjector(InjectedFaults injectedFaults, int self, int n, long process) {
         injected = injectedFaults;
         faults = injectedFaults.faults();
@@ -48,6 +55,7 @@ final class FaultInjector {
         this.process = process;
         sent = new long[n + 1];
         inFlight = new int[n + 1];
+        downlinksFreeAt = new long[n + 1];
     }
 
     /** Decides the faults of a message sent at {@code now}, in nanoseconds of the run. */
@@ -64,6 +72,34 @@ final class FaultInjector {
         Odds.Fate fate =
                 faults.odds().fate(randomness.draw(Purpose.NETWORK, self * (n + 1) + to, number), LATENESS_NANOS);
         return fate.later(faults.slowNanos(self));
+    }
+
+    /** The time that a message waits for limited links. It is 0 with a token, where the machines limit their connections. */
+    long transferNanos(int to, Message message, long now) {
+        if (injected.endpoint() != null || faults.limits().isEmpty()) {
+            return 0;
+        }
+        double bits = message.payloadBits();
+        uplinkFreeAt =
+                Math.max(uplinkFreeAt, now) + Math.round(1e9 * bits / faults.rate(self, FaultsConfig.Way.OUT, now));
+        downlinksFreeAt[to] =
+                Math.max(downlinksFreeAt[to], now) + Math.round(1e9 * bits / faults.rate(to, FaultsConfig.Way.IN, now));
+        return Math.max(uplinkFreeAt, downlinksFreeAt[to]) - now;
+    }
+
+    /** The hub calls it whenever a limit begins or ends, and whenever a worker gets a machine. */
+    void limitMachines(IntFunction<String> hosts, long now) {
+        if (self == n && injected.endpoint() instanceof ServerEndpoint first) {
+            InjectedFaults.limit(
+                    first, faults, IntStream.range(0, n).mapToObj(hosts).toList(), now);
+        }
+    }
+
+    /** The moments from {@code now} on at which a limit begins or ends. */
+    LongStream changesOfLimits(long now) {
+        return faults.limits().stream()
+                .flatMapToLong(each -> LongStream.of(each.atNanos(), each.backNanos()))
+                .filter(nanos -> self == n && nanos > now && nanos < Long.MAX_VALUE);
     }
 
     /** When a message that is lost now is sent again; −1 if that is left to the protocol. */
@@ -122,7 +158,7 @@ final class FaultInjector {
             return fault;
         }
         Set<String> named = fault.workers().stream().map(hosts::apply).collect(Collectors.toSet());
-        if (fault.kind().isInNode()) {
+        if (!fault.kind().cutsNetwork()) {
             named.forEach(endpoint -> first.inject(endpoint, fault));
             return fault;
         }

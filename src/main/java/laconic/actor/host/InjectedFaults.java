@@ -1,8 +1,13 @@
 package laconic.actor.host;
 
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import laconic.experiment.Experiment;
 import laconic.experiment.FaultsConfig;
 import laconic.network.routing.Endpoint;
+import laconic.network.routing.ServerEndpoint;
+import laconic.network.socket.Bandwidth;
 
 /**
  * The faults that an experiment file injects into a run, with the random seed that decides which messages they hit.
@@ -10,7 +15,7 @@ import laconic.network.routing.Endpoint;
  * @param isReported whether the hub reports the timed faults, and notices a partition in its own JVM
  * @param retransmits whether a lost message is sent again as by TCP, and not by the protocol. The automatic settings would take the
  *     protocol's long time-outs for a slow link
- * @param endpoint of this process, if crashes and partitions hit whole machines; else null
+ * @param endpoint of this process, if crashes, partitions and limits hit whole machines; else null
  */
 public record InjectedFaults(
         FaultsConfig faults, long seed, boolean isReported, boolean retransmits, Endpoint endpoint) {
@@ -23,14 +28,30 @@ public record InjectedFaults(
 
     /** @param endpoint null without a token */
     public static InjectedFaults of(Experiment experiment, Endpoint endpoint) {
+        FaultsConfig faults = experiment.faults();
         boolean isReported = experiment.hasLoop()
-                || endpoint != null && !experiment.faults().crashes().isEmpty();
+                || endpoint != null
+                        && !(faults.crashes().isEmpty() && faults.limits().isEmpty());
         return new InjectedFaults(
-                experiment.faults(),
-                experiment.seed(),
-                isReported,
-                experiment.isAutomatic(),
-                isReported ? endpoint : null);
+                faults, experiment.seed(), isReported, experiment.isAutomatic(), isReported ? endpoint : null);
+    }
+
+    /**
+     * Gives each machine the bandwidth that its workers have at this time. Of several workers, the slowest decides.
+     *
+     * @param hosts each worker's endpoint; empty for a worker that has none
+     */
+    public static void limit(ServerEndpoint first, FaultsConfig faults, List<String> hosts, long nanos) {
+        if (faults.limits().isEmpty()) {
+            return;
+        }
+        Map<String, Bandwidth> limits = new HashMap<>();
+        for (int worker = 0; worker < hosts.size(); worker++) {
+            Bandwidth own = new Bandwidth(
+                    faults.rate(worker, FaultsConfig.Way.OUT, nanos), faults.rate(worker, FaultsConfig.Way.IN, nanos));
+            limits.merge(hosts.get(worker).isEmpty() ? "vacant " + worker : hosts.get(worker), own, Bandwidth::min);
+        }
+        first.limit(limits);
     }
 
     /** The injector for one process of a node; null if there are no faults. */

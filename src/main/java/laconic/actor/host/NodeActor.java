@@ -66,6 +66,9 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
     /** The time of an injected fault has come. */
     private record Inject(Fault fault) implements Commands.Node {}
 
+    /** An injected limit of the bandwidth begins or ends at this moment. */
+    private record Limit(long atNanos) implements Commands.Node {}
+
     /** A message from a node in this JVM. */
     record Deliver(int from, Message message) implements Commands.Node {}
 
@@ -173,10 +176,13 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
                 .onMessage(NewRelay.class, it -> step(() -> node.onNewRelay(this)))
                 .onMessage(Inquire.class, it -> step(() -> it.lacksNodes.accept(node.lacksNodes())))
                 .onMessage(Save.class, it -> step(() -> it.into.accept(node.save())))
-                .onMessage(Connect.class, it -> step(() -> it.nodes.forEach(router::connect)))
+                .onMessage(Connect.class, it -> step(() -> connect(it.nodes)))
                 .onMessage(Begin.class, it -> step(() -> begin(it.elapsedNanos)))
                 .onMessage(Late.class, it -> step(() -> leave(it)))
                 .onMessage(Inject.class, it -> step(() -> inject(it.fault)))
+                .onMessage(
+                        Limit.class,
+                        it -> step(() -> injector.limitMachines(router::host, Math.max(it.atNanos, nanos()))))
                 .onMessage(Retransmit.class, it -> step(() -> send(it.to, it.message)))
                 .onMessage(Resume.class, this::pause)
                 .build();
@@ -215,10 +221,20 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             injector.timed(hosting.keeper().nanos())
                     .forEach(fault -> tellAfter(fault.atNanos() - nanos(), new Inject(fault)));
             injector.inherited(hosting.keeper().nanos()).forEach(this::reportHealing);
+            long now = nanos();
+            injector.limitMachines(router::host, now);
+            injector.changesOfLimits(now).forEach(at -> tellAfter(at - now, new Limit(at)));
         }
         node.onStart(this);
         early.forEach(this::receive);
         early.clear();
+    }
+
+    private void connect(Map<Integer, ActorRef<Commands.Node>> nodes) {
+        nodes.forEach(router::connect);
+        if (begun && injector != null) {
+            injector.limitMachines(router::host, nanos());
+        }
     }
 
     private void inject(Fault planned) {
@@ -301,9 +317,10 @@ public final class NodeActor extends AbstractBehavior<Commands.Node> implements 
             }
             return;
         }
-        sendAfter(fate.lateNanos(), to, message, fate.corrupted());
+        long late = fate.lateNanos() + (injector == null ? 0 : injector.transferNanos(to, message, nanos()));
+        sendAfter(late, to, message, fate.corrupted());
         if (fate.repeatNanos() >= 0) {
-            sendAfter(fate.lateNanos() + fate.repeatNanos(), to, message, false);
+            sendAfter(late + fate.repeatNanos(), to, message, false);
         }
     }
 

@@ -10,7 +10,6 @@ import akka.cluster.DowningProvider;
 import akka.cluster.Member;
 import akka.cluster.MemberStatus;
 import akka.cluster.UniqueAddress;
-import akka.remote.artery.QuarantinedEvent;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -20,7 +19,9 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import laconic.actor.protocol.Addresses;
+import laconic.actor.wire.AkkaInternals;
 import laconic.actor.wire.EndpointTransport;
+import laconic.actor.wire.LinkFailureDetector;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
@@ -34,8 +35,9 @@ import scala.concurrent.duration.FiniteDuration;
  * member downs itself unless the server has removed it, so losing any number of workers never stops a healthy member. An unreachable server gets a longer time-out, because
  * it may only be paused.
  *
- * <p>With a token the server need not wait for missing heartbeats after a crash, because a dead process closes its connections. A live one
- * dials again within a second. Akka sends a removed member nothing, so the server's endpoint tells that member when its link is back. The first machine relays the others' heartbeats, so they do not remove each other while it is away.
+ * <p>With a token the links decide whether a machine is there. The server removes a member as soon as its link has ended, and
+ * {@link LinkFailureDetector} keeps a member whose link lasts. Akka sends a removed member nothing, so the server's endpoint tells that member when
+ * it is back. The first machine relays the others' heartbeats, so they do not remove each other while it is away.
  *
  * <p>Members that were cut off form a cluster without a server, and rejoin by themselves ({@link ServerWatch}). Akka's own strategies count
  * members, or remove all of them after losses in quick succession. They protect cluster singletons, which Laconic does not have: a run
@@ -107,18 +109,17 @@ public class MemberRemoval extends DowningProvider {
         private final ActorSystem system = getContext().getSystem();
         private final Cluster cluster = Cluster.get(system);
         private final Unreachability<UniqueAddress> unreachability;
-        private final Unreachability<UniqueAddress> disconnection;
+
         private final Set<UniqueAddress> everConnected = new HashSet<>();
         /** The members that were removed without a connection, and may not know it. */
         private final Set<UniqueAddress> unaware = new HashSet<>();
 
         private List<UniqueAddress> logged = List.of();
-        private long relayMissedAt = System.nanoTime() - HEARTBEATS_RESUME_NANOS;
 
         DowningActor() {
             var config = system.settings().config();
             unreachability = new Unreachability<>(config.getDuration(TIMEOUT), config.getDuration(TIMEOUT_WITH_SERVER));
-            disconnection = new Unreachability<>(config.getDuration(TIMEOUT), Duration.ZERO);
+
             getTimers().startTimerWithFixedDelay(EVERY, EVERY, EVERY);
         }
 
@@ -128,11 +129,13 @@ public class MemberRemoval extends DowningProvider {
                     .matchEquals(EVERY, tick -> {
                         EndpointTransport transport = EndpointTransport.of(Adapter.toTyped(system));
                         Endpoint endpoint = transport == null ? null : transport.endpoint();
+                        if (endpoint != null) {
+                            LinkFailureDetector.connectAll(cluster, endpoint);
+                        }
                         if (endpoint != null && isServer(cluster.selfMember())) {
                             removeDisconnected(endpoint);
-                        } else if (endpoint != null && !endpoint.isConnected(endpoint.server())) {
-                            relayMissedAt = System.nanoTime();
                         }
+
                         if (endpoint instanceof WorkerEndpoint worker) {
                             worker.takeSurvivors().ifPresent(this::removeAllBut);
                             if (worker.takeRemoval(incarnation(cluster.selfUniqueAddress()))) {
@@ -155,10 +158,8 @@ public class MemberRemoval extends DowningProvider {
             }
         }
 
-        /** Akka removes a member that is down only once its heartbeats are overdue, but a quarantined one at once. */
         private void removeNow(UniqueAddress member) {
-            system.getEventStream()
-                    .publish(new QuarantinedEvent(new akka.remote.UniqueAddress(member.address(), member.longUid())));
+            AkkaInternals.quarantine(system, member);
             cluster.down(member.address());
         }
 
@@ -176,8 +177,8 @@ public class MemberRemoval extends DowningProvider {
             List<UniqueAddress> gone = everConnected.stream()
                     .filter(member -> !connected.contains(member))
                     .toList();
-            for (UniqueAddress member : disconnection.overdue(System.nanoTime(), gone, Set.of(), true)) {
-                LOG.info("{} has closed its connection and is removed", Addresses.hostPort(member.address()));
+            for (UniqueAddress member : gone) {
+                LOG.info("{} has lost its link and is removed", Addresses.hostPort(member.address()));
                 everConnected.remove(member);
                 unaware.add(member);
                 removeNow(member);
@@ -193,7 +194,7 @@ public class MemberRemoval extends DowningProvider {
         }
 
         private void downOverdue(Endpoint endpoint) {
-            boolean hearsAll = System.nanoTime() - relayMissedAt >= HEARTBEATS_RESUME_NANOS;
+            boolean hearsAll = endpoint == null || endpoint.hasRelaySince(System.nanoTime() - HEARTBEATS_RESUME_NANOS);
             List<Member> silent = cluster.state().getUnreachable().stream()
                     .filter(member -> hearsAll || member.address().host().contains(endpoint.serverName()))
                     .sorted(Member.ordering())

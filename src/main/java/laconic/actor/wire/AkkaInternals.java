@@ -6,12 +6,17 @@ import akka.actor.ActorCell;
 import akka.actor.ActorRef;
 import akka.actor.ActorRefWithCell;
 import akka.actor.ActorSystem;
+import akka.actor.Address;
 import akka.actor.ExtendedActorSystem;
 import akka.actor.PoisonPill;
 import akka.cluster.Cluster;
+import akka.cluster.UniqueAddress;
 import akka.io.Tcp;
 import akka.japi.pf.ReceiveBuilder;
+import akka.remote.DefaultFailureDetectorRegistry;
+import akka.remote.FailureDetector;
 import akka.remote.RemoteActorRefProvider;
+import akka.remote.artery.QuarantinedEvent;
 import akka.stream.scaladsl.Flow;
 import akka.util.ByteString;
 import java.lang.reflect.Field;
@@ -21,7 +26,7 @@ import scala.Option;
 import scala.concurrent.Future;
 
 /**
- * All use of the private parts of Akka 2.8.5, which has no interface for a transport, for a check of frames, or for the pace of its gossip.
+ * All use of the private parts of Akka 2.8.5, which has no interface for a transport, for a check of frames, for the pace of its gossip, or for a verdict on a member.
  * Another release of Akka needs a review of this class.
  */
 public final class AkkaInternals {
@@ -112,6 +117,18 @@ public final class AkkaInternals {
     public static void gossip(ActorSystem system, ActorRef sender) {
         Cluster.get(system).clusterCore().tell(parts.membersTick, sender);
         system.actorSelection("/system/clusterReceptionist/replicator").tell(parts.servicesTick, sender);
+    }
+
+    /** Null unless this member monitors that address. */
+    static FailureDetector failureDetector(Cluster cluster, Address member) {
+        var detector = ((DefaultFailureDetectorRegistry<Address>) cluster.failureDetector()).failureDetector(member);
+        return detector.isDefined() ? detector.get() : null;
+    }
+
+    /** Takes a member for unreachable, for good. Akka removes a member that is down only once it is unreachable. */
+    public static void quarantine(ActorSystem system, UniqueAddress member) {
+        system.getEventStream()
+                .publish(new QuarantinedEvent(new akka.remote.UniqueAddress(member.address(), member.longUid())));
     }
 
     private static Object read(Field ofTransport, ActorSystem system) {

@@ -114,6 +114,7 @@ public final class AkkaSettings {
                 Map.entry("akka.remote.artery.transport", "tcp"),
                 Map.entry("akka.remote.artery.bind.hostname", "127.0.0.1"),
                 Map.entry("akka.remote.artery.bind.port", 0),
+                Map.entry("akka.cluster.failure-detector.implementation-class", LinkFailureDetector.class.getName()),
                 Map.entry(DirectPort.ENABLED, false)));
     }
 

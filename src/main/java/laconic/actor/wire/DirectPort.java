@@ -8,29 +8,23 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.Extension;
 import akka.actor.typed.ExtensionId;
 import com.typesafe.config.Config;
-import java.io.BufferedInputStream;
+import io.netty.handler.ssl.NotSslRecordException;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
-import java.io.FilterInputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
 import javax.net.ssl.SSLException;
 import laconic.network.ClusterException;
-import laconic.network.socket.Threads;
+import laconic.network.socket.Port;
+import laconic.network.socket.TcpConnection;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsEngines;
-import laconic.process.Timeouts;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,8 +63,10 @@ public final class DirectPort implements Extension {
     };
 
     private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
-    private static final int UNVERIFIED_MAX = 256;
-    private static final long PAUSE_NANOS = 5_000_000_000L;
+    private static final int GREETING_BYTES_MAX = 1 << 12;
+
+    /** @param sender empty in the greeting of another release, or with another key */
+    private record Greeting(boolean hasKey, String sender) {}
 
     private final long key = new SecureRandom().nextLong() >>> 1;
     private final ActorSystem<?> system;
@@ -78,12 +74,10 @@ public final class DirectPort implements Extension {
     /** Null without TLS. */
     private final TlsEngines tls;
 
-    private final ServerSocket listening;
-    /** Limits the connections that have not shown the key yet. */
-    private final Semaphore unverified = new Semaphore(UNVERIFIED_MAX);
+    private final Port listening;
 
-    /** The accepted connections, each with its sender's address; that address is empty before the greeting. */
-    private final Map<Socket, String> incoming = new ConcurrentHashMap<>();
+    /** The accepted connections, each with its sender's address. */
+    private final Map<TcpConnection, String> incoming = new ConcurrentHashMap<>();
 
     private final Map<Address, DirectConnection> outgoing = new HashMap<>();
 
@@ -94,9 +88,10 @@ public final class DirectPort implements Extension {
         tls = settings.hasPath(TlsEngines.DIRECTORY)
                 ? new TlsEngines(Path.of(settings.getString(TlsEngines.DIRECTORY)))
                 : null;
-        listening = new ServerSocket();
-        listening.bind(new InetSocketAddress(AkkaSettings.bindHost(settings), settings.getInt(PORT)));
-        Threads.daemon("direct-port", this::listen);
+        listening =
+                new Port(new InetSocketAddress(AkkaSettings.bindHost(settings), settings.getInt(PORT)), this::verify);
+        listening.start();
+
         ActorSystems.onShutdown(
                 system, CoordinatedShutdown.PhaseBeforeActorSystemTerminate(), "end-direct", this::closeAll);
     }
@@ -112,7 +107,7 @@ public final class DirectPort implements Extension {
     }
 
     int port() {
-        return listening.getLocalPort();
+        return listening.number();
     }
 
     long key() {
@@ -136,7 +131,7 @@ public final class DirectPort implements Extension {
         }
         DirectConnection connection = new DirectConnection(member, port, key, same);
         outgoing.put(member, connection);
-        Threads.daemon("direct-to-" + member.hostPort(), () -> connection.run(tls, system.address()));
+        connection.open(tls, system.address());
         return connection;
     }
 
@@ -146,109 +141,62 @@ public final class DirectPort implements Extension {
         if (connection != null) {
             connection.close("the member was removed");
         }
-        incoming.forEach((socket, sender) -> {
+        incoming.forEach((accepted, sender) -> {
             if (sender.equals(member.toString())) {
-                Threads.close(socket);
+                accepted.close();
             }
         });
-    }
-
-    private void listen() {
-        while (!listening.isClosed()) {
-            try {
-                Socket socket = listening.accept();
-                if (unverified.tryAcquire()) {
-                    incoming.put(socket, "");
-                    Threads.daemon("direct-from-" + socket.getInetAddress().getHostAddress(), () -> serve(socket));
-                } else {
-                    refuse(socket, "too many connections have not shown the key yet");
-                    socket.close();
-                }
-            } catch (IOException e) {
-                if (!listening.isClosed()) { // A shortage of file descriptors persists, so pause before the retry.
-                    LOG.warn("a direct connection was not accepted: {}", e.toString());
-                    LockSupport.parkNanos(PAUSE_NANOS);
-                }
-            }
-        }
-    }
-
-    private void serve(Socket socket) {
-        try (Socket plain = socket;
-                Socket secured = verify(plain)) {
-            if (secured != null) {
-                secured.setSoTimeout(0);
-                DirectStream.Reader frames = new DirectStream.Reader(
-                        new DataInputStream(new BufferedInputStream(withHeartbeats(secured))),
-                        to -> names.<TransportMessage>resolveActorRef(to)::tell);
-                while (true) {
-                    frames.deliver(secured.getOutputStream());
-                }
-            }
-        } catch (IOException | InterruptedException e) {
-            LOG.debug("a direct connection has ended", e);
-        } finally {
-            incoming.remove(socket);
-        }
     }
 
     static void greet(DataOutputStream out, long key, Address sender) throws IOException {
         out.writeInt(GREETING);
         out.writeLong(key);
         out.writeUTF(sender.toString());
-        out.flush();
     }
 
-    /** Checks the certificate and the key. Returns the connection, encrypted if TLS is on; null if it is refused. */
-    private Socket verify(Socket plain) throws IOException {
-        try {
-            plain.setSoTimeout(Timeouts.millis(Timeouts.current().handshake()));
-            plain.setKeepAlive(true);
-            Socket secured = tls == null ? plain : tls.secure(plain, null, 0);
-            DataInputStream in = new DataInputStream(secured.getInputStream());
-            int greeting = in.readInt();
-            if (in.readLong() != key) {
-                refuse(plain, "it has not the key of this port");
-                return null;
-            }
-            if (greeting != GREETING) {
-                return null;
-            }
-            incoming.put(plain, in.readUTF());
-            secured.getOutputStream().write(HEARTBEAT);
-            return secured;
-        } catch (SSLException e) {
-            refuse(plain, e.getMessage());
-            return null;
-        } finally {
-            unverified.release();
+    private Greeting readGreeting(DataInputStream in) throws IOException {
+        boolean isOfThisRelease = in.readInt() == GREETING;
+        boolean hasKey = in.readLong() == key;
+        return new Greeting(hasKey, hasKey && isOfThisRelease ? in.readUTF() : "");
+    }
+
+    /** Checks the certificate and the key. */
+    private void verify(TcpConnection connection) {
+        if (tls != null) {
+            connection.secure(tls.createServerSSLEngine(connection.host(), 0));
         }
-    }
-
-    private static void refuse(Socket socket, String reason) {
-        LoggingTrust.refused("from " + socket.getInetAddress().getHostAddress() + " to the direct port", reason);
-    }
-
-    /** The socket's input, which answers arriving bytes with heartbeats for the sender's {@link LivenessDetector}. */
-    private static InputStream withHeartbeats(Socket socket) throws IOException {
-        return new FilterInputStream(socket.getInputStream()) {
-            private long heartbeatAt = System.nanoTime();
-
-            @Override
-            public int read(byte[] bytes, int offset, int length) throws IOException {
-                int count = in.read(bytes, offset, length);
-                if (System.nanoTime() - heartbeatAt > LivenessDetector.HEARTBEAT_NANOS) {
-                    heartbeatAt = System.nanoTime();
-                    socket.getOutputStream().write(HEARTBEAT);
-                }
-                return count;
+        connection.readOne(GREETING_BYTES_MAX, this::readGreeting).whenComplete((greeting, failure) -> {
+            if (failure instanceof SSLException) {
+                refuse(
+                        connection,
+                        failure instanceof NotSslRecordException ? "it does not speak TLS" : failure.getMessage());
+            } else if (failure == null && !greeting.hasKey) {
+                refuse(connection, "it has not the key of this port");
+            } else if (failure == null && listening.release(connection) && !greeting.sender.isEmpty()) {
+                serve(connection, greeting.sender);
+            } else {
+                connection.close();
             }
-        };
+        });
+    }
+
+    private void serve(TcpConnection connection, String sender) {
+        incoming.put(connection, sender);
+        connection.closed().thenRun(() -> incoming.remove(connection));
+        DirectReceiver.start(
+                connection, new DirectStream.Reader(to -> names.<TransportMessage>resolveActorRef(to)::tell));
+    }
+
+    private void refuse(TcpConnection connection, String reason) {
+        if (listening.release(connection)) {
+            LoggingTrust.refused("from " + connection.host() + " to the direct port", reason);
+        }
+        connection.close();
     }
 
     private synchronized void closeAll() {
-        Threads.close(listening);
-        incoming.keySet().forEach(Threads::close);
+        listening.close();
+        incoming.keySet().forEach(TcpConnection::close);
         outgoing.values().forEach(connection -> connection.close("this member ends"));
     }
 }

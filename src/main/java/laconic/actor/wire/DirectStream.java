@@ -1,18 +1,20 @@
 package laconic.actor.wire;
 
+import io.netty.buffer.ByteBuf;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.frame.CompositeBufferReader;
 import laconic.network.frame.CompositeBufferWriter;
-import laconic.network.link.WaitingFrames;
+import laconic.network.socket.TcpConnection;
 
 /**
  * The byte format of a direct connection. Each frame has its receiver's index, a flag, the receiver's name if the flag is set, and its parts.
@@ -22,72 +24,75 @@ final class DirectStream {
 
     private static final int NAMES = 256;
 
-    /** Smaller frames wait for their receiver without a limit, because counting them would slow down short rounds. */
-    private static final int LARGE = 1 << 17;
-
     private DirectStream() {}
 
     static final class Writer {
-
-        private final DataOutputStream out;
-        private final CompositeBufferWriter frames;
+        private final CompositeBufferWriter frames = new CompositeBufferWriter();
         private final String[] names = new String[NAMES];
 
-        Writer(DataOutputStream out) {
-            this.out = out;
-            frames = new CompositeBufferWriter(out);
-        }
-
-        /** @param next gives the frame after this one, or null; parts that both have are sent once */
-        void write(String to, CompositeBuffer frame, Supplier<CompositeBuffer> next) throws IOException {
+        /** What comes before a frame's {@link #pieces}. */
+        ByteBuffer header(String to) {
             int index = Math.floorMod(to.hashCode(), NAMES);
             boolean named = !to.equals(names[index]);
             names[index] = to;
-            out.write(index);
-            out.writeBoolean(named);
-            if (named) {
-                out.writeUTF(to);
-            }
-            frames.write(frame, next);
+            return ByteBuffer.wrap(TcpConnection.bytesOf(out -> {
+                out.write(index);
+                out.writeBoolean(named);
+                if (named) {
+                    out.writeUTF(to);
+                }
+            }));
+        }
+
+        /** @param next gives the frame after this one, or null; parts that both have are sent once */
+        Iterator<ByteBuffer> pieces(CompositeBuffer frame, Supplier<CompositeBuffer> next) {
+            return frames.pieces(frame, next);
         }
     }
 
-    static final class Reader {
+    record Arrived(Consumer<TransportMessage> receiver, CompositeBuffer frame) {}
 
-        private final DataInputStream in;
-        private final CompositeBufferReader frames;
+    static final class Reader {
+        private final CompositeBufferReader frames = new CompositeBufferReader(FrameSender.FRAME_BYTES_MAX);
         private final Function<String, Consumer<TransportMessage>> actors;
         private final Map<Integer, Consumer<TransportMessage>> receivers = new HashMap<>();
-        private final WaitingFrames waiting = new WaitingFrames();
+
+        /** Of the frame that is arriving; empty between two frames. */
+        private Optional<Consumer<TransportMessage>> receiver = Optional.empty();
 
         /** @param actors finds a receiver by its name */
-        Reader(DataInputStream in, Function<String, Consumer<TransportMessage>> actors) {
-            this.in = in;
+        Reader(Function<String, Consumer<TransportMessage>> actors) {
             this.actors = actors;
-            frames = new CompositeBufferReader(in, FrameSender.FRAME_BYTES_MAX);
         }
 
-        /**
-         * Reads the next frame, and passes it to its receiver. A large frame waits until the receivers have taken enough earlier ones.
-         *
-         * @param heartbeats gets a heartbeat for each second of that wait, so that the sender keeps the connection
-         */
-        void deliver(OutputStream heartbeats) throws IOException, InterruptedException {
+        /** Consumes bytes up to the end of the next frame, and returns that frame. Returns null if the bytes end earlier. */
+        Arrived read(ByteBuf in) throws IOException {
+            if (receiver.isEmpty()) {
+                receiver = TcpConnection.parse(in, this::readHeader);
+            }
+            if (receiver.isEmpty()) {
+                return null;
+            }
+            ByteBuffer bytes = in.nioBuffer();
+            CompositeBuffer frame = frames.read(bytes);
+            in.readerIndex(in.writerIndex() - bytes.remaining());
+            if (frame == null) {
+                return null;
+            }
+            Arrived arrived = new Arrived(receiver.get(), frame);
+            receiver = Optional.empty();
+            return arrived;
+        }
+
+        private Consumer<TransportMessage> readHeader(DataInputStream in) throws IOException {
             int index = in.readUnsignedByte();
             if (in.readBoolean()) {
                 receivers.put(index, actors.apply(in.readUTF()));
             }
-            Consumer<TransportMessage> receiver = receivers.get(index);
-            if (receiver == null) {
+            if (!receivers.containsKey(index)) {
                 throw new IOException("a frame for the unnamed receiver " + index);
             }
-            CompositeBuffer frame = frames.read();
-            Runnable taken = frame.length() < LARGE ? () -> {} : waiting.admit(frame, 0);
-            while (taken == null) {
-                heartbeats.write(DirectPort.HEARTBEAT);
-                taken = waiting.admit(frame, LivenessDetector.HEARTBEAT_NANOS);
-            }
-            receiver.accept(new TransportMessage.Direct(frame, null, taken));
+            return receivers.get(index);
         }
     }
 }

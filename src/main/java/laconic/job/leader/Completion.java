@@ -68,7 +68,11 @@ final class Completion {
 
     boolean needsMembers() {
         return !isResumed
-                && (network.choosesShares() || asked.members().grows() || asksMember() || initial.gossipsInFragments());
+                && (network.choosesShares()
+                        || asked.members().grows()
+                        || asksMember()
+                        || initial.gossipsInFragments()
+                        || !initial.faults().limits().isEmpty());
     }
 
     boolean hasFailed() {
@@ -85,6 +89,8 @@ final class Completion {
         // A failed script needs no shares, and a served model has no slices.
         boolean needsShares =
                 first.handle((answer, e) -> e == null && answer.isAutomatic()).getNow(true);
+        // A continued run has no clock yet, so only the limits without an end count.
+        network.limit(members, isResumed ? Long.MAX_VALUE - 1 : 0);
         // The links are measured while the scripts start.
         CompletableFuture<Void> measured =
                 initial.isAutomatic() && needsShares ? network.measureLinks() : CompletableFuture.completedFuture(null);

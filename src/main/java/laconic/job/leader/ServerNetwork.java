@@ -7,6 +7,8 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import laconic.actor.host.InjectedFaults;
+import laconic.actor.rules.Roster;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.job.setup.JoinMembers;
@@ -39,6 +41,13 @@ public interface ServerNetwork {
 
     /** Allows the members to run this text. */
     default void announce(String experiment) {}
+
+    /**
+     * Gives these members' machines the injected limits of their workers, before their links are measured.
+     *
+     * @param nanos of the run's clock
+     */
+    default void limit(List<String> present, long nanos) {}
 
     default CompletableFuture<Void> measureLinks() {
         return CompletableFuture.completedFuture(null);
@@ -127,6 +136,18 @@ public interface ServerNetwork {
         @Override
         public void announce(String experiment) {
             endpoint.announce(experiment);
+        }
+
+        @Override
+        public void limit(List<String> present, long nanos) {
+            int workers = setup.experiment().workers();
+            int[] bounds = Roster.bounds(workers, setup.asked().members().max());
+            List<String> hosts = new ArrayList<>(Collections.nCopies(workers, ""));
+            for (int k = 0; k < Math.min(present.size(), bounds.length - 1); k++) {
+                String member = present.get(k);
+                Collections.fill(hosts.subList(bounds[k], bounds[k + 1]), member.substring(0, member.lastIndexOf(':')));
+            }
+            InjectedFaults.limit(endpoint, setup.experiment().faults(), hosts, nanos);
         }
 
         @Override

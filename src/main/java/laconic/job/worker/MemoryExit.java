@@ -2,7 +2,6 @@ package laconic.job.worker;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import laconic.network.socket.Threads;
 import laconic.process.ExitCodes;
 import laconic.script.process.child.MemoryKills;
 
@@ -17,7 +16,7 @@ final class MemoryExit {
         MemoryKills.onShortage(sentence -> {
             if (!HAS_BEGUN.getAndSet(true)) {
                 notices.accept("laconic: " + sentence);
-                Threads.daemon("laconic-exit", () -> System.exit(ExitCodes.BAD_INPUT));
+                new Thread(() -> System.exit(ExitCodes.BAD_INPUT), "laconic-exit").start();
             }
         });
     }

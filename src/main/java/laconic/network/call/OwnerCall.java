@@ -5,12 +5,9 @@ import java.io.DataOutputStream;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Arrays;
 import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.Token;
-import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.process.Timeouts;
 
@@ -42,26 +39,16 @@ public enum OwnerCall {
      * @throws IOException if the machine does not answer, or does not lead
      */
     public void make(SharedInvitation invitation, String address, Duration silence, Reader reader) throws IOException {
-        Dialer dialer = Access.of(invitation).dialer(address);
-        try (Connection connection = dialer.dial(address)) {
-            connection.greet(dialer.call(purpose));
-            connection.expectHeartbeats(Timeouts.millis(silence));
-            reader.read(connection.in());
-        } catch (Connection.Refused e) {
-            throw new IOException("it has another secret, another --run, or another release", e);
+        try (CallStreams streams = CallStreams.dial(invitation, address, purpose, silence)) {
+            reader.read(streams.in());
         } catch (EOFException e) {
             throw new IOException("it does not lead", e);
         }
     }
 
-    public void serve(Connection connection, Token token, Service service) throws IOException, InterruptedException {
-        try (connection) {
-            if (!Arrays.equals(connection.peerFingerprint(), token.fingerprint())) {
-                throw new IOException("the caller lacks the invitation's key");
-            }
-            connection.welcome(new Connection.Welcome("", ""));
-            service.answer(this, connection.out());
-            connection.out().flush();
-        }
+    /** See {@link CallStreams#serve}. */
+    public void serve(Connection connection, Token token, Service service) throws IOException {
+        CallStreams.serve(
+                connection, token, Timeouts.current().checkpoint(), streams -> service.answer(this, streams.out()));
     }
 }

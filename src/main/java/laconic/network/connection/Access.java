@@ -11,19 +11,20 @@ import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.socket.ProxySettings;
+import laconic.network.socket.Throttle;
 
 /**
- * How one end gets into a run's network. The ends of one process share their outage.
+ * How one end gets into a run's network. The ends of one process share their throttle.
  *
  * @param place of this machine in a {@link SharedInvitation}, as far as it is known
  */
-public record Access(TlsIdentity identity, Token token, ProxySettings proxies, Outage outage, IntSupplier place) {
+public record Access(TlsIdentity identity, Token token, ProxySettings proxies, Throttle throttle, IntSupplier place) {
 
     /** With this system property an endpoint listens only on the loopback, as the rehearsal for the archive of classes needs it. */
     public static final String LOOPBACK_ONLY = "laconic.loopback-only";
 
     public Access(TlsIdentity identity, Token token, ProxySettings proxies) {
-        this(identity, token, proxies, new Outage(), () -> Token.NO_PLACE);
+        this(identity, token, proxies, new Throttle(), () -> Token.NO_PLACE);
     }
 
     /** For a process that shows the invitation's key. */
@@ -32,7 +33,7 @@ public record Access(TlsIdentity identity, Token token, ProxySettings proxies, O
     }
 
     public Access as(TlsIdentity other) {
-        return new Access(other, token, proxies, outage, place);
+        return new Access(other, token, proxies, throttle, place);
     }
 
     /** A machine that may lead shows the run's certificate on its port, whichever of its endpoints is meant. */
@@ -41,14 +42,14 @@ public record Access(TlsIdentity identity, Token token, ProxySettings proxies, O
         Predicate<byte[]> isExpected = shown -> Arrays.equals(shown, token.fingerprint())
                 ? isServer || token.hasElection()
                 : !isServer && TlsIdentity.proves(shown, peer);
-        return new Dialer(peer, identity.context(isExpected), token, proxies, place);
+        return new Dialer(peer, identity.context(isExpected), this);
     }
 
     /** Binds a port on all of this machine's addresses; 0 for any. */
     public Listener listener(int port, Listener.Admitted admitted) throws ClusterException {
         InetAddress host = Boolean.getBoolean(LOOPBACK_ONLY) ? InetAddress.getLoopbackAddress() : null;
         try {
-            return new Listener(new InetSocketAddress(host, port), identity, token, admitted);
+            return new Listener(new InetSocketAddress(host, port), this, admitted);
         } catch (IOException e) {
             throw ClusterException.badInput("cannot listen on port " + port + ": " + e.getMessage(), e);
         }

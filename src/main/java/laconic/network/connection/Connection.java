@@ -1,32 +1,26 @@
 package laconic.network.connection;
 
-import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
+import io.netty.channel.ChannelFuture;
 import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
-import javax.net.ssl.SSLContext;
+import java.util.concurrent.CompletableFuture;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
-import javax.net.ssl.SSLSocket;
 import laconic.network.auth.TlsIdentity;
-import laconic.network.socket.HostPort;
-import laconic.network.socket.Proxy;
-import laconic.network.socket.Threads;
+import laconic.network.socket.Lifetime;
+import laconic.network.socket.TcpConnection;
 import laconic.network.tls.TlsEngines;
-import laconic.process.Timeouts;
 
-/** One TLS connection between two endpoints, and its handshake: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
+/** One TLS connection between two endpoints, and its greeting: the dialling end sends a {@link Hello}, and gets a {@link Welcome}. */
 public final class Connection implements AutoCloseable {
 
     /** The most bytes of one TLS record. */
     public static final int RECORD = 1 << 14;
 
-    /** The time for a handshake. */
-    static final int HANDSHAKE_MILLIS = Timeouts.millis(Timeouts.current().handshake());
-
+    private static final int HELLO_BYTES_MAX = 1 << 13;
     private static final int TEXT_MAX = 4 << 20;
 
     /**
@@ -35,8 +29,6 @@ public final class Connection implements AutoCloseable {
      */
     public record Welcome(String name, String terms) {}
 
-    public record Ports(int lower, int higher) {}
-
     /** The other end will never accept this endpoint. The message is a sentence for the user. */
     public static final class Refused extends IOException {
         Refused(String sentence) {
@@ -44,98 +36,66 @@ public final class Connection implements AutoCloseable {
         }
     }
 
+    /** The other end does not have the link that the greeting names. */
+    public static final class UnknownLink extends IOException {
+        UnknownLink() {
+            super("the other end has given up the link");
+        }
+    }
+
+    /** The order is the format. */
     private enum Verdict {
         WELCOME,
         WRONG_SECRET,
-        OTHER_RELEASE
+        OTHER_RELEASE,
+        UNKNOWN_LINK
     }
 
-    private final Socket plain;
-    private final SSLSocket secured;
-    private final DataInputStream in;
-    private final DataOutputStream out;
+    private final TcpConnection tcp;
 
-    /** Takes over the socket, and runs the TLS handshake. */
-    Connection(Socket plain, SSLContext context, boolean dials) throws IOException {
-        this(plain, context, dials, plain.getInetAddress().getHostAddress());
+    Connection(TcpConnection tcp) {
+        this.tcp = tcp;
     }
 
-    /** @param host as it was dialled. TLS sends a name along, by which a gateway may admit the connection */
-    private Connection(Socket plain, SSLContext context, boolean dials, String host) throws IOException {
-        this.plain = plain;
-        plain.setTcpNoDelay(true);
-        plain.setSoTimeout(HANDSHAKE_MILLIS);
-        secured = (SSLSocket) context.getSocketFactory().createSocket(plain, host, plain.getPort(), true);
+    public TcpConnection tcp() {
+        return tcp;
+    }
+
+    static SSLEngine configured(SSLEngine engine, boolean dials) {
         SSLParameters parameters = TlsEngines.parameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
-        secured.setUseClientMode(dials);
-        secured.setSSLParameters(parameters);
-        secured.startHandshake();
-        in = new DataInputStream(new BufferedInputStream(secured.getInputStream(), RECORD));
-        out = new DataOutputStream(new BufferedOutputStream(secured.getOutputStream(), RECORD));
+        engine.setUseClientMode(dials);
+        engine.setSSLParameters(parameters);
+        return engine;
     }
 
-    /**
-     * Nothing is sent before the other end has shown the certificate that {@code context} expects.
-     *
-     * @param proxy null for a direct connection
-     */
-    public static Connection dial(HostPort address, Proxy proxy, SSLContext context) throws IOException {
-        Socket socket = proxy == null ? address.connect() : proxy.connect(address);
-        try {
-            return new Connection(socket, context, true, address.host());
-        } catch (IOException e) {
-            Threads.close(socket);
-            throw e.getCause() instanceof TlsIdentity.Unexpected
-                    ? new Refused(
-                            "has another certificate than the token names: the token's run has ended, or this is another machine"
-                                    + (proxy == null ? "" : ", or " + proxy + " inspects TLS"))
-                    : e;
-        }
+    CompletableFuture<Welcome> greet(Hello hello) {
+        CompletableFuture<Welcome> welcome = tcp.readOne(2 * TEXT_MAX, Connection::readWelcome);
+        tcp.write(out -> HelloCodec.write(hello, out));
+        return welcome;
     }
 
-    /** Closes the connection unless the other end welcomes it. */
-    public Welcome greet(Hello hello) throws IOException {
-        try {
-            HelloCodec.write(hello, out);
-            out.flush();
-            int verdict = in.readUnsignedByte();
-            if (verdict != Verdict.WELCOME.ordinal()) {
+    private static Welcome readWelcome(DataInputStream in) throws IOException {
+        return switch (readKind(in, Verdict.values())) {
+            case WELCOME -> new Welcome(in.readUTF(), readText(in));
+            case WRONG_SECRET ->
                 throw new Refused(
-                        verdict == Verdict.WRONG_SECRET.ordinal()
-                                ? "does not accept the token: copy it again from the line that laconic join --invite has printed"
-                                : "runs another release of Laconic: install the same one on all machines");
-            }
-            return new Welcome(in.readUTF(), new String(readBytes(TEXT_MAX), StandardCharsets.UTF_8));
-        } catch (IOException e) {
-            close();
-            throw e;
+                        "does not accept the token: copy it again from the line that laconic join --invite has printed");
+            case OTHER_RELEASE ->
+                throw new Refused("runs another release of Laconic: install the same one on all machines");
+            case UNKNOWN_LINK -> throw new UnknownLink();
+        };
+    }
+
+    private static String readText(DataInputStream in) throws IOException {
+        int length = in.readInt();
+        if (length < 0 || length > TEXT_MAX) {
+            throw new IOException("a message of " + length + " bytes");
         }
-    }
-
-    /** Reads the dialling end's greeting. An end of another release is told so, and the result is empty. */
-    Optional<Hello> readHello() throws IOException {
-        Optional<Hello> hello = HelloCodec.read(in);
-        if (hello.isEmpty()) {
-            answer(Verdict.OTHER_RELEASE);
+        if (in.available() < length) {
+            throw new EOFException();
         }
-        return hello;
-    }
-
-    public void refuseSecret() throws IOException {
-        answer(Verdict.WRONG_SECRET);
-    }
-
-    private void answer(Verdict verdict) throws IOException {
-        out.write(verdict.ordinal());
-        out.flush();
-    }
-
-    public void welcome(Welcome welcome) throws IOException {
-        out.write(Verdict.WELCOME.ordinal());
-        out.writeUTF(welcome.name);
-        writeBytes(welcome.terms.getBytes(StandardCharsets.UTF_8));
-        out.flush();
+        return new String(in.readNBytes(length), StandardCharsets.UTF_8);
     }
 
     public static <T> T readKind(DataInputStream in, T[] kinds) throws IOException {
@@ -146,64 +106,78 @@ public final class Connection implements AutoCloseable {
         return kinds[kind];
     }
 
-    public static int readLength(DataInputStream in, int most) throws IOException {
-        int length = in.readInt();
-        if (length < 0 || length > most) {
-            throw new IOException("a message of " + length + " bytes");
+    /** The result is empty if the dialling end is of another release. */
+    CompletableFuture<Optional<Hello>> readHello() {
+        return tcp.readOne(HELLO_BYTES_MAX, HelloCodec::read);
+    }
+
+    void refuseRelease() {
+        refuse(Verdict.OTHER_RELEASE);
+    }
+
+    public void refuseSecret() {
+        refuse(Verdict.WRONG_SECRET);
+    }
+
+    public void refuseUnknownLink() {
+        refuse(Verdict.UNKNOWN_LINK);
+    }
+
+    private void refuse(Verdict verdict) {
+        tcp.write(out -> out.write(verdict.ordinal())).addListener(written -> close());
+    }
+
+    public ChannelFuture welcome(Welcome welcome) {
+        byte[] terms = welcome.terms.getBytes(StandardCharsets.UTF_8);
+        return tcp.write(out -> {
+            out.write(Verdict.WELCOME.ordinal());
+            out.writeUTF(welcome.name);
+            out.writeInt(terms.length);
+            out.write(terms);
+        });
+    }
+
+    public void welcomeAndClose(Welcome welcome) {
+        welcome(welcome).addListener(written -> close());
+    }
+
+    /** Runs the work on this connection's event loop when {@code earlier} has completed. A failure of either closes the connection. */
+    public void after(CompletableFuture<?> earlier, Lifetime.Work work) {
+        earlier.whenCompleteAsync(
+                (result, failure) -> {
+                    if (failure != null) {
+                        tcp.fail(failure);
+                    } else if (!tcp.closed().isDone()) {
+                        run(work);
+                    }
+                },
+                tcp.loop());
+    }
+
+    /** Runs the work on the calling thread. A failure closes the connection. */
+    public void run(Lifetime.Work work) {
+        try {
+            work.run();
+        } catch (IOException | RuntimeException | Error e) {
+            tcp.fail(e);
         }
-        return length;
-    }
-
-    /** Reads a length, and that many bytes. */
-    public byte[] readBytes(int most) throws IOException {
-        byte[] bytes = new byte[readLength(in, most)];
-        in.readFully(bytes);
-        return bytes;
-    }
-
-    public void writeBytes(byte[] bytes) throws IOException {
-        out.writeInt(bytes.length);
-        out.write(bytes);
-    }
-
-    public DataInputStream in() {
-        return in;
-    }
-
-    public DataOutputStream out() {
-        return out;
-    }
-
-    /** Makes a read fail after {@code millis} without data. */
-    public void expectHeartbeats(int millis) throws IOException {
-        plain.setSoTimeout(millis);
     }
 
     public byte[] peerFingerprint() throws IOException {
-        return TlsIdentity.fingerprint(secured.getSession().getPeerCertificates()[0]);
+        return TlsIdentity.fingerprint(tcp.session().getPeerCertificates()[0]);
     }
 
     /** The other end's address, as this machine sees it. With a proxy in between, it is the proxy's. */
     public String host() {
-        return plain.getInetAddress().getHostAddress();
+        return tcp.host();
     }
 
-    /**
-     * The two ports of a connection on the loopback; empty for any other connection. Both ends get the same result, unless a tunnel or a
-     * proxy lies between them.
-     */
-    public Optional<Ports> loopbackPorts() {
-        if (!plain.getInetAddress().isLoopbackAddress()) {
-            return Optional.empty();
-        }
-        int remote = plain.getPort();
-        int local = plain.getLocalPort();
-        return Optional.of(new Ports(Math.min(remote, local), Math.max(remote, local)));
+    public boolean isOnLoopback() {
+        return tcp.remoteAddress().getAddress().isLoopbackAddress();
     }
 
-    /** Closes the plain socket: closing TLS would wait for a blocked writer. */
     @Override
     public void close() {
-        Threads.close(plain);
+        tcp.close();
     }
 }

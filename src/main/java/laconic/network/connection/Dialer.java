@@ -1,47 +1,112 @@
 package laconic.network.connection;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
-import java.util.function.IntSupplier;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
-import laconic.network.auth.Token;
-import laconic.network.connection.Hello.Purpose;
+import laconic.network.auth.TlsIdentity;
+import laconic.network.socket.EventLoops;
+import laconic.network.socket.Failures;
 import laconic.network.socket.HostPort;
-import laconic.network.socket.ProxySettings;
+import laconic.network.socket.Proxy;
+import laconic.network.socket.TcpConnection;
 
-/**
- * Opens connections to one other end.
- *
- * @param place of this machine in a {@link laconic.network.auth.SharedInvitation}
- */
-public record Dialer(String peer, SSLContext context, Token token, ProxySettings proxies, IntSupplier place) {
+/** Opens connections to one other end. */
+public record Dialer(String peer, SSLContext context, Access access) {
 
-    /** Returns if the endpoint answers at this address. */
-    public void probe(String address, String name) throws IOException {
-        try (Connection connection = dial(address)) {
-            connection.greet(hello(name, Purpose.PROBE, 0, 0));
+    /** Takes over a connection on its event loop, before the first bytes behind the welcome. An exception closes the connection. */
+    @FunctionalInterface
+    public interface Welcomed<T> {
+        T take(Connection connection, Connection.Welcome welcome);
+    }
+
+    /** Completes if the endpoint answers at this address. */
+    public CompletableFuture<Connection.Welcome> probe(String address, String name) {
+        return ask(address, hello(name, Hello.Purpose.PROBE, 0, 0));
+    }
+
+    /** For a connection that ends with its welcome. */
+    public CompletableFuture<Connection.Welcome> ask(String address, Hello hello) {
+        return open(address, () -> hello, (connection, welcome) -> {
+            connection.close();
+            return welcome;
+        });
+    }
+
+    /**
+     * Opens a connection, and greets. Nothing is sent before the other end has shown the certificate that {@code context} expects.
+     *
+     * @param address as host:port; a name is resolved each time
+     * @param hello is asked after the TLS handshake. It gives null if the connection is no longer needed
+     */
+    public <T> CompletableFuture<T> open(String address, Supplier<Hello> hello, Welcomed<T> welcomed) {
+        EventLoop loop = EventLoops.next();
+        try {
+            HostPort at = parse(address);
+            Proxy proxy = access.proxies().proxyFor(at);
+            if (access.throttle().isCut()) {
+                throw new IOException("an injected fault has cut the network");
+            }
+            return (proxy == null ? at.connect(loop) : proxy.connect(loop, at))
+                    .thenComposeAsync(tcp -> greet(tcp, secure(tcp, at, proxy), hello, welcomed), loop);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
         }
     }
 
-    /** Opens a single connection, which must then be greeted. */
-    public Connection dial(String address) throws IOException {
-        HostPort at = parse(address);
-        return Connection.dial(at, proxies.proxyFor(at), context);
+    /** TLS sends the host's name along, by which a gateway may admit the connection. */
+    private CompletableFuture<Void> secure(TcpConnection tcp, HostPort at, Proxy proxy) {
+        access.throttle().add(tcp);
+        return tcp.secure(Connection.configured(context.createSSLEngine(at.host(), at.port()), true))
+                .exceptionallyCompose(e -> CompletableFuture.failedFuture(
+                        Failures.cause(e).getCause() instanceof TlsIdentity.Unexpected ? otherCertificate(proxy) : e));
+    }
+
+    private static Connection.Refused otherCertificate(Proxy proxy) {
+        return new Connection.Refused(
+                "has another certificate than the token names: the token's run has ended, or this is another machine"
+                        + (proxy == null ? "" : ", or " + proxy + " inspects TLS"));
+    }
+
+    private static <T> CompletableFuture<T> greet(
+            TcpConnection tcp, CompletableFuture<Void> secured, Supplier<Hello> hello, Welcomed<T> welcomed) {
+        Connection connection = new Connection(tcp);
+        CompletableFuture<T> taken = secured.thenCompose(ready -> Optional.ofNullable(hello.get())
+                        .map(connection::greet)
+                        .orElseGet(() -> CompletableFuture.failedFuture(new IOException("it is no longer needed"))))
+                .thenApply(welcome -> welcomed.take(connection, welcome));
+        tcp.limitHandshake(taken);
+        return taken.whenComplete((result, failure) -> {
+            if (failure != null) {
+                tcp.close();
+            }
+        });
     }
 
     /** The parameters are those of {@link Hello.Link}. */
-    public Hello.Link hello(String name, Purpose purpose, long link, int port) {
-        return new Hello.Link(token.secret(), purpose, name, link, port, route());
+    public Hello.Link hello(String name, Hello.Purpose purpose, long link, int port) {
+        return new Hello.Link(access.token().secret(), purpose, name, link, port, route());
     }
 
-    public Hello.Call call(Purpose purpose) {
-        return new Hello.Call(token.secret(), purpose, route());
+    public Hello.Call call(Hello.Purpose purpose) {
+        return new Hello.Call(access.token().secret(), purpose, route());
     }
 
     private Hello.Route route() {
-        return token.hasElection() ? new Hello.Route(peer, place.getAsInt()) : null;
+        return access.token().hasElection()
+                ? new Hello.Route(peer, access.place().getAsInt())
+                : null;
     }
 
-    public static HostPort parse(String address) throws IOException {
+    /** The address for further connections to the same machine: of a name's IP addresses, the one that has answered. */
+    public String addressOf(Connection connection, String dialled) throws IOException {
+        HostPort at = parse(dialled);
+        return access.proxies().proxyFor(at) == null ? new HostPort(connection.host(), at.port()).toString() : dialled;
+    }
+
+    private static HostPort parse(String address) throws IOException {
         HostPort parsed = HostPort.parse(address);
         if (parsed == null) {
             throw new IOException(address + " is no address of this machine's network");

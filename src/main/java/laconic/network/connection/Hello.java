@@ -24,7 +24,9 @@ public sealed interface Hello {
         /** A standby copies the files that the script has saved. See {@link laconic.network.call.KeeperCall#makeToMachine}. */
         FILES,
         /** A machine asks who answers at its own address. The welcome has that machine's identity. */
-        IDENTIFY
+        IDENTIFY,
+        /** Replaces the control connection of a link that an outage has interrupted. */
+        RESUME
     }
 
     /**

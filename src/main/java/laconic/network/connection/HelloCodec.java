@@ -8,13 +8,13 @@ import laconic.network.auth.Token;
 import laconic.network.connection.Hello.Purpose;
 import laconic.network.connection.Hello.Route;
 
-/** The bytes of a {@link Hello}. All kinds have the same fields, which earlier releases read. */
+/** The bytes of a {@link Hello}. All kinds have the same fields. */
 final class HelloCodec {
 
-    /** The last byte is the version. */
-    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 1;
+    /** The last byte is the version. Releases whose links do not resume have 1 and 2. */
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 3;
 
-    /** This version has a {@link Route}. Runs without an election keep the first one. */
+    /** This version has a {@link Route}. Only runs with an election use it. */
     private static final int ROUTED_GREETING = GREETING + 1;
 
     private record Fields(String name, long number, int port, Route route) {}
@@ -63,7 +63,7 @@ final class HelloCodec {
         }
         return Optional.of(
                 switch (purpose) {
-                    case CONTROL, BULK, PROBE -> new Hello.Link(secret, purpose, name, number, port, route);
+                    case CONTROL, BULK, PROBE, RESUME -> new Hello.Link(secret, purpose, name, number, port, route);
                     case ELECTION -> new Hello.Election(secret, name, number, route.peer(), route.place());
                     case MIRROR, STOP, KEEPER, FILES, IDENTIFY -> new Hello.Call(secret, purpose, route);
                 });

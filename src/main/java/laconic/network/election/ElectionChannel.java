@@ -1,16 +1,17 @@
 package laconic.network.election;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.io.IOException;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import laconic.compress.coding.DecodeException;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Outage;
-import laconic.network.socket.Threads;
+import laconic.network.socket.TcpConnection;
 import laconic.process.Timeouts;
 
-/** One connection of {@link ElectionLinks}. Sending never waits. The channel ends when its other end is silent. */
+/** One connection of {@link ElectionLinks}. Sending never waits. The channel closes when its other end is silent. */
 final class ElectionChannel {
 
     @FunctionalInterface
@@ -24,59 +25,64 @@ final class ElectionChannel {
     private static final int QUEUE = 64;
     private static final byte[] HEARTBEAT = {};
 
-    private final Connection connection;
-    private final Outage outage;
-    private final Threads threads = new Threads("election");
-    private final BlockingQueue<byte[]> unsent = new LinkedBlockingQueue<>(QUEUE);
+    private final TcpConnection tcp;
+    private final Semaphore room = new Semaphore(QUEUE);
+
     private volatile long heard = System.nanoTime();
+    private volatile CompletableFuture<Boolean> nextSign = new CompletableFuture<>();
 
-    ElectionChannel(Connection connection, Outage outage) {
-        this.connection = connection;
-        this.outage = outage;
-        threads.onEnd(connection::close);
+    ElectionChannel(Connection connection) {
+        tcp = connection.tcp();
+        tcp.closed().thenRun(() -> nextSign.complete(false));
     }
 
+    /** Call it on the connection's event loop, after the welcome. */
     void start(Receiver receiver) {
-        threads.startOrEnd(this::write);
-        threads.startOrEnd(() -> read(receiver));
+        int silenceMillis =
+                HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().leader());
+        tcp.exchangeHeartbeats(HEARTBEAT_MILLIS, silenceMillis, () -> send(HEARTBEAT));
+        tcp.readMessages(Integer.BYTES, MESSAGE_BYTES_MAX, message -> onMessage(message, receiver));
     }
 
-    Threads threads() {
-        return threads;
+    private void onMessage(ByteBuf message, Receiver receiver) throws IOException {
+        heard = System.nanoTime();
+        CompletableFuture<Boolean> awaited = nextSign;
+        nextSign = new CompletableFuture<>();
+        awaited.complete(true);
+        try {
+            if (message.isReadable()) {
+                receiver.onMessage(ByteBufUtil.getBytes(message));
+            }
+        } catch (DecodeException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     boolean wasHeardSince(long nanos) {
-        return heard - nanos > 0 && !threads.ended().isDone();
+        return heard - nanos > 0 && !closed().isDone();
+    }
+
+    /** Completes with whether a further message or heartbeat has come within that time. */
+    CompletableFuture<Boolean> isHeardWithin(long nanos) {
+        return nextSign.copy().completeOnTimeout(false, nanos, TimeUnit.NANOSECONDS);
     }
 
     /** The message is lost if the queue is full. */
     void send(byte[] message) {
-        unsent.offer(message);
-    }
-
-    private void write() throws IOException, InterruptedException {
-        while (true) {
-            byte[] next = unsent.poll(HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS);
-            if (!outage.isOn()) {
-                connection.writeBytes(next == null ? HEARTBEAT : next);
-                connection.out().flush();
-            }
+        if (room.tryAcquire()) {
+            tcp.write(out -> {
+                        out.writeInt(message.length);
+                        out.write(message);
+                    })
+                    .addListener(written -> room.release());
         }
     }
 
-    private void read(Receiver receiver) throws IOException {
-        connection.expectHeartbeats(
-                HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().leader()));
-        while (true) {
-            byte[] bytes = connection.readBytes(MESSAGE_BYTES_MAX);
-            heard = System.nanoTime();
-            try {
-                if (bytes.length > 0 && !outage.isOn()) {
-                    receiver.onMessage(bytes);
-                }
-            } catch (DecodeException e) {
-                throw new IOException(e.getMessage(), e);
-            }
-        }
+    CompletableFuture<Throwable> closed() {
+        return tcp.closed();
+    }
+
+    void close() {
+        tcp.close();
     }
 }

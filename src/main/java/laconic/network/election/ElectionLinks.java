@@ -5,9 +5,8 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -21,11 +20,10 @@ import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Hello.Purpose;
+import laconic.network.socket.Failures;
+import laconic.network.socket.Lifetime;
 import laconic.network.socket.Proxy;
-import laconic.network.socket.Threads;
 import laconic.process.Timeouts;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The connections of an election. Every machine dials every address of the invitation. Requests come from the end that was dialled, which
@@ -36,7 +34,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class ElectionLinks {
 
-    /** It is called on any thread. A {@link DecodeException} closes the connection of that message. */
+    /** It is called on any thread, and must not wait. A {@link DecodeException} closes the connection of that message. */
     public interface Receiver {
 
         /** @param from a machine that this one has dialled, and that has shown the run's certificate */
@@ -61,7 +59,6 @@ public final class ElectionLinks {
         void onFailure(String sentence);
     }
 
-    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
     private static final long RETRY_MILLIS = 500;
 
     /** The wait after a refusal. At a proxy, frequent wrong passwords may lock an account. */
@@ -71,7 +68,6 @@ public final class ElectionLinks {
     private static final long CHECK_MILLIS_MAX = 30_000;
 
     private static final long SIGN_OF_LIFE_NANOS = 2_000_000L * ElectionChannel.HEARTBEAT_MILLIS;
-    private static final long POLL_MILLIS = 50;
 
     /**
      * A process that has dialled this machine.
@@ -81,6 +77,7 @@ public final class ElectionLinks {
     private record Caller(ElectionChannel channel, byte[] fingerprint, String host, long started) {}
 
     private final Access access;
+    private final Lifetime lifetime;
     private final String id;
     private final Receiver receiver;
     private final Consumer<String> notices;
@@ -91,13 +88,19 @@ public final class ElectionLinks {
     private final Map<Integer, Long> refusing = new ConcurrentHashMap<>();
 
     private final AtomicInteger ownPlace;
-    private final BlockingQueue<Integer> takenPlaces = new LinkedBlockingQueue<>();
 
     private volatile boolean hasMetAnother;
     private volatile boolean isCopy;
 
     /** @param ownPlace is set here, and {@code access} tells it */
-    ElectionLinks(Access access, AtomicInteger ownPlace, String id, Receiver receiver, Consumer<String> notices) {
+    ElectionLinks(
+            Access access,
+            Lifetime lifetime,
+            AtomicInteger ownPlace,
+            String id,
+            Receiver receiver,
+            Consumer<String> notices) {
+        this.lifetime = lifetime;
         this.access = access;
         this.ownPlace = ownPlace;
         this.id = id;
@@ -105,10 +108,10 @@ public final class ElectionLinks {
         this.notices = notices;
     }
 
-    void start(Threads threads) {
-        IntStream.range(0, addresses().size()).forEach(place -> threads.start(() -> stayConnected(place)));
-        threads.start(this::checkPlaces);
-        threads.onEnd(this::disconnect);
+    void start() {
+        Dialer dialer = access.dialer(access.token().serverName());
+        IntStream.range(0, addresses().size()).forEach(place -> lifetime.execute(() -> stayConnected(place, dialer)));
+        lifetime.onEnd(this::disconnect);
     }
 
     private boolean hasFixedLeader() {
@@ -122,7 +125,7 @@ public final class ElectionLinks {
     /** Closes all connections. The machines dial each other again. */
     public void disconnect() {
         Stream.concat(dialled.values().stream(), callers.values().stream().map(Caller::channel))
-                .forEach(each -> each.threads().end("this machine disconnects"));
+                .forEach(ElectionChannel::close);
     }
 
     /** Sends a request to all machines that have dialled this one. Sending never waits, and a message may be lost. */
@@ -146,31 +149,32 @@ public final class ElectionLinks {
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().fingerprint));
     }
 
-    private void stayConnected(int place) throws InterruptedException {
-        String address = addresses().get(place);
-        Dialer dialer = access.dialer(access.token().serverName());
-        while (!isCopy) {
-            long pause = RETRY_MILLIS;
-            try {
-                if (place != ownPlace.get() && !access.outage().isOn()) {
-                    use(place, dialer);
-                }
-            } catch (Connection.Refused | Proxy.Denied e) {
-                onRefusal(
-                        place,
-                        e instanceof Proxy.Denied
-                                ? e.getMessage()
-                                : "the machine at " + address
-                                        + " has another secret, list of leaders, --run or release of Laconic");
-                pause = REFUSED_RETRY_MILLIS;
-            } catch (IOException e) {
-                refusing.remove(place);
-                LOG.debug("{} does not answer: {}", address, e.toString());
-            } catch (RuntimeException | OutOfMemoryError e) {
-                Threads.warn("the connection to " + address + " has failed", e);
-            }
-            Thread.sleep(pause);
+    private void stayConnected(int place, Dialer dialer) {
+        if (isCopy) {
+            return;
         }
+        CompletableFuture<?> used =
+                place == ownPlace.get() ? CompletableFuture.completedFuture(null) : use(place, dialer);
+        used.whenComplete((ended, failure) -> lifetime.execute(() -> {
+            long pause = failure == null ? RETRY_MILLIS : pauseAfter(Failures.cause(failure), place);
+            lifetime.after(pause, () -> stayConnected(place, dialer));
+        }));
+    }
+
+    private long pauseAfter(Throwable failure, int place) {
+        String address = addresses().get(place);
+        if (failure instanceof Proxy.Denied) {
+            onRefusal(place, failure.getMessage());
+        } else if (failure instanceof Connection.Refused) {
+            onRefusal(
+                    place,
+                    "the machine at " + address + " has another secret, list of leaders, --run or release of Laconic");
+        } else {
+            refusing.remove(place);
+            Failures.log("the connection to " + address + " has failed", failure);
+            return RETRY_MILLIS;
+        }
+        return REFUSED_RETRY_MILLIS;
     }
 
     /** One machine with a wrong secret must not end the others. Nor must an earlier run that is still ending on their ports. */
@@ -190,141 +194,152 @@ public final class ElectionLinks {
         }
     }
 
-    /** Returns when the connection has ended. The welcome has the other machine's identity, and any refusal. */
-    private void use(int place, Dialer dialer) throws IOException {
-        try (Connection connection = dialer.dial(addresses().get(place))) {
-            Token token = access.token();
-            Welcome welcome = connection.greet(
-                    new Hello.Election(token.secret(), id, System.nanoTime() - started, token.address(), place));
-            refusing.remove(place);
-            if (!welcome.terms().isEmpty()) {
-                isCopy = true;
-                receiver.onRefused(welcome.terms());
-            } else if (!welcome.name().equals(id)) {
-                hasMetAnother = true;
-                ElectionChannel channel = new ElectionChannel(connection, access.outage());
-                dialled.put(welcome.name(), channel);
-                channel.start(message -> receiver.onRequest(welcome.name(), message));
-                channel.threads().ended().join();
-                dialled.remove(welcome.name(), channel);
-                receiver.onDisconnected(place);
-            }
+    /** The result completes when the connection has ended. */
+    private CompletableFuture<?> use(int place, Dialer dialer) {
+        Token token = access.token();
+        return dialer.open(
+                        addresses().get(place),
+                        () -> new Hello.Election(
+                                token.secret(), id, System.nanoTime() - started, token.address(), place),
+                        (connection, welcome) -> onWelcome(place, connection, welcome))
+                .thenCompose(ended -> ended);
+    }
+
+    /** The welcome has the other machine's identity, and any refusal. */
+    private CompletableFuture<?> onWelcome(int place, Connection connection, Welcome welcome) {
+        refusing.remove(place);
+        if (!welcome.terms().isEmpty()) {
+            isCopy = true;
+            receiver.onRefused(welcome.terms());
+        }
+        if (isCopy || welcome.name().equals(id)) {
+            connection.close();
+            return connection.tcp().closed();
+        }
+        hasMetAnother = true;
+        ElectionChannel channel = new ElectionChannel(connection);
+        dialled.put(welcome.name(), channel);
+        start(channel, message -> receiver.onRequest(welcome.name(), message));
+        return channel.closed().thenRun(() -> {
+            dialled.remove(welcome.name(), channel);
+            receiver.onDisconnected(place);
+        });
+    }
+
+    private void start(ElectionChannel channel, ElectionChannel.Receiver messages) {
+        channel.start(messages);
+        if (lifetime.hasEnded()) {
+            channel.close();
         }
     }
 
-    void accept(Connection connection, Hello.Election hello) throws IOException, InterruptedException {
+    void accept(Connection connection, Hello.Election hello) throws IOException {
         String machine = hello.machine();
-        Caller caller = new Caller(
-                new ElectionChannel(connection, access.outage()),
-                connection.peerFingerprint(),
-                connection.host(),
-                System.nanoTime() - hello.ageNanos());
         int place = hello.place();
         if (!hasFixedLeader() && !hello.addresses().equals(access.token().address())
                 || place < 0
                 || place >= addresses().size()) {
             connection.refuseSecret();
-            throw new IOException("the caller has other leaders");
-        }
-        takePlace(place);
-        String refusal = refusalOfCopy(machine, caller);
-        connection.welcome(new Welcome(id, refusal));
-        if (!refusal.isEmpty() || machine.equals(id)) {
-            connection.close();
             return;
         }
-        admit(machine, caller, place);
+        takePlace(place);
+        Caller caller = new Caller(
+                new ElectionChannel(connection),
+                connection.peerFingerprint(),
+                connection.host(),
+                System.nanoTime() - hello.ageNanos());
+        Caller known = callers.get(machine);
+        CompletableFuture<Boolean> isSecond = isSecond(machine, caller, known);
+        connection.after(isSecond, () -> {
+            if (isSecond.join()) {
+                connection.welcomeAndClose(new Welcome(id, refusalOfCopy(machine, caller, known)));
+            } else if (machine.equals(id)) {
+                connection.welcomeAndClose(new Welcome(id, ""));
+            } else {
+                connection.welcome(new Welcome(id, ""));
+                admit(machine, caller, place);
+            }
+        });
     }
 
     private synchronized void admit(String machine, Caller caller, int place) throws IOException {
         if (ownPlace.get() != place) {
             throw new IOException("this machine has just given up that address");
         }
-        Optional.ofNullable(callers.put(machine, caller))
-                .ifPresent(each -> each.channel.threads().end("it has dialled again"));
-        caller.channel.threads().ended().thenRun(() -> callers.remove(machine, caller));
-        caller.channel.start(message -> receiver.onAnswer(machine, message));
+        Optional.ofNullable(callers.put(machine, caller)).ifPresent(earlier -> earlier.channel.close());
+        caller.channel.closed().thenRun(() -> callers.remove(machine, caller));
+        start(caller.channel, message -> receiver.onAnswer(machine, message));
     }
 
     private synchronized void takePlace(int place) throws IOException {
         if (ownPlace.compareAndSet(Token.NO_PLACE, place)) {
-            takenPlaces.add(place);
+            checkPlace(addresses().get(place), RETRY_MILLIS);
             receiver.onPlace(place);
         } else if (ownPlace.get() != place) { // A name server may still list an address that this pod has inherited.
             throw new IOException("the caller means another machine");
         }
     }
 
-    private void checkPlaces() throws InterruptedException {
-        while (true) {
-            String address = addresses().get(takenPlaces.take());
-            long pause = RETRY_MILLIS;
-            do {
-                Thread.sleep(pause);
-                pause = Math.min(2 * pause, CHECK_MILLIS_MAX);
-            } while (access.outage().isOn() || !answersAnotherAt(address));
-            notices.accept("another machine answers at " + address + ", so this machine gives up that address");
-            losePlace();
-        }
+    private void checkPlace(String address, long pause) {
+        lifetime.after(pause, () -> answersAnotherAt(address)
+                .thenAccept(isTaken -> lifetime.execute(() -> {
+                    if (isTaken) {
+                        notices.accept(
+                                "another machine answers at " + address + ", so this machine gives up that address");
+                        losePlace();
+                    } else {
+                        checkPlace(address, Math.min(2 * pause, CHECK_MILLIS_MAX));
+                    }
+                })));
     }
 
     /** No answer means nothing: behind a router without hairpinning, a machine cannot reach its own address. */
-    private boolean answersAnotherAt(String address) {
+    private CompletableFuture<Boolean> answersAnotherAt(String address) {
         Dialer dialer = access.dialer(address);
-        try (Connection connection = dialer.dial(address)) {
-            return !connection.greet(dialer.call(Purpose.IDENTIFY)).name().equals(id);
-        } catch (IOException e) {
-            LOG.debug("this machine's address {} does not answer: {}", address, e.toString());
-        } catch (RuntimeException | OutOfMemoryError e) {
-            Threads.warn("the connection to " + address + " has failed", e);
-        }
-        return false;
+        return dialer.ask(address, dialer.call(Purpose.IDENTIFY))
+                .thenApply(welcome -> !welcome.name().equals(id))
+                .exceptionally(failure -> {
+                    Failures.log("the connection to this machine's address " + address + " has failed", failure);
+                    return false;
+                });
     }
 
     /** Answers whatever this machine's place is, so two machines can find that each has the other's. */
-    void identify(Connection connection) throws IOException {
-        try (connection) {
-            connection.welcome(new Welcome(id, ""));
-        }
+    void identify(Connection connection) {
+        connection.welcomeAndClose(new Welcome(id, ""));
     }
 
     /** The callers have meant the address, so they must dial it again. */
     private synchronized void losePlace() {
         ownPlace.set(Token.NO_PLACE);
         receiver.onPlaceLost();
-        callers.values().forEach(each -> each.channel.threads().end("this machine gives up its address"));
+        callers.values().forEach(each -> each.channel.close());
     }
 
-    /** Of two live processes with one identity, the younger is refused. The result is empty for no refusal. */
-    private String refusalOfCopy(String machine, Caller caller) throws InterruptedException {
-        Caller known = callers.get(machine);
-        boolean isSecond = machine.equals(id)
-                ? !Arrays.equals(caller.fingerprint, access.identity().fingerprint()) && caller.started - started > 0
-                : known != null
-                        && !Arrays.equals(caller.fingerprint, known.fingerprint)
-                        && caller.started - known.started > 0
-                        && isAlive(known);
-        if (!isSecond) {
-            return "";
+    /**
+     * Whether the caller is the younger of two live processes with one identity. After a power cut the old connection is still open. So
+     * only a new heartbeat shows that its process lives.
+     *
+     * @param known the earlier caller with that identity; null for none
+     */
+    private CompletableFuture<Boolean> isSecond(String machine, Caller caller, Caller known) {
+        if (machine.equals(id)) {
+            return CompletableFuture.completedFuture(
+                    !Arrays.equals(caller.fingerprint, access.identity().fingerprint())
+                            && caller.started - started > 0);
         }
+        boolean isYounger = known != null
+                && !Arrays.equals(caller.fingerprint, known.fingerprint)
+                && caller.started - known.started > 0;
+        return isYounger ? known.channel.isHeardWithin(SIGN_OF_LIFE_NANOS) : CompletableFuture.completedFuture(false);
+    }
+
+    private String refusalOfCopy(String machine, Caller caller, Caller known) {
         if (!hasFixedLeader()) { // Else the copy may still become a further worker.
             notices.accept("warning: a second process of the machine " + machine + " is refused, at " + caller.host);
         }
         return "the machine " + machine + " is in the run already" + (known == null ? "" : ", at " + known.host)
                 + ", so this state folder is a copy; give this machine an empty LACONIC_STATE"
                 + (hasFixedLeader() ? "" : ", or its own --name");
-    }
-
-    /** After a power cut the old connection is still open. So only a new heartbeat shows that its process lives. */
-    private static boolean isAlive(Caller known) throws InterruptedException {
-        long asked = System.nanoTime();
-        while (System.nanoTime() - asked < SIGN_OF_LIFE_NANOS
-                && !known.channel.threads().ended().isDone()) {
-            if (known.channel.wasHeardSince(asked)) {
-                return true;
-            }
-            Thread.sleep(POLL_MILLIS);
-        }
-        return false;
     }
 }

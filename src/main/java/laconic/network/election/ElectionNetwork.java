@@ -16,13 +16,13 @@ import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
-import laconic.network.connection.Outage;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.HostPort;
+import laconic.network.socket.Lifetime;
 import laconic.network.socket.ProxySettings;
-import laconic.network.socket.Threads;
+import laconic.network.socket.Throttle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,7 +52,7 @@ public final class ElectionNetwork implements AutoCloseable {
     /** Empty on the machine of {@code --invite}. */
     private final Optional<WorkerEndpoint> workers;
 
-    private final Threads threads = new Threads("election");
+    private final Lifetime lifetime = new Lifetime("the election's network");
     private final long started = System.nanoTime();
     /** 0 for none. */
     private final int port;
@@ -85,9 +85,9 @@ public final class ElectionNetwork implements AutoCloseable {
                 isFirst ? key.get() : TlsIdentity.create(),
                 token,
                 new ProxySettings(System.getenv()),
-                new Outage(),
+                new Throttle(),
                 place::get);
-        links = new ElectionLinks(access, place, id, receiver, notices);
+        links = new ElectionLinks(access, lifetime, place, id, receiver, notices);
         workers = isFirst ? Optional.empty() : Optional.of(new WorkerEndpoint(access, notices));
         Access shown = key.map(access::as).orElse(access);
         listener = listen != null
@@ -98,17 +98,17 @@ public final class ElectionNetwork implements AutoCloseable {
     }
 
     public void start() {
-        threads.ended().thenAccept(reason -> {
+        lifetime.ended().thenAccept(reason -> {
             if (!reason.equals(CLOSED)) {
                 receiver.onFailure("this machine can no longer reach the election: " + reason);
             }
         });
-        listener.ifPresent(each -> each.start(threads));
+        listener.ifPresent(each -> each.start(lifetime));
         if (access.token().hasElection() || workers.isEmpty()) {
-            links.start(threads);
+            links.start();
         } else { // The workers' endpoint knows its server, and tells the user what stands in the way.
             workers().follow(access.token().address(), announcedPort);
-            workers().whenAdmitted(() -> links.start(threads));
+            workers().whenAdmitted(links::start);
         }
     }
 
@@ -139,7 +139,7 @@ public final class ElectionNetwork implements AutoCloseable {
         return Optional.empty();
     }
 
-    private void accept(Connection connection, Hello hello) throws IOException, InterruptedException {
+    private void accept(Connection connection, Hello hello) throws IOException {
         switch (hello.purpose()) {
             case ELECTION -> links.accept(connection, (Hello.Election) hello);
             case IDENTIFY -> links.identify(connection);
@@ -151,7 +151,7 @@ public final class ElectionNetwork implements AutoCloseable {
                         access.token(),
                         files.orElseThrow(() -> new IOException("this machine is starting")));
             case KEEPER -> throw new IOException("this machine is no keeper");
-            case CONTROL, BULK, PROBE -> endpointFor((Hello.Link) hello).accept(connection, hello);
+            case CONTROL, BULK, PROBE, RESUME -> endpointFor((Hello.Link) hello).accept(connection, hello);
         }
     }
 
@@ -162,7 +162,7 @@ public final class ElectionNetwork implements AutoCloseable {
     }
 
     private Serving serving() throws IOException {
-        return serving.filter(each -> !each.endpoint.threads().ended().isDone())
+        return serving.filter(each -> !each.endpoint.lifetime().hasEnded())
                 .orElseThrow(() -> new IOException("this machine does not lead"));
     }
 
@@ -237,7 +237,7 @@ public final class ElectionNetwork implements AutoCloseable {
 
     @Override
     public void close() {
-        threads.end(CLOSED);
+        lifetime.end(CLOSED);
         workers.ifPresent(WorkerEndpoint::close);
     }
 }

@@ -1,61 +1,38 @@
 package laconic.network.frame;
 
-import java.io.DataOutputStream;
-import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Iterator;
 import java.util.List;
+import java.util.NoSuchElementException;
 import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import laconic.network.frame.CompositeBuffer.Part;
 
-/** Writes {@link CompositeBuffer}s to a connection. A part that consecutive buffers share, as in a broadcast, is sent once. */
+/**
+ * Turns {@link CompositeBuffer}s into the bytes of a connection, piece by piece. Each part comes after its length, so the receiver need not
+ * copy it. A part that consecutive buffers share, as in a broadcast, is sent once.
+ */
 public final class CompositeBufferWriter {
 
     /** Ends a buffer. */
     static final int END = 0;
+
     /** Ends a buffer whose parts the receiver must retain for the next buffer. */
     static final int HOLD = -1;
+
     /** Refers to the first retained part; smaller numbers refer to the following parts. */
     static final int HELD = -2;
 
-    private final DataOutputStream out;
     private List<Part> held = List.of();
     private int[] heldSums = {};
 
-    public CompositeBufferWriter(DataOutputStream out) {
-        this.out = out;
-    }
-
     /**
-     * Writes each part after its length, so the receiver allocates each array once and need not copy it.
+     * The pieces of a buffer, each of which is encoded when it is taken. They must all be taken before the next call, and must not be changed.
      *
      * @param next supplies the next buffer, at the moment when it is needed; null for none
      */
-    public void write(CompositeBuffer buffer, Supplier<CompositeBuffer> next) throws IOException {
-        List<Part> parts = buffer.parts();
-        int[] sums = new int[parts.size()];
-        int sum = buffer.begun();
-        int spared = 0;
-        for (int k = 0; k < sums.length; k++) {
-            Part part = parts.get(k);
-            if (part instanceof CompositeBuffer.Seal seal) {
-                seal.is(sum);
-            }
-            int same = find(part, held);
-            if (same < 0) {
-                sums[k] = write(part);
-            } else {
-                out.writeInt(HELD - same);
-                sums[k] = heldSums[same];
-                spared += part.length();
-            }
-            sum = Crc.joined(sum, sums[k], part.length());
-        }
-        buffer.spares(spared);
-        CompositeBuffer behind = next.get();
-        boolean sharesParts = behind != null && behind.parts().stream().anyMatch(part -> find(part, parts) >= 0);
-        held = sharesParts ? parts : List.of();
-        heldSums = sums;
-        out.writeInt(sharesParts ? HOLD : END);
+    public Iterator<ByteBuffer> pieces(CompositeBuffer buffer, Supplier<CompositeBuffer> next) {
+        return new Pieces(buffer, next);
     }
 
     private static int find(Part part, List<Part> among) {
@@ -67,14 +44,87 @@ public final class CompositeBufferWriter {
         return -1;
     }
 
-    private int write(Part part) throws IOException {
-        CRC32C sum = new CRC32C();
-        out.writeInt(part.length());
-        for (int from = 0; from < part.length(); from += CompositeBuffer.TOGETHER) {
-            var some = part.bytes(from, Math.min(CompositeBuffer.TOGETHER, part.length() - from));
-            out.write(some.array(), some.arrayOffset() + some.position(), some.remaining());
-            sum.update(some);
+    private static ByteBuffer mark(int value) {
+        return ByteBuffer.allocate(Integer.BYTES).putInt(0, value);
+    }
+
+    private final class Pieces implements Iterator<ByteBuffer> {
+        private final CompositeBuffer buffer;
+        private final Supplier<CompositeBuffer> following;
+        private final List<Part> parts;
+        private final int[] sums;
+        private int sum;
+        private int spared;
+        private int index;
+
+        /** The checksum of the present part's bytes so far; null before that part's mark. */
+        private CRC32C partSum;
+
+        private int offset;
+
+        Pieces(CompositeBuffer buffer, Supplier<CompositeBuffer> following) {
+            this.buffer = buffer;
+            this.following = following;
+            parts = buffer.parts();
+            sums = new int[parts.size()];
+            sum = buffer.begun();
         }
-        return (int) sum.getValue();
+
+        @Override
+        public boolean hasNext() {
+            return index <= parts.size();
+        }
+
+        @Override
+        public ByteBuffer next() {
+            if (!hasNext()) {
+                throw new NoSuchElementException();
+            }
+            if (index == parts.size()) {
+                return end();
+            }
+            return partSum == null ? begin(parts.get(index)) : bytesOf(parts.get(index));
+        }
+
+        private ByteBuffer begin(Part part) {
+            if (part instanceof CompositeBuffer.Seal seal) {
+                seal.is(sum);
+            }
+            int same = find(part, held);
+            if (same >= 0) {
+                spared += part.length();
+                finish(part, heldSums[same]);
+                return mark(HELD - same);
+            }
+            partSum = new CRC32C();
+            offset = 0;
+            return mark(part.length());
+        }
+
+        private ByteBuffer bytesOf(Part part) {
+            ByteBuffer some = part.bytes(offset, Math.min(CompositeBuffer.TOGETHER, part.length() - offset));
+            offset += some.remaining();
+            partSum.update(some.duplicate());
+            if (offset == part.length()) {
+                finish(part, (int) partSum.getValue());
+            }
+            return some;
+        }
+
+        private void finish(Part part, int checksum) {
+            sums[index++] = checksum;
+            sum = Crc.joined(sum, checksum, part.length());
+            partSum = null;
+        }
+
+        private ByteBuffer end() {
+            index++;
+            buffer.spares(spared);
+            CompositeBuffer behind = following.get();
+            boolean sharesParts = behind != null && behind.parts().stream().anyMatch(part -> find(part, parts) >= 0);
+            held = sharesParts ? parts : List.of();
+            heldSums = sums;
+            return mark(sharesParts ? HOLD : END);
+        }
     }
 }

@@ -1,10 +1,12 @@
 package laconic.network.link;
 
+import io.netty.channel.EventLoop;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,11 +76,16 @@ public final class Filler {
         }
     }
 
-    private final StripedStream bulk;
+    private final EventLoop loop;
+    private final ChunkSender bulk;
+    private final LongSupplier receivedBytes;
     private final Consumer<Packet> packets;
     private final Consumer<Signal> signals;
+    /** Completes with whether both ends run on one computer. */
+    private final CompletableFuture<Boolean> path = new CompletableFuture<>();
+
     private CompletableFuture<Double> measurement;
-    private volatile boolean isLocal;
+    private volatile boolean isLimited;
     private int window = WINDOW_MIN;
     private int unacknowledged;
     private long acknowledged;
@@ -87,41 +94,58 @@ public final class Filler {
     /** The shortest time from a packet's timestamp to its arrival. It includes the difference of the two clocks. */
     private long transitMin = Long.MAX_VALUE;
 
-    Filler(StripedStream bulk, Consumer<Packet> packets, Consumer<Signal> signals) {
+    Filler(
+            EventLoop loop,
+            ChunkSender bulk,
+            LongSupplier receivedBytes,
+            Consumer<Packet> packets,
+            Consumer<Signal> signals) {
+        this.loop = loop;
+        this.receivedBytes = receivedBytes;
         this.bulk = bulk;
         this.packets = packets;
         this.signals = signals;
     }
 
-    /** Sends filler, once. The result is the bits a second that have arrived from the other end. */
-    public synchronized CompletableFuture<Double> measure() {
-        if (measurement == null) {
-            bulk.useAtMost(1);
-            // No further phase begins if assumeLocal has completed this future.
+    /**
+     * Sends filler, once. The result is the bits a second that have arrived from the other end.
+     *
+     * @param mayBeLimited whether an injected fault may limit a link within one computer
+     */
+    public CompletableFuture<Double> measure(boolean mayBeLimited) {
+        isLimited = mayBeLimited;
+        return path.thenComposeAsync(known -> begin(), loop);
+    }
+
+    private synchronized CompletableFuture<Double> begin() {
+        if (measurement != null) {
+            return measurement;
+        }
+        bulk.useAtMost(1);
+        if (isLocal()) {
+            measurement = CompletableFuture.completedFuture(LOCAL_RATE);
+        } else {
             measurement = phase(ONE_MILLIS).thenCompose(first -> prolong(first).thenCompose(this::compareWithAll));
             fill();
         }
         return measurement;
     }
 
-    /** For a link within one computer. Filler would only measure how busy the processor is, and delay the starting scripts. */
-    synchronized void assumeLocal() {
-        bulk.useAtMost(1);
-        isLocal = true;
-        roundTrip = LOCAL_ROUND_TRIP;
-        if (measurement == null) {
-            measurement = new CompletableFuture<>();
+    /** Only the first call counts. Within one computer, filler would only measure how busy the processor is, and delay the starting scripts. */
+    synchronized void onPath(boolean isWithinComputer) {
+        if (path.complete(isWithinComputer) && isWithinComputer) {
+            bulk.useAtMost(1);
+            roundTrip = LOCAL_ROUND_TRIP;
         }
-        measurement.completeAsync(() -> LOCAL_RATE); // The endpoint's reaction must not run under this lock.
     }
 
     boolean isLocal() {
-        return isLocal;
+        return path.getNow(false) && !isLimited;
     }
 
     /** For a link that opens during a run, and is not measured. The rate is that of this endpoint's uplink; NaN if unknown. */
     public synchronized void assume(double bitsPerSecond) {
-        if (measurement == null && bitsPerSecond > 0) {
+        if (measurement == null && !isLocal() && bitsPerSecond > 0) {
             bulk.useAtMost(connections(bitsPerSecond, ASSUMED_ROUND_TRIP));
             if (bitsPerSecond < SLOW) {
                 bulk.slowDown();
@@ -178,13 +202,13 @@ public final class Filler {
     }
 
     private CompletableFuture<Rates> phase(long millis) {
-        Executor halfLater = CompletableFuture.delayedExecutor(millis / 2, TimeUnit.MILLISECONDS);
+        Executor halfLater = task -> loop.schedule(task, millis / 2, TimeUnit.MILLISECONDS);
         return CompletableFuture.supplyAsync(this::count, halfLater)
                 .thenApplyAsync(half -> count().since(half), halfLater);
     }
 
     private synchronized Count count() {
-        return new Count(System.nanoTime(), acknowledged, bulk.receivedBytes());
+        return new Count(System.nanoTime(), acknowledged, receivedBytes.getAsLong());
     }
 
     private void fill() {
@@ -205,7 +229,7 @@ public final class Filler {
     }
 
     synchronized void onReceipt(Signal.FillerReceipt receipt) {
-        int length = receipt.length();
+        int length = (int) Math.max(0, Math.min(receipt.length(), unacknowledged));
         unacknowledged -= length;
         acknowledged += length;
         roundTrip = Math.min(roundTrip, (System.nanoTime() - receipt.sentNanos()) / 1e9);

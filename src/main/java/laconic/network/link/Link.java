@@ -1,35 +1,39 @@
 package laconic.network.link;
 
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.util.Optional;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Set;
-import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import laconic.compress.coding.Sha256;
 import laconic.network.connection.Connection;
-import laconic.network.connection.Outage;
-import laconic.network.frame.CompositeBufferReader;
-import laconic.network.frame.CompositeBufferWriter;
-import laconic.network.socket.Threads;
+import laconic.network.socket.Failures;
+import laconic.network.socket.Lifetime;
+import laconic.network.socket.TcpConnection;
 import laconic.process.Timeouts;
 
 /**
- * The connections between two endpoints, each of which carries both directions. Small packets have one connection to themselves, so they never
- * wait behind a model. Large packets share a {@link StripedStream}. If one connection breaks, the link ends, and is dialled anew.
+ * The packets between two endpoints. Small packets have the control connection to themselves ({@link ControlStream}), so they never wait
+ * behind a model. Large packets share the bulk connections ({@link ChunkSender}).
+ *
+ * <p>A link outlives its connections. If one of them breaks, the link closes all, and the {@link LinkDialer} opens new ones. No packet is then
+ * lost or repeated. The link ends when its {@link Presence} gives up the other end, or when that end breaks the protocol.
+ *
+ * <p>The link's state belongs to the event loop of its lifetime. Public methods may be called on any thread, unless they say otherwise.
  */
 public final class Link {
 
-    /** Gets packets on the link's threads. */
+    /** Gets packets on the link's event loop, and must not wait. */
     @FunctionalInterface
     public interface Receiver {
-
         /** @param taken the receiver runs this when the packet has left its queue, which makes room for further packets */
         void onPacket(Link link, Packet packet, Runnable taken);
     }
@@ -39,76 +43,50 @@ public final class Link {
 
     static final int BULK_CONNECTIONS_MAX = 32;
 
-    private static final int HEARTBEAT_MILLIS = 2000;
-    private static final int SILENCE_MILLIS =
-            HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().heartbeat());
-    private static final int FRAME_BYTES_MAX = 1 << 30;
     private static final int COMPARED_MAX = 8 << 20;
-    private static final int SMALL_QUEUE = 1 << 14;
-    private static final int LARGE_QUEUE = 1 << 10;
-
-    /** On a slow link Akka's packets wait so long for others. TLS, TCP and the acknowledgement add 170 bytes to a heartbeat of 30. */
-    private static final long GATHER_NANOS = 300_000_000;
-
-    /** @param done is told whether the message was written */
-    private record Outgoing<M extends LinkMessage>(M message, Consumer<Boolean> done) {}
+    private static final long GOODBYE_MILLIS = 1000;
 
     private record Unsent(String from, String to, ByteBuffer content) {}
 
     private final String peer;
     private final long number;
+    private final long openedNanos = System.nanoTime();
     private final Receiver receiver;
-    private final Connection control;
-    private final Threads threads;
+    private final Lifetime lifetime;
     private final LinkBudget budget;
-    private final Pump smallWriter;
-    private final Pump largeWriter;
-    private final Pump largeReader;
-    private final StripedStream bulk;
+    private final Presence presence = new Presence(Timeouts.current().heartbeat());
+    private final ControlStream small;
+    private final ChunkSender large;
+    private final ChunkReceiver chunks;
+    private final WaitingFrames smallFrames;
     private final Filler filler;
-    private final PacketCodec codec = new PacketCodec();
     private final Set<Unsent> unsent = ConcurrentHashMap.newKeySet();
-    private final Semaphore pongs = new Semaphore(1);
-    private final AtomicInteger bulkConnections = new AtomicInteger();
-    private final BlockingQueue<Outgoing<LinkMessage>> small = new LinkedBlockingQueue<>(SMALL_QUEUE);
-    private final BlockingQueue<Outgoing<Packet>> large = new LinkedBlockingQueue<>(LARGE_QUEUE);
 
-    private Outage outage;
+    /** The control connection, and then the bulk connections. Empty during an outage. */
+    private final List<TcpConnection> connections = new ArrayList<>();
 
-    /** Packets are queued until {@link #start}. */
+    private volatile Presence.Verdict verdict = Presence.Verdict.HEARD;
+    private boolean resumes = true;
+    private Runnable whileInterrupted = () -> {};
+    private IntConsumer carried = bytes -> {};
+
+    /** Call it on the event loop of the control connection, which {@link #attach} must then get. Packets are queued until then. */
     public Link(String peer, long number, Connection control, LinkBudget budget, Receiver receiver) {
         this.budget = budget;
         this.peer = peer;
         this.number = number;
-        this.control = control;
         this.receiver = receiver;
-        threads = new Threads("link-" + peer);
-        bulk = new StripedStream(threads, budget, this::paceChunk, this::onBulkReadable);
-        smallWriter = new Pump(threads, this::writeSmall);
-        largeWriter = new Pump(threads, largeWriting());
-        largeReader = new Pump(threads, largeReading());
-        filler = new Filler(bulk, packet -> send(packet, sent -> {}), this::signal);
-        signal(new Signal.Offer());
-        control.loopbackPorts().map(Signal.Loopback::new).ifPresent(this::signal);
-        threads.onEnd(control::close);
-        threads.onEnd(this::dropQueued);
-    }
-
-    public void start(Outage ofEndpoint) {
-        outage = ofEndpoint;
-        smallWriter.start();
-        smallWriter.whenIdle(HEARTBEAT_MILLIS, () -> signal(new Signal.Heartbeat()));
-        largeWriter.start();
-        largeReader.start();
-        threads.startOrEnd(this::readSmall);
-    }
-
-    private void onBulkReadable() {
-        largeReader.wake();
-    }
-
-    LinkBudget budget() {
-        return budget;
+        lifetime = new Lifetime("the link to " + peer, control.tcp().loop());
+        large = new ChunkSender(lifetime, budget, () -> signal(new Signal.Ping()), bytes -> carried.accept(bytes));
+        small = new ControlStream(lifetime, large::isSlow, this::acknowledgement);
+        chunks = new ChunkReceiver(
+                lifetime, budget, (packet, taken) -> receiver.onPacket(this, packet, taken), small::acknowledge);
+        smallFrames = new WaitingFrames(budget, () -> {});
+        filler = new Filler(
+                lifetime.loop(), large, chunks::receivedBytes, packet -> send(packet, sent -> {}), this::signal);
+        lifetime.onEnd(() -> lifetime.loop().execute(this::closeConnections));
+        lifetime.onEnd(() -> filler.onPath(false)); // A measurement must not wait for ever.
+        lifetime.after(Presence.TICK_MILLIS, this::tick);
     }
 
     public String peer() {
@@ -119,181 +97,232 @@ public final class Link {
         return number;
     }
 
-    public Threads threads() {
-        return threads;
+    /** Ending it closes the connections without a word, so the other end takes that for an outage. */
+    public Lifetime lifetime() {
+        return lifetime;
     }
 
     public Filler filler() {
         return filler;
     }
 
-    StripedStream bulk() {
-        return bulk;
+    /** Whether this link existed at that moment of {@link System#nanoTime}. */
+    public boolean lastsSince(long nanos) {
+        return nanos - openedNanos >= 0;
     }
 
-    public void addBulk(Connection connection) throws IOException {
-        if (bulkConnections.incrementAndGet() > BULK_CONNECTIONS_MAX) {
-            throw new IOException("a link has too many connections");
+    /** Whether the link waits for the end of an outage. */
+    public boolean isInterrupted() {
+        return verdict != Presence.Verdict.HEARD;
+    }
+
+    /** Whether a further bulk connection would be of use, beside so many. */
+    boolean wantsMoreThan(int bulkConnections) {
+        return !filler.isLocal() && !large.isSlow() && bulkConnections < budget.bulkConnections();
+    }
+
+    /**
+     * For the dialling end, on the link's event loop.
+     *
+     * @param onInterruptedTick runs at each tick of an outage
+     * @param onCarried is told the bytes of large packets, in both directions
+     */
+    void watch(Runnable onInterruptedTick, IntConsumer onCarried) {
+        whileInterrupted = onInterruptedTick;
+        carried = onCarried;
+    }
+
+    /** Makes this the control connection, in place of all earlier connections. Call it on that connection's event loop, after the welcome. */
+    public void attach(Connection control) {
+        TcpConnection tcp = control.tcp();
+        PacketCodec codec = new PacketCodec();
+        long ends = hashOfEnds(tcp);
+        adopt(tcp, () -> {
+            closeConnections();
+            connections.add(tcp);
+            presence.onOpened();
+            verdict = Presence.Verdict.HEARD;
+            small.attach(tcp, codec, ends);
+        });
+        tcp.readMessages(PacketCodec.LENGTH_BYTES, PacketCodec.MESSAGE_MAX, bytes -> {
+            LinkMessage message = codec.read(bytes);
+            ifPresent(tcp, () -> {
+                if (message instanceof Signal.Start start) {
+                    onPath(start.ends() == ends, control.isOnLoopback());
+                }
+                onMessage(message);
+            });
+        });
+    }
+
+    /** As {@link #attach}, for a further connection. */
+    public void addBulk(Connection connection) {
+        TcpConnection tcp = connection.tcp();
+        adopt(tcp, () -> {
+            if (connections.isEmpty() || connections.size() > BULK_CONNECTIONS_MAX) {
+                tcp.close();
+            } else {
+                connections.add(tcp);
+                large.add(tcp);
+            }
+        });
+        BulkReader.start(
+                tcp,
+                chunk -> ifPresent(tcp, () -> {
+                    carried.accept(chunk.bytes().remaining());
+                    chunks.onChunk(chunk);
+                }));
+    }
+
+    private void adopt(TcpConnection connection, Lifetime.Work adding) {
+        lifetime.loop().execute(() -> {
+            lifetime.run(adding);
+            if (lifetime.hasEnded()) {
+                connection.close();
+            }
+        });
+        connection.closed().thenAccept(cause -> ifPresent(connection, () -> onClosed(cause)));
+    }
+
+    /** Runs the work on the link's event loop, unless the link has left that connection by then. */
+    private void ifPresent(TcpConnection connection, Lifetime.Work work) {
+        lifetime.execute(() -> {
+            if (connections.contains(connection)) {
+                work.run();
+            }
+        });
+    }
+
+    /** Both ends get the same hash, unless a router, a tunnel or a proxy has changed an address. */
+    private static long hashOfEnds(TcpConnection connection) {
+        String ends = Stream.of(connection.localAddress(), connection.remoteAddress())
+                .map(each -> Arrays.toString(each.getAddress().getAddress()) + each.getPort())
+                .sorted()
+                .collect(Collectors.joining());
+        return ByteBuffer.wrap(Sha256.of(ends.getBytes(StandardCharsets.UTF_8))).getLong();
+    }
+
+    private void onPath(boolean isDirect, boolean isOnLoopback) {
+        presence.onPath(isDirect);
+        filler.onPath(isDirect && isOnLoopback);
+    }
+
+    private void onClosed(Throwable cause) {
+        if (!resumes) {
+            lifetime.end(Failures.reason(cause));
+            return;
         }
-        bulk.add(connection);
+        Filler.LOG.debug("the link to {} is interrupted: {}", peer, Failures.reason(cause));
+        closeConnections();
+        presence.onClosed();
+        verdict = Presence.Verdict.INTERRUPTED;
     }
 
-    /** Never waits. A packet is lost if its queue is full. */
+    private void closeConnections() {
+        connections.forEach(TcpConnection::close);
+        connections.clear();
+        small.detach();
+        large.detachAll();
+    }
+
+    private void tick() {
+        boolean wasHeard = false;
+        for (TcpConnection each : connections) {
+            wasHeard |= each.takeHeard();
+        }
+        verdict = presence.tick(wasHeard);
+        if (verdict == Presence.Verdict.LOST) {
+            lifetime.end("the other end has not returned");
+            return;
+        }
+        if (verdict == Presence.Verdict.INTERRUPTED) {
+            whileInterrupted.run();
+        }
+        small.tick();
+        lifetime.after(Presence.TICK_MILLIS, this::tick);
+    }
+
+    /** From now on the link ends when a connection closes. */
+    public void stopResuming() {
+        lifetime.execute(() -> {
+            resumes = false;
+            if (connections.isEmpty()) {
+                lifetime.end("the link is no longer needed");
+            }
+        });
+    }
+
+    /** Ends the link as soon as the other end knows of that. The result completes within a second. */
+    public CompletableFuture<String> close(String reason) {
+        stopResuming();
+        lifetime.execute(small::sayGoodbye);
+        lifetime.after(GOODBYE_MILLIS, () -> lifetime.end(reason));
+        return lifetime.ended();
+    }
+
+    /** Never waits. A packet is lost if its queue is full, or if the link ends. */
     public void send(Packet packet, Consumer<Boolean> done) {
         boolean isLarge = packet.kind() == Packet.Kind.FILLER
                 || packet.kind() == Packet.Kind.FRAME && packet.content().length() > SMALL;
-        if (isLarge && bulk.isSlow() && packet.content().length() <= COMPARED_MAX) {
+        if (isLarge && (large.isSlow() || isInterrupted()) && packet.content().length() <= COMPARED_MAX) {
             queueOnce(packet, done);
         } else if (isLarge) {
-            queue(large, largeWriter, packet, done);
+            large.send(packet, done);
         } else {
-            queue(small, smallWriter, packet, done);
+            small.send(packet, done);
         }
     }
 
-    /** On a slow link a node may retry while its frame has not left yet. Each copy would delay the next frame, and cause more retries. */
+    /** On a slow or interrupted link a node may retry while its frame has not left yet. Each copy would delay the next frame, and cause more retries. */
     private void queueOnce(Packet packet, Consumer<Boolean> done) {
         byte[] bytes = packet.content().toBytes();
         Unsent key = new Unsent(packet.from(), packet.to(), ByteBuffer.wrap(bytes));
         if (unsent.add(key)) {
-            queue(large, largeWriter, packet, done.andThen(written -> unsent.remove(key)));
+            large.send(packet, done.andThen(written -> unsent.remove(key)));
         } else {
             done.accept(true);
         }
     }
 
     private void signal(Signal signal) {
-        queue(small, smallWriter, signal, sent -> {});
-    }
-
-    private <M extends LinkMessage> void queue(
-            BlockingQueue<Outgoing<M>> queue, Pump writer, M message, Consumer<Boolean> done) {
-        if (!queue.offer(new Outgoing<>(message, done))) {
-            done.accept(false);
-        }
-        writer.wake();
-        if (threads.ended().isDone()) {
-            dropQueued();
-        }
-    }
-
-    private void dropQueued() {
-        for (Outgoing<?> lost = small.poll(); lost != null; lost = small.poll()) {
-            lost.done.accept(false);
-        }
-        for (Outgoing<?> lost = large.poll(); lost != null; lost = large.poll()) {
-            lost.done.accept(false);
-        }
-    }
-
-    private void writeSmall() throws IOException, InterruptedException {
-        long flushAt = System.nanoTime() + GATHER_NANOS;
-        boolean gathers = bulk.isSlow();
-        Outgoing<LinkMessage> next = small.poll();
-        while (next != null) {
-            LinkMessage message = next.message;
-            write(next, () -> codec.write(message, control.out()));
-            gathers &= message instanceof Packet packet && packet.kind() == Packet.Kind.AKKA;
-            next = small.poll(gathers ? flushAt - System.nanoTime() : 0, TimeUnit.NANOSECONDS);
-        }
-        control.out().flush();
-    }
-
-    private Threads.Work largeWriting() {
-        DataOutputStream out = new DataOutputStream(bulk.output());
-        CompositeBufferWriter frames = new CompositeBufferWriter(out);
-        return () -> {
-            for (Outgoing<Packet> next = large.poll(); next != null; next = large.poll()) {
-                writeLarge(next, out, frames);
+        small.send(signal, isWritten -> {
+            if (!isWritten) { // The other end would wait for the signal for ever.
+                lifetime.end("the link's queue is full");
             }
-            out.flush();
-        };
-    }
-
-    private void writeLarge(Outgoing<Packet> next, DataOutputStream out, CompositeBufferWriter frames)
-            throws IOException, InterruptedException {
-        bulk.expect(next.message.content().length());
-        write(next, () -> {
-            next.message.writeHeader(out);
-            frames.write(next.message.content(), () -> {
-                Outgoing<Packet> after = large.peek();
-                return after == null ? null : after.message.content();
-            });
         });
     }
 
-    /**
-     * On a slow link TCP would queue many seconds of a model in a router, and Akka's heartbeats behind them. So a ping follows each chunk
-     * on the control connection, and at most two pings are unanswered.
-     */
-    private void paceChunk() throws IOException, InterruptedException {
-        if (codec.hasOffer()) {
-            signal(new Signal.Ping());
-            if (!pongs.tryAcquire(1, TimeUnit.MINUTES)) {
-                throw new IOException("a ping got no answer");
-            }
-        }
+    private Signal.Acknowledgement acknowledgement(long messages) {
+        return new Signal.Acknowledgement(messages, chunks.takeCount(), Chunk.window(budget));
     }
 
-    private void onSignal(Signal signal) {
-        if (signal instanceof Signal.Ping) {
+    private void onMessage(LinkMessage message) throws IOException {
+        if (!(message instanceof Signal.Unnumbered) && !small.isNew(message)) {
+            return;
+        }
+        if (message instanceof Packet packet) {
+            onSmall(packet);
+        } else if (message instanceof Signal.Start start) {
+            small.onStart(start);
+        } else if (message instanceof Signal.Acknowledgement counts) {
+            small.onAcknowledgement(counts.messages());
+            large.onAcknowledgement(counts.chunks(), counts.room());
+        } else if (message instanceof Signal.Ping) {
             signal(new Signal.Pong());
-        } else if (signal instanceof Signal.Pong) {
-            pongs.release();
-        } else if (signal instanceof Signal.FillerReceipt receipt) {
+        } else if (message instanceof Signal.Pong) {
+            large.onPong();
+        } else if (message instanceof Signal.FillerReceipt receipt) {
             filler.onReceipt(receipt);
-        } else if (signal instanceof Signal.Loopback other
-                && control.loopbackPorts().equals(Optional.of(other.ports()))) {
-            filler.assumeLocal(); // Both ends see the same connection, so they run on one computer.
+        } else {
+            lifetime.end("the other end has said goodbye");
         }
     }
 
-    private void awaitNetwork() throws IOException, InterruptedException {
-        if (!outage.endsWithin(SILENCE_MILLIS)) {
-            throw new IOException("an injected fault has cut the network");
+    /** Small packets never wait for a receiver, because Akka's heartbeats are among them. A frame that has no room is dropped. */
+    private void onSmall(Packet packet) {
+        Runnable taken = packet.kind() == Packet.Kind.FRAME ? smallFrames.admit(packet.content()) : () -> {};
+        if (taken != null) {
+            receiver.onPacket(this, packet, taken);
         }
-    }
-
-    private void write(Outgoing<?> next, Threads.Work writing) throws IOException, InterruptedException {
-        boolean written = false;
-        try {
-            awaitNetwork();
-            writing.run();
-            written = true;
-        } finally {
-            next.done.accept(written);
-        }
-    }
-
-    /** This thread never waits for a receiver, because Akka's heartbeats pass here. It drops frames that have no room. */
-    private void readSmall() throws IOException, InterruptedException {
-        WaitingFrames waiting = new WaitingFrames(budget);
-        control.expectHeartbeats(SILENCE_MILLIS);
-        while (true) {
-            LinkMessage message = codec.read(control.in());
-            awaitNetwork();
-            if (message instanceof Signal signal) {
-                onSignal(signal);
-            } else if (message instanceof Packet packet) {
-                Runnable taken = packet.kind() == Packet.Kind.FRAME ? waiting.admit(packet.content(), 0) : () -> {};
-                if (taken != null) {
-                    receiver.onPacket(this, packet, taken);
-                }
-            }
-        }
-    }
-
-    private Threads.Work largeReading() {
-        DataInputStream in = new DataInputStream(bulk.input());
-        CompositeBufferReader frames = new CompositeBufferReader(in, FRAME_BYTES_MAX);
-        WaitingFrames waiting = new WaitingFrames(budget);
-        return () -> {
-            while (in.available() > 0) {
-                Packet packet = new Packet(
-                        Connection.readKind(in, Packet.Kind.values()), in.readUTF(), in.readUTF(), frames.read());
-                awaitNetwork();
-                receiver.onPacket(this, packet, waiting.admit(packet.content(), Long.MAX_VALUE));
-            }
-        };
     }
 }

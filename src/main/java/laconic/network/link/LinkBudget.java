@@ -12,7 +12,7 @@ public record LinkBudget(IntSupplier links, IntSupplier endpoints) {
 
     private static final int BULK_CONNECTIONS = 8 * Link.BULK_CONNECTIONS_MAX;
 
-    /** So many links have the whole room of {@link WaitingFrames} and of a {@link StripedStream}. More links divide that room. */
+    /** So many links have the whole room of {@link WaitingFrames} and of {@link Chunk}s. More links divide that room. */
     private static final int ROOMS = 4;
 
     int bulkConnections() {

@@ -1,11 +1,12 @@
 package laconic.network.link;
 
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import laconic.network.frame.CompositeBuffer;
 
 /**
- * A message between two endpoints. A link that breaks loses packets, and their senders retry.
+ * A message between two endpoints. A link that ends loses packets, and their senders retry.
  *
  * @param from the endpoint that has made it. A receiver believes this only if the packet comes from the server endpoint, which relays
  * @param to the endpoint; for Akka's bytes followed by {@code :port}, and for a frame also by a space and the actor
@@ -36,8 +37,13 @@ public record Packet(Kind kind, String from, String to, CompositeBuffer content)
         /** From the server endpoint: the name of a member that the cluster has removed while the link was down. */
         REMOVED,
         /** From the server endpoint: the run is over, and its members are dismissed. */
-        END
+        END,
+        /** From the server endpoint: the injected limits of the receiver's bandwidth. */
+        LIMIT
     }
+
+    /** So the header fits into the smallest {@link Chunk}, also after the server endpoint has put in the sender's name. */
+    private static final int NAME_BYTES_MAX = 1200;
 
     public Packet(Kind kind, String from, String to, byte[] bytes) {
         this(kind, from, to, CompositeBuffer.of(bytes));
@@ -47,6 +53,15 @@ public record Packet(Kind kind, String from, String to, CompositeBuffer content)
         out.write(kind.ordinal());
         out.writeUTF(from);
         out.writeUTF(to);
+    }
+
+    static String readName(DataInputStream in) throws IOException {
+        int before = in.available();
+        String name = in.readUTF();
+        if (before - in.available() > NAME_BYTES_MAX) {
+            throw new IOException("a name of more than " + NAME_BYTES_MAX + " bytes");
+        }
+        return name;
     }
 
     public String endpoint() {

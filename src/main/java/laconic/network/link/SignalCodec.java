@@ -1,56 +1,54 @@
 package laconic.network.link;
 
-import java.nio.ByteBuffer;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
 import laconic.network.connection.Connection;
 
-/** A signal travels as a packet. The length of its content tells its kind, because an earlier release ignores that content. */
+/** A signal's bytes are its kind, and then its numbers with eight bytes each. */
 final class SignalCodec {
 
-    private static final int HEARTBEAT = 0;
-    private static final int OFFER = 1;
-    private static final int PING = 2;
-    private static final int PONG = 3;
-    private static final int LOOPBACK = 2 * Integer.BYTES;
-    private static final int FILLER_RECEIPT = Integer.BYTES + 2 * Long.BYTES;
+    /** The order is the format. */
+    private enum Kind {
+        START,
+        ACKNOWLEDGEMENT,
+        GOODBYE,
+        PING,
+        PONG,
+        FILLER_RECEIPT
+    }
 
     private SignalCodec() {}
 
-    static byte[] encode(Signal signal) {
-        if (signal instanceof Signal.Offer) {
-            return ByteBuffer.allocate(OFFER).put((byte) 1).array();
+    static void write(Signal signal, DataOutputStream out) throws IOException {
+        if (signal instanceof Signal.Start start) {
+            write(out, Kind.START, start.next(), start.ends());
+        } else if (signal instanceof Signal.Acknowledgement counts) {
+            write(out, Kind.ACKNOWLEDGEMENT, counts.messages(), counts.chunks(), counts.room());
+        } else if (signal instanceof Signal.FillerReceipt receipt) {
+            write(out, Kind.FILLER_RECEIPT, receipt.length(), receipt.sentNanos(), receipt.queuedNanos());
+        } else if (signal instanceof Signal.Goodbye) {
+            write(out, Kind.GOODBYE);
+        } else {
+            write(out, signal instanceof Signal.Ping ? Kind.PING : Kind.PONG);
         }
-        if (signal instanceof Signal.Ping) {
-            return new byte[PING];
-        }
-        if (signal instanceof Signal.Pong) {
-            return new byte[PONG];
-        }
-        if (signal instanceof Signal.Loopback loopback) {
-            return ByteBuffer.allocate(LOOPBACK)
-                    .putInt(loopback.ports().lower())
-                    .putInt(loopback.ports().higher())
-                    .array();
-        }
-        if (signal instanceof Signal.FillerReceipt receipt) {
-            return ByteBuffer.allocate(FILLER_RECEIPT)
-                    .putInt(receipt.length())
-                    .putLong(receipt.sentNanos())
-                    .putLong(receipt.queuedNanos())
-                    .array();
-        }
-        return new byte[HEARTBEAT];
     }
 
-    /** A signal of a later release counts as a heartbeat. */
-    static Signal decode(byte[] content) {
-        ByteBuffer in = ByteBuffer.wrap(content);
-        return switch (content.length) {
-            case OFFER -> new Signal.Offer();
+    private static void write(DataOutputStream out, Kind kind, long... numbers) throws IOException {
+        out.write(kind.ordinal());
+        for (long number : numbers) {
+            out.writeLong(number);
+        }
+    }
+
+    static Signal read(DataInputStream in) throws IOException {
+        return switch (Connection.readKind(in, Kind.values())) {
+            case START -> new Signal.Start(in.readLong(), in.readLong());
+            case ACKNOWLEDGEMENT -> new Signal.Acknowledgement(in.readLong(), in.readLong(), in.readLong());
+            case GOODBYE -> new Signal.Goodbye();
             case PING -> new Signal.Ping();
             case PONG -> new Signal.Pong();
-            case LOOPBACK -> new Signal.Loopback(new Connection.Ports(in.getInt(), in.getInt()));
-            case FILLER_RECEIPT -> new Signal.FillerReceipt(in.getInt(), in.getLong(), in.getLong());
-            default -> new Signal.Heartbeat();
+            case FILLER_RECEIPT -> new Signal.FillerReceipt(in.readLong(), in.readLong(), in.readLong());
         };
     }
 }

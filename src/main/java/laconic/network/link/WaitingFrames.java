@@ -16,26 +16,32 @@ public final class WaitingFrames {
 
     private final Semaphore room = new Semaphore(BYTES_MAX);
     private final LinkBudget budget;
+    private final Runnable onRoom;
 
     /** For a connection that has the whole room. */
-    public WaitingFrames() {
-        this(new LinkBudget(() -> 1, () -> 1));
+    public WaitingFrames(Runnable onRoom) {
+        this(new LinkBudget(() -> 1, () -> 1), onRoom);
     }
 
-    WaitingFrames(LinkBudget budget) {
+    /** @param onRoom runs on any thread, whenever a receiver has taken a frame */
+    WaitingFrames(LinkBudget budget, Runnable onRoom) {
         this.budget = budget;
+        this.onRoom = onRoom;
     }
 
-    /** Waits so long for room. Returns what the receiver must run when it takes the frame; null if there is no room. */
-    public Runnable admit(CompositeBuffer frame, long nanos) throws InterruptedException {
+    /** Returns what the receiver must run when it takes the frame; null if there is no room. */
+    public Runnable admit(CompositeBuffer frame) {
         long bytes = Math.max(1, frame.length() - frame.spared());
         int size = (int) Math.min(BYTES_MAX, bytes * BYTES_MAX / budget.partOf(BYTES_MAX));
-        if (!room.tryAcquire(size, nanos, TimeUnit.NANOSECONDS)) {
+        if (!room.tryAcquire(size)) {
             return null;
         }
         CompletableFuture<Void> taken =
                 new CompletableFuture<Void>().completeOnTimeout(null, TAKEN_SECONDS, TimeUnit.SECONDS);
-        taken.thenRun(() -> room.release(size));
+        taken.thenRun(() -> {
+            room.release(size);
+            onRoom.run();
+        });
         return () -> taken.complete(null);
     }
 }

@@ -1,8 +1,6 @@
 package laconic.network.routing;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -23,13 +21,14 @@ import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
-import laconic.network.connection.Outage;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.link.Link;
 import laconic.network.link.LinkBudget;
 import laconic.network.link.Packet;
+import laconic.network.socket.EventLoops;
 import laconic.network.socket.HostPort;
-import laconic.network.socket.Threads;
+import laconic.network.socket.Lifetime;
+import laconic.network.socket.Throttle;
 import laconic.node.event.MeasuredLinks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,13 +57,16 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
 
     private static final int PORTS_FROM = 1000;
     private static final int PORTS = 60_000;
+    private static final String ENDED = "this endpoint has ended";
 
     private final Access access;
-    private final Threads threads = new Threads("endpoint");
+    private final Lifetime lifetime = new Lifetime("the endpoint");
 
     private final Map<String, Link> links = new ConcurrentHashMap<>();
     private final Map<String, Receiver> receivers = new ConcurrentHashMap<>();
     private final AtomicInteger ports = new AtomicInteger(new SecureRandom().nextInt(PORTS));
+
+    private volatile boolean hasLimits;
 
     Endpoint(Access access) {
         this.access = access;
@@ -81,19 +83,25 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     /** Handles a packet that is about the endpoints themselves. */
     abstract void onOwnPacket(Packet packet);
 
-    /** Handles a new control connection. {@code link} is not started yet. */
+    /** Completes when the endpoint has its name. */
+    abstract CompletableFuture<?> named();
+
+    /** Handles a new link, whose packets are queued until the welcome has been sent. */
     abstract Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello);
+
+    /** A link that this endpoint has accepted goes on over a new control connection. */
+    void onLinkResumed(Link link, Connection control, Hello.Link hello) {}
 
     final Token token() {
         return access.token();
     }
 
-    final Outage outage() {
-        return access.outage();
+    final Throttle throttle() {
+        return access.throttle();
     }
 
-    public final Threads threads() {
-        return threads;
+    public final Lifetime lifetime() {
+        return lifetime;
     }
 
     final Map<String, Link> links() {
@@ -127,7 +135,7 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         return PORTS_FROM + ports.getAndIncrement() % PORTS;
     }
 
-    /** Whether the endpoint of a member, host:port, is connected. */
+    /** Whether the endpoint of a member, host:port, is there. That includes an outage that its link may still survive. */
     public final boolean isConnected(String member) {
         String endpoint = member.substring(0, member.lastIndexOf(':'));
         if (endpoint.equals(name())) {
@@ -135,6 +143,28 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         }
         return links.containsKey(endpoint)
                 || links.containsKey(serverName()) && directory().endpoints().containsKey(endpoint);
+    }
+
+    /**
+     * As {@link #isConnected}, but this endpoint's link towards the member must also have lasted since that moment of {@link System#nanoTime}.
+     * A new link may lead to a new process, and has lost packets.
+     */
+    public final boolean isConnectedSince(String member, long nanos) {
+        String endpoint = member.substring(0, member.lastIndexOf(':'));
+        if (endpoint.equals(name())) {
+            return receivers.containsKey(member);
+        }
+        String next = name().equals(serverName()) ? endpoint : serverName();
+        Link link = links.get(next);
+        return link != null
+                && link.lastsSince(nanos)
+                && (next.equals(endpoint) || directory().endpoints().containsKey(endpoint));
+    }
+
+    /** Whether Akka's packets have reached the other endpoints since that moment, without a present outage. */
+    public final boolean hasRelaySince(long nanos) {
+        Link link = links.get(serverName());
+        return name().equals(serverName()) || link != null && link.lastsSince(nanos) && !link.isInterrupted();
     }
 
     /** Whether the server endpoint has {@linkplain ServerEndpoint#announce announced} this experiment. Any member can send a request, in any name. */
@@ -166,9 +196,8 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     final void route(Packet packet, Consumer<Boolean> done) {
         String[] to = packet.to().split(" ", 2);
         Receiver receiver = receivers.get(to[0]);
-        boolean direct = packet.kind() != Packet.Kind.AKKA && links.containsKey(packet.endpoint())
-                || name().equals(serverName());
-        Link link = packet.endpoint().equals(name()) ? null : links.get(direct ? packet.endpoint() : serverName());
+        Link link = packet.endpoint().equals(name()) ? null : linkFor(packet);
+
         if (receiver != null && packet.kind() == Packet.Kind.AKKA) {
             receiver.onAkka(packet.from(), packet.content().toBytes());
             done.accept(true);
@@ -179,6 +208,13 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         } else {
             done.accept(false);
         }
+    }
+
+    /** Null if there is none. While a link between two worker endpoints is interrupted, the server endpoint relays their frames. */
+    private Link linkFor(Packet packet) {
+        Link direct = links.get(packet.endpoint());
+        boolean isUsable = packet.kind() != Packet.Kind.AKKA && direct != null && !direct.isInterrupted();
+        return isUsable || name().equals(serverName()) ? direct : links.get(serverName());
     }
 
     /** Only the server endpoint relays, and only it may name another sender. */
@@ -197,10 +233,16 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         taken.run();
     }
 
+    /** From now on links within one computer are measured, too, because any machine of the run may have an injected limit. */
+    final void expectLimits() {
+        hasLimits = true;
+    }
+
     /** Sends filler over these links, and then reports for each how much has arrived. */
     final CompletableFuture<Void> measure(Stream<Link> which, Consumer<byte[]> reports) {
-        return CompletableFuture.allOf(which.map(link ->
-                        link.filler().measure().thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
+        return CompletableFuture.allOf(which.map(link -> link.filler()
+                        .measure(hasLimits)
+                        .thenAccept(rate -> reports.accept(LinkRates.report(link.peer(), rate))))
                 .toArray(CompletableFuture[]::new));
     }
 
@@ -208,11 +250,11 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     final void add(Link link) {
         Link earlier = links.put(link.peer(), link);
         if (earlier != null) {
-            earlier.threads().end("the endpoint has connected again");
+            earlier.lifetime().end("the endpoint has connected again");
         }
-        link.threads().ended().thenRun(() -> links.remove(link.peer(), link));
-        if (threads.ended().isDone()) {
-            link.threads().end("this endpoint has ended");
+        link.lifetime().ended().thenRun(() -> links.remove(link.peer(), link));
+        if (lifetime.hasEnded()) {
+            link.lifetime().end(ENDED);
         }
     }
 
@@ -234,58 +276,70 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     }
 
     /** A leader's own worker comes over the loopback, by which nobody would know it. */
-    private String hostOf(Connection connection, Hello.Link hello) {
-        Optional<String> listed = listedAddress(hello)
-                .filter(address -> connection.loopbackPorts().isPresent());
-        try {
-            return listed.isEmpty()
-                    ? connection.host()
-                    : InetAddress.getByName(HostPort.parse(listed.get()).host()).getHostAddress();
-        } catch (UnknownHostException e) {
-            return connection.host();
-        }
+    private CompletableFuture<String> hostOf(Connection connection, Hello.Link hello) {
+        return listedAddress(hello)
+                .filter(address -> hello.name().isEmpty() && connection.isOnLoopback())
+                .map(address -> HostPort.parse(address)
+                        .resolve()
+                        .thenApply(found -> found.get(0).getAddress().getHostAddress())
+                        .exceptionally(unknown -> connection.host()))
+                .orElseGet(() -> CompletableFuture.completedFuture(connection.host()));
     }
 
+    /** See {@link Listener.Admitted}. */
     public final void accept(Connection connection, Hello greeting) throws IOException {
         if (!(greeting instanceof Hello.Link hello)) {
             throw new IOException("an endpoint does not serve " + greeting.purpose());
         }
-        if (hello.route() != null && !hello.route().peer().equals(name())
-                || threads.ended().isDone()) {
+        CompletableFuture<String> host = hostOf(connection, hello);
+        connection.after(
+                CompletableFuture.allOf(host, named()),
+                () -> serve(connection, hello, peerOf(connection, hello, host.join())));
+    }
+
+    private String peerOf(Connection connection, Hello.Link hello, String host) throws IOException {
+        if (hello.route() != null && !hello.route().peer().equals(name()) || lifetime.hasEnded()) {
             throw new IOException("the endpoint that is meant has ended");
         }
         byte[] fingerprint = connection.peerFingerprint();
         // Members take their workers in the order of their names. The address in front keeps that order in a restart.
-        String label = "at-" + hostOf(connection, hello).replaceAll("%.*", "").replaceAll("[.:]", "-");
+        String label = "at-" + host.replaceAll("%.*", "").replaceAll("[.:]", "-");
         String peer = hello.name().isEmpty() ? TlsIdentity.name(label, fingerprint) : hello.name();
         if (!TlsIdentity.proves(fingerprint, peer) || peer.equals(name())) {
             throw new IOException("the certificate is not that of " + peer);
         }
+        return peer;
+    }
+
+    private void serve(Connection connection, Hello.Link hello, String peer) {
+        Link known = links.get(peer);
         if (hello.purpose() == Hello.Purpose.CONTROL) {
             Link link = new Link(peer, hello.link(), connection, budget(), this::onPacket);
             add(link);
-            try {
-                connection.welcome(onLinkAccepted(link, connection, hello));
-            } finally {
-                link.start(outage()); // The link ends at once if the connection has failed.
-            }
-            return;
-        }
-        Link link = links.get(peer);
-        if (hello.purpose() == Hello.Purpose.BULK && (link == null || link.number() != hello.link())) {
-            throw new IOException("the link has ended");
-        }
-        connection.welcome(new Welcome(peer, ""));
-        if (hello.purpose() == Hello.Purpose.BULK) {
-            link.addBulk(connection);
+            connection.welcome(onLinkAccepted(link, connection, hello));
+            link.attach(connection);
+        } else if (hello.purpose() == Hello.Purpose.PROBE) {
+            connection.welcomeAndClose(new Welcome(peer, ""));
+        } else if (known == null || known.number() != hello.link()) {
+            connection.refuseUnknownLink();
+        } else if (hello.purpose() == Hello.Purpose.BULK) {
+            connection.welcome(new Welcome(peer, ""));
+            known.addBulk(connection);
         } else {
-            connection.close();
+            connection.welcome(new Welcome(peer, ""));
+            known.attach(connection);
+            onLinkResumed(known, connection, hello);
         }
     }
 
+    /** Returns within a second, when the other ends know. */
     @Override
     public void close() {
-        threads.end("this endpoint has ended");
-        links.values().forEach(link -> link.threads().end("this endpoint has ended"));
+        CompletableFuture<?>[] closing =
+                links.values().stream().map(link -> link.close(ENDED)).toArray(CompletableFuture[]::new);
+        lifetime.end(ENDED);
+        if (!EventLoops.isCurrent()) {
+            CompletableFuture.allOf(closing).join();
+        }
     }
 }

@@ -1,6 +1,5 @@
 package laconic.network.routing;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -13,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -27,7 +27,8 @@ import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
-import laconic.network.link.Pump;
+import laconic.network.socket.Bandwidth;
+import laconic.network.socket.Failures;
 import laconic.network.socket.HostPort;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.ProxySettings;
@@ -66,16 +67,16 @@ public final class ServerEndpoint extends Endpoint {
     private volatile EndpointDirectory directory = EndpointDirectory.EMPTY;
     private volatile boolean onlyRelays;
     private boolean hasEnded;
+
+    /** As {@link #limit} has them; empty if the run has no such fault. */
+    private Map<String, Bandwidth> limits = Map.of();
     /** Null until the links are measured. */
     private CompletableFuture<Void> measurement;
 
     private final LinkRates rates = new LinkRates();
 
     /** With open ports each pair of endpoints reports. So the reports of a moment share one publication. */
-    private final Pump publisher = new Pump(threads(), () -> {
-        publishRates();
-        Thread.sleep(PUBLICATION_MILLIS);
-    });
+    private final AtomicBoolean isPublicationDue = new AtomicBoolean();
 
     /**
      * Opens the port.
@@ -89,8 +90,7 @@ public final class ServerEndpoint extends Endpoint {
         this.terms = terms;
         Listener listener = listener(port);
         this.port = listener.port();
-        publisher.start();
-        listener.start(threads());
+        listener.start(lifetime());
     }
 
     /** For an elected leader, whose machine has the port. */
@@ -99,7 +99,6 @@ public final class ServerEndpoint extends Endpoint {
         this.terms = terms;
         this.port = port;
         this.isBeside = isBeside;
-        publisher.start();
     }
 
     /** The endpoints that are connected. */
@@ -186,6 +185,30 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     /**
+     * Limits the machines' bandwidth from now on. A machine that has no workers yet gets the widest limit of the workers that lack a machine.
+     * So its link is measured as it will be.
+     *
+     * @param byEndpoint has the workers without a machine under any name of no connected endpoint
+     */
+    public synchronized void limit(Map<String, Bandwidth> byEndpoint) {
+        limits = Map.copyOf(byEndpoint);
+        expectLimits();
+        links().values().forEach(this::sendLimit);
+        if (!hasElection()) { // An elected leader's machine follows the packet to its worker endpoint.
+            throttle().limit(limits.getOrDefault(name(), Bandwidth.UNLIMITED));
+        }
+    }
+
+    private void sendLimit(Link link) {
+        Bandwidth vacant = limits.entrySet().stream()
+                .filter(each -> !each.getKey().equals(name()) && !links().containsKey(each.getKey()))
+                .map(Map.Entry::getValue)
+                .reduce(Bandwidth::max)
+                .orElse(Bandwidth.UNLIMITED);
+        send(link, Packet.Kind.LIMIT, Records.encode(Bandwidth.class, limits.getOrDefault(link.peer(), vacant)));
+    }
+
+    /**
      * Tells an endpoint that the cluster has removed its member. Returns false if that endpoint is not connected.
      *
      * @param member a name that no other incarnation of the member has
@@ -219,44 +242,63 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     @Override
+    CompletableFuture<?> named() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     synchronized Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
-        CompletableFuture<String> address = new CompletableFuture<>();
-        addresses.put(link.peer(), address);
-        listedAddress(hello).ifPresent(address::complete);
-        if (address.isDone()) {
-            ports.put(link.peer(), address.join());
-        } else if (hello.port() != 0) {
-            ports.put(link.peer(), new HostPort(control.host(), hello.port()).toString());
+        locate(link, control, hello);
+        if (!limits.isEmpty()) {
+            sendLimit(link);
         }
-        publish();
         measureNewcomer(link);
-        link.threads().ended().thenAcceptAsync(reason -> {
+        link.lifetime().ended().thenAccept(reason -> lifetime().execute(() -> {
             LOG.debug("the link to {} has ended: {}", link.peer(), reason);
-            links().remove(link.peer(), link);
             publish();
-        });
-        threads().start(() -> {
-            address.complete(
-                    hello.port() == 0 || address.isDone()
-                            ? ""
-                            : probed(link, new HostPort(control.host(), hello.port()).toString()));
-            publish();
-        });
+        }));
         return new Welcome(link.peer(), terms);
     }
 
-    private String probed(Link link, String address) {
-        try {
-            dialer(link.peer()).probe(address, name());
-            return address;
-        } catch (IOException e) {
-            ports.remove(link.peer());
-            String text = "the first machine cannot connect to this one at " + address
-                    + (e instanceof Proxy.Failed ? " through its proxy (see NO_PROXY there)" : "")
-                    + ", so --listen has no effect";
-            send(link, Packet.Kind.NOTICE, text.getBytes(StandardCharsets.UTF_8));
-            return "";
+    /** An endpoint that has moved is probed at its new address. */
+    @Override
+    synchronized void onLinkResumed(Link link, Connection control, Hello.Link hello) {
+        String known = ports.get(link.peer());
+        if (known != null
+                && listedAddress(hello).isEmpty()
+                && !HostPort.parse(known).host().equals(control.host())) {
+            locate(link, control, hello);
         }
+    }
+
+    /** Finds out where the others can dial an endpoint, and tells them. */
+    private void locate(Link link, Connection control, Hello.Link hello) {
+        Optional<String> listed = listedAddress(hello);
+        CompletableFuture<String> address = CompletableFuture.completedFuture(listed.orElse(""));
+        listed.ifPresent(each -> ports.put(link.peer(), each));
+        if (listed.isEmpty() && hello.port() != 0) {
+            address = probe(link, new HostPort(control.host(), hello.port()).toString());
+            address.thenRun(() -> lifetime().execute(this::publish));
+        }
+        addresses.put(link.peer(), address);
+        publish();
+    }
+
+    private CompletableFuture<String> probe(Link link, String address) {
+        ports.put(link.peer(), address);
+        return dialer(link.peer())
+                .probe(address, name())
+                .thenApply(answer -> address)
+                .exceptionally(failure -> {
+                    ports.remove(link.peer());
+                    String text = "the first machine cannot connect to this one at " + address
+                            + (Failures.cause(failure) instanceof Proxy.Failed
+                                    ? " through its proxy (see NO_PROXY there)"
+                                    : "")
+                            + ", so --listen has no effect";
+                    send(link, Packet.Kind.NOTICE, text.getBytes(StandardCharsets.UTF_8));
+                    return "";
+                });
     }
 
     @Override
@@ -269,14 +311,19 @@ public final class ServerEndpoint extends Endpoint {
             LOG.warn("{} is refused, and reads: {}", MemberNames.readable(packet.from() + ":0"), line);
             Link link = links().get(packet.from());
             if (link != null) {
-                link.threads().end("the endpoint is refused");
+                link.close("the endpoint is refused");
             }
         }
     }
 
     private void onReport(String endpoint, byte[] report) {
         rates.onReport(endpoint, report);
-        publisher.wake();
+        if (!isPublicationDue.getAndSet(true)) {
+            lifetime().after(PUBLICATION_MILLIS, () -> {
+                isPublicationDue.set(false);
+                publishRates();
+            });
+        }
     }
 
     /** A new leader does not replace what an endpoint knows by unknown rates. */
@@ -313,7 +360,7 @@ public final class ServerEndpoint extends Endpoint {
                 || mayBeComplete && measuredLinks().slowest() > 0) {
             return CompletableFuture.completedFuture(null);
         }
-        Executor later = CompletableFuture.delayedExecutor(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Executor later = task -> lifetime().loop().schedule(task, POLL_MILLIS, TimeUnit.MILLISECONDS);
         return CompletableFuture.supplyAsync(() -> waitedMillis + POLL_MILLIS, later)
                 .thenCompose(this::awaitReports);
     }
@@ -373,8 +420,9 @@ public final class ServerEndpoint extends Endpoint {
 
     @Override
     public void close() {
+        links().values().forEach(Link::stopResuming);
         CompletableFuture.allOf(linksToOthers().stream()
-                        .map(link -> link.threads().ended())
+                        .map(link -> link.lifetime().ended())
                         .toArray(CompletableFuture[]::new))
                 .completeOnTimeout(null, LINGER_SECONDS, TimeUnit.SECONDS)
                 .join();

@@ -1,10 +1,10 @@
 package laconic.network.routing;
 
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -22,19 +22,23 @@ import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
 import laconic.network.connection.Connection.Welcome;
+import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
 import laconic.network.link.Link;
 import laconic.network.link.LinkDialer;
 import laconic.network.link.Packet;
+import laconic.network.socket.Bandwidth;
+import laconic.network.socket.EventLoops;
+import laconic.network.socket.Failures;
 import laconic.network.socket.HostPort;
+import laconic.network.socket.Lifetime;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.ProxySettings;
-import laconic.network.socket.Threads;
 import laconic.node.event.Fault;
 import laconic.node.event.MeasuredLinks;
 
-/** The endpoint of {@code laconic join --token}. It dials the server endpoint and the endpoints that listen, again whenever a link breaks. */
+/** The endpoint of {@code laconic join --token}. It dials the server endpoint and the endpoints that listen, again whenever a link ends. */
 public final class WorkerEndpoint extends Endpoint {
 
     private static final long RETRY_MILLIS = 500;
@@ -44,6 +48,8 @@ public final class WorkerEndpoint extends Endpoint {
 
     /** The wait after a proxy's denial during a run. Frequent wrong passwords may lock an account. */
     private static final long DENIED_RETRY_MILLIS = 30_000;
+
+    private static final String MOVED = "the lead has moved";
 
     /** The proxy on the way to the server endpoint; null for none. */
     private final Proxy proxy;
@@ -58,10 +64,10 @@ public final class WorkerEndpoint extends Endpoint {
     private volatile Consumer<Fault> crash = fault -> {};
     private volatile EndpointDirectory directory = EndpointDirectory.EMPTY;
     /** Why the last attempt to reach the server endpoint has failed; null if none has. */
-    private volatile IOException obstacle;
+    private volatile Throwable obstacle;
 
-    /** The threads that dial the present server. */
-    private Threads dialling = new Threads("dial");
+    /** The attempts to reach the present server. */
+    private Lifetime dialling = new Lifetime("the dialler", lifetime().loop());
 
     private final AtomicReference<Set<String>> survivors = new AtomicReference<>();
     private final Set<String> removed = ConcurrentHashMap.newKeySet();
@@ -78,7 +84,7 @@ public final class WorkerEndpoint extends Endpoint {
         if (proxy != null) {
             notices.accept("this machine connects through " + proxy);
         }
-        threads().onEnd(this::leaveServer);
+        lifetime().onEnd(this::stopDialling);
     }
 
     /**
@@ -99,7 +105,7 @@ public final class WorkerEndpoint extends Endpoint {
         Listener listener = port == null ? null : endpoint.listener(port);
         endpoint.follow(token.address(), listener == null ? 0 : listener.port());
         if (listener != null) {
-            listener.start(endpoint.threads());
+            listener.start(endpoint.lifetime());
         }
         endpoint.awaitAdmission(Optional.of(timeout));
         return endpoint;
@@ -136,11 +142,11 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     private String causes() {
-        IOException last = obstacle;
+        Throwable last = obstacle;
         if (last instanceof Proxy.Unusable) {
             return ": " + last.getMessage();
         }
-        return " (" + (last == null ? "no answer" : last.getMessage())
+        return " (" + (last == null ? "no answer" : Failures.reason(last))
                 + "): the token's run has ended or is not started, or "
                 + (proxy == null
                         ? "a firewall blocks that port"
@@ -155,108 +161,114 @@ public final class WorkerEndpoint extends Endpoint {
      */
     public synchronized void follow(String address, int port) {
         leaveServer();
-        if (!threads().ended().isDone()) {
-            Threads own = new Threads("dial");
+        if (!lifetime().hasEnded()) {
+            Lifetime own = new Lifetime("the dialler", lifetime().loop());
             dialling = own;
-            own.start(() -> stayConnected(address, port, own));
+            own.execute(() -> stayConnected(dialer(serverName()), address, port, own));
         }
     }
 
-    /** Hears nothing more of the present server. */
+    private synchronized void stopDialling() {
+        dialling.end(MOVED);
+    }
+
+    /** Hears nothing more of the present server. That server gets no goodbye, so it cannot remove this machine before it learns of its successor. */
     public synchronized void leaveServer() {
-        dialling.end("the lead has moved");
+        stopDialling();
         Optional.ofNullable(links().get(serverName()))
-                .ifPresent(link -> link.threads().end("the lead has moved"));
+                .ifPresent(link -> link.lifetime().end(MOVED));
     }
 
     /** A dial may succeed after its server was left. */
-    private synchronized Link admitted(Link link, Threads dialler) {
-        if (dialler.ended().isDone()) {
-            link.threads().end("the lead has moved");
-            return link;
-        }
-        return started(link);
-    }
-
-    private void stayConnected(String address, int port, Threads own) throws InterruptedException {
-        LinkDialer dialer = new LinkDialer(dialer(serverName()));
-        while (!own.ended().isDone()) {
-            if (!outage().endsWithin(RETRY_MILLIS)) {
-                continue;
-            }
-            try {
-                Link link = dialer.open(
-                        address, welcome.isDone() ? name() : "", port, budget(), this::onPacket, welcome::complete);
-                String reason = admitted(link, own).threads().ended().join();
-                obstacle = null;
-                LOG.debug("the link to the first machine has ended: {}", reason);
-            } catch (Connection.Refused e) {
-                refusal.complete("the machine at " + address + " " + e.getMessage());
-                return;
-            } catch (Proxy.Denied e) {
-                if (!welcome.isDone()) {
-                    refusal.complete(e.getMessage());
-                    return;
-                }
-                notices.accept(e.getMessage() + "; retrying");
-                Thread.sleep(DENIED_RETRY_MILLIS);
-            } catch (IOException e) {
-                // During a run the member reports a lost server, but it knows of no proxy.
-                boolean isNews = e instanceof Proxy.Unusable
-                        ? !(obstacle instanceof Proxy.Unusable)
-                        : !welcome.isDone() && (obstacle == null || obstacle instanceof Proxy.Unusable);
-                obstacle = e;
-                if (isNews && !hasElection()) { // An elected leader opens its endpoint a moment later.
-                    notices.accept(silence() + " yet" + causes() + "; retrying");
-                }
-            } catch (RuntimeException | OutOfMemoryError e) {
-                Threads.warn("the connection to " + address + " has failed", e);
-            }
-            Thread.sleep(RETRY_MILLIS);
+    private synchronized void onAdmitted(Link link, Lifetime dialler) {
+        if (dialler.hasEnded()) {
+            link.lifetime().end(MOVED);
+        } else {
+            start(link);
         }
     }
 
-    private Link started(Link link) {
+    private void stayConnected(Dialer dialer, String address, int port, Lifetime own) {
+        LinkDialer.Request request = new LinkDialer.Request(dialer, () -> address, isAdmitted() ? name() : "", port);
+        LinkDialer.open(request, budget(), this::onPacket, (link, answer) -> {
+                    onAdmitted(link, own);
+                    welcome.complete(answer);
+                })
+                .thenCompose(link -> link.lifetime().ended())
+                .whenComplete((reason, failure) -> own.execute(() -> {
+                    OptionalLong pause =
+                            failure == null ? onServerLost(reason) : onObstacle(Failures.cause(failure), address);
+                    pause.ifPresent(millis -> own.after(millis, () -> stayConnected(dialer, address, port, own)));
+                }));
+    }
+
+    private OptionalLong onServerLost(String reason) {
+        obstacle = null;
+        LOG.debug("the link to the first machine has ended: {}", reason);
+        return OptionalLong.of(RETRY_MILLIS);
+    }
+
+    /** Returns the pause before the next attempt; empty for no further attempt. */
+    private OptionalLong onObstacle(Throwable failure, String address) {
+        if (failure instanceof Connection.Refused) {
+            refusal.complete("the machine at " + address + " " + failure.getMessage());
+            return OptionalLong.empty();
+        }
+        if (failure instanceof Proxy.Denied && !isAdmitted()) {
+            refusal.complete(failure.getMessage());
+            return OptionalLong.empty();
+        }
+        if (failure instanceof Proxy.Denied) {
+            notices.accept(failure.getMessage() + "; retrying");
+            return OptionalLong.of(DENIED_RETRY_MILLIS);
+        }
+        Failures.log("the connection to " + address + " has failed", failure);
+        // During a run the member reports a lost server, but it knows of no proxy.
+        boolean isNews = failure instanceof Proxy.Unusable
+                ? !(obstacle instanceof Proxy.Unusable)
+                : !isAdmitted() && (obstacle == null || obstacle instanceof Proxy.Unusable);
+        obstacle = failure;
+        if (isNews && !hasElection()) { // An elected leader opens its endpoint a moment later.
+            notices.accept(silence() + " yet" + causes() + "; retrying");
+        }
+        return OptionalLong.of(RETRY_MILLIS);
+    }
+
+    private void start(Link link) {
         add(link);
         link.filler().assume(measured.uplink());
-        link.start(outage());
         firstLink.complete(link);
-        return link;
     }
 
-    private void dialAgain(String peer) throws InterruptedException {
-        Thread.sleep(RETRY_MILLIS);
-        stayConnected(peer);
-    }
-
-    /** Returns once the link is open, so that no thread waits for its end. */
-    private void stayConnected(String peer) throws InterruptedException {
-        LinkDialer dialer = new LinkDialer(dialer(peer));
-        while (true) {
-            EndpointDirectory now = directory;
-            long pause = RETRY_MILLIS;
-            synchronized (dialled) {
-                if (!directory.dials(name(), peer)) {
-                    dialled.remove(peer);
-                    return;
-                }
+    /** Keeps a link to another worker endpoint, for as long as the directory says that this endpoint dials it. */
+    private void stayConnected(Dialer dialer) {
+        String peer = dialer.peer();
+        synchronized (dialled) {
+            if (!directory.dials(name(), peer)) {
+                dialled.remove(peer);
+                return;
             }
-            try {
-                if (now.listens(peer) && !outage().isOn()) {
-                    Link link =
-                            dialer.open(now.endpoints().get(peer), name(), 0, budget(), this::onPacket, answer -> {});
-                    started(link).threads().ended().thenRun(() -> threads().start(() -> dialAgain(peer)));
-                    return;
-                }
-            } catch (IOException e) {
-                LOG.debug("frames to {} pass the first machine", peer, e);
-                pause = e instanceof Proxy.Denied ? DENIED_RETRY_MILLIS : PEER_RETRY_MILLIS;
-            } catch (RuntimeException | OutOfMemoryError e) {
-                Threads.warn("the connection to " + peer + " has failed", e);
-                pause = PEER_RETRY_MILLIS;
-            }
-            Thread.sleep(pause);
         }
+        LinkDialer.Request request =
+                new LinkDialer.Request(dialer, () -> directory.endpoints().getOrDefault(peer, ""), name(), 0);
+        LinkDialer.open(request, budget(), this::onPacket, (link, answer) -> start(link))
+                .thenCompose(link -> link.lifetime().ended())
+                .whenComplete(
+                        (reason, failure) -> lifetime().after(pauseAfter(failure, peer), () -> stayConnected(dialer)));
+    }
+
+    /** @param failure null after a link that has ended */
+    private static long pauseAfter(Throwable failure, String peer) {
+        if (failure == null) {
+            return RETRY_MILLIS;
+        }
+        Failures.log("the connection to " + peer + " has failed, so its frames pass the first machine", failure);
+        return Failures.cause(failure) instanceof Proxy.Denied ? DENIED_RETRY_MILLIS : PEER_RETRY_MILLIS;
+    }
+
+    @Override
+    CompletableFuture<?> named() {
+        return welcome;
     }
 
     @Override
@@ -274,7 +286,7 @@ public final class WorkerEndpoint extends Endpoint {
         Packet notice = new Packet(Packet.Kind.NOTICE, name(), serverName(), why.getBytes(StandardCharsets.UTF_8));
         firstLink.thenAccept(link -> link.send(notice, sent -> {}));
         CompletableFuture<String> ended =
-                firstLink.thenCompose(link -> link.threads().ended());
+                firstLink.thenCompose(link -> link.lifetime().ended());
         ended.completeOnTimeout("", PEER_RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
@@ -320,7 +332,9 @@ public final class WorkerEndpoint extends Endpoint {
                 measured = LinkRates.read(packet.content().toBytes());
                 links().values().forEach(link -> link.filler().assume(measured.uplink()));
             }
-            case FAULT -> onFault(packet.content().toBytes());
+            case FAULT ->
+                decoded(Fault.class, packet).ifPresent(fault -> EventLoops.BLOCKING.execute(() -> suffer(fault)));
+            case LIMIT -> decoded(Bandwidth.class, packet).ifPresent(this::limit);
             default -> {}
         }
     }
@@ -355,22 +369,30 @@ public final class WorkerEndpoint extends Endpoint {
         crash = action;
     }
 
-    private void onFault(byte[] bytes) {
-        Fault fault;
+    private static <T> Optional<T> decoded(Class<T> type, Packet packet) {
         try {
-            fault = Records.decode(Fault.class, bytes);
+            return Optional.of(Records.decode(type, packet.content().toBytes()));
         } catch (DecodeException e) {
             LOG.warn("the first machine has sent an unknown fault", e);
-            return;
+            return Optional.empty();
         }
-        if (!fault.kind().isInNode()) {
+    }
+
+    private void limit(Bandwidth bandwidth) {
+        expectLimits();
+        throttle().limit(bandwidth);
+    }
+
+    private void suffer(Fault fault) {
+        if (fault.kind().cutsNetwork()) {
             beforeFault.run();
-            outage().begin(fault.backNanos() - fault.atNanos());
+            throttle().cut(fault.backNanos() - fault.atNanos());
         }
+
         notices.accept("an injected fault hits this machine: " + fault.description());
         if (fault.kind() == Fault.Kind.CRASH) {
             crash.accept(fault);
-            links().values().forEach(link -> link.threads().end("an injected crash"));
+            links().values().forEach(link -> link.lifetime().end("an injected crash"));
         }
     }
 
@@ -379,7 +401,7 @@ public final class WorkerEndpoint extends Endpoint {
             directory = next;
             for (String peer : next.endpoints().keySet()) {
                 if (next.dials(name(), peer) && dialled.add(peer)) {
-                    threads().start(() -> stayConnected(peer));
+                    lifetime().execute(() -> stayConnected(dialer(peer)));
                 }
             }
         }

@@ -1,11 +1,14 @@
 package laconic.network.socket;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -62,10 +65,24 @@ public record HostPort(String host, int port) {
         }
     }
 
-    public Socket connect() throws IOException {
-        return SocketRace.connect(Stream.of(addresses())
-                .map(each -> new InetSocketAddress(each, port))
-                .toList());
+    /** Connects without a proxy. The result completes on the event loop. */
+    public CompletableFuture<TcpConnection> connect(EventLoop loop) {
+        return resolve().thenCompose(found -> SocketRace.run(loop, found, each -> SocketRace.connect(loop, each)));
+    }
+
+    /** The host's addresses. Only a name needs a thread, which waits for the name server. */
+    public CompletableFuture<List<InetSocketAddress>> resolve() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return Stream.of(addresses())
+                                .map(each -> new InetSocketAddress(each, port))
+                                .toList();
+                    } catch (IOException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                literal(host) == null ? EventLoops.BLOCKING : Runnable::run);
     }
 
     private InetAddress[] addresses() throws IOException {

@@ -1,22 +1,29 @@
 package laconic.network.socket;
 
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.EventLoop;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.proxy.HttpProxyHandler;
+import io.netty.handler.proxy.ProxyHandler;
+import io.netty.handler.proxy.Socks5ProxyHandler;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.Socket;
-import java.net.URL;
+import java.net.InetSocketAddress;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import laconic.process.Timeouts;
 
 /**
- * An HTTP proxy, which opens tunnels with CONNECT. No message shows its credentials.
+ * A proxy that opens tunnels, by HTTP's CONNECT or by SOCKS5. The proxy resolves the names of hosts. No message shows the credentials.
  *
- * @param authorization a line of the request; empty without credentials
+ * @param credentials the bytes of USER:PASSWORD, one in each character; empty for none
  */
-public record Proxy(String variable, HostPort address, String authorization) {
+public record Proxy(String variable, boolean isSocks, HostPort address, String credentials) {
 
     /** The proxy has given no tunnel. The message names the proxy. */
     public static class Failed extends IOException {
@@ -40,93 +47,128 @@ public record Proxy(String variable, HostPort address, String authorization) {
     }
 
     /** The credentials reach to the last {@code @}, because users often do not escape them. */
-    private static final Pattern URL = Pattern.compile("(?i)(?:http://|(?!\\w+://))(?:(.*)@)?([^@/]+?)(:[0-9]+)?/?");
+    private static final Pattern URL =
+            Pattern.compile("(?i)(?:http://|(socks5h?://)|(?!\\w+://))(?:(.*)@)?([^@/]+?)(:[0-9]+)?/?");
 
-    private static final Pattern STATUS = Pattern.compile("HTTP/1\\.[01] +(([0-9]{3})[ -~]{0,60})");
-    private static final int HEADER_MAX = 1 << 16;
+    /** Netty has a proxy's answer only in the message of its exception. */
+    private static final Pattern ANSWER = Pattern.compile(", (status|authStatus|unexpected authMethod): ([ -~]{1,64})");
 
     /** @param variable the environment variable that has the URL */
     static Proxy parse(String variable, String url) throws Denied {
         Matcher parts = URL.matcher(url);
-        HostPort address = parts.matches()
-                ? HostPort.parse(parts.group(2) + (parts.group(3) == null ? ":80" : parts.group(3)))
-                : null;
-        if (address == null) {
-            throw new Denied(
-                    variable + " is not of the form http://HOST:PORT or http://USER:PASSWORD@HOST:PORT: correct it, or"
-                            + " put the first machine into NO_PROXY");
+        HostPort address = null;
+        if (parts.matches()) {
+            String usualPort = parts.group(1) == null ? ":80" : ":1080";
+            address = HostPort.parse(parts.group(3) + Objects.requireNonNullElse(parts.group(4), usualPort));
         }
-        return new Proxy(variable, address, parts.group(1) == null ? "" : authorization(parts.group(1)));
+        if (address == null) {
+            throw new Denied(variable
+                    + " is not of the form http://HOST:PORT or socks5://HOST:PORT, with or without USER:PASSWORD@"
+                    + " before the host: correct it, or put the first machine into NO_PROXY");
+        }
+        return new Proxy(
+                variable, parts.group(1) != null, address, parts.group(2) == null ? "" : decoded(parts.group(2)));
     }
 
-    private static String authorization(String credentials) {
-        // Latin-1 keeps each byte. A plus, and a percent sign without two digits, stand for themselves.
+    /** Latin-1 keeps each byte. A plus, and a percent sign without two digits, stand for themselves. */
+    private static String decoded(String credentials) {
         String escaped = new String(credentials.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)
                 .replaceAll("%(?!\\p{XDigit}{2})", "%25")
                 .replace("+", "%2B");
-        byte[] bytes = URLDecoder.decode(escaped + (escaped.contains(":") ? "" : ":"), StandardCharsets.ISO_8859_1)
-                .getBytes(StandardCharsets.ISO_8859_1);
-        return "Proxy-Authorization: Basic " + Base64.getEncoder().encodeToString(bytes) + "\r\n";
+        return URLDecoder.decode(escaped + (escaped.contains(":") ? "" : ":"), StandardCharsets.ISO_8859_1);
     }
 
-    /** Opens a tunnel. The proxy resolves the host's name. */
-    public Socket connect(HostPort to) throws Failed {
-        Socket socket;
-        try {
-            socket = address.connect();
-        } catch (IOException e) {
-            throw new Unusable(this + " cannot be reached: " + e.getMessage());
-        }
-        try {
-            socket.setSoTimeout(Timeouts.millis(Timeouts.current().handshake()));
-            String request = "CONNECT " + to + " HTTP/1.1\r\nHost: " + to + "\r\n" + authorization + "\r\n";
-            socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-            check(readHeader(socket.getInputStream()), to);
-            return socket;
-        } catch (IOException e) {
-            Threads.close(socket);
-            throw e instanceof Failed failed ? failed : new Failed(this + " gives no answer: " + e.getMessage());
-        }
+    /** Opens a tunnel. The result completes on the event loop. */
+    public CompletableFuture<TcpConnection> connect(EventLoop loop, HostPort to) {
+        return address.resolve()
+                .exceptionallyCompose(e -> CompletableFuture.failedFuture(unreachable(e)))
+                .thenCompose(found -> SocketRace.run(loop, found, each -> tunnel(loop, each, to)));
     }
 
-    /** Reads single bytes, because the bytes after the header belong to the tunnel. */
-    private static String readHeader(InputStream in) throws IOException {
-        StringBuilder header = new StringBuilder();
-        while (header.length() < HEADER_MAX && header.indexOf("\n\n", header.length() - 2) < 0) {
-            int next = in.read();
-            if (next < 0) {
-                throw new IOException("the connection was closed");
+    private CompletableFuture<TcpConnection> tunnel(EventLoop loop, InetSocketAddress at, HostPort to) {
+        ProxyHandler handler = handler(at);
+        handler.setConnectTimeoutMillis(Timeouts.current().handshake().toMillis());
+        CompletableFuture<TcpConnection> result = new CompletableFuture<>();
+        ChannelFuture connecting =
+                SocketRace.bootstrap(loop, handler).connect(InetSocketAddress.createUnresolved(to.host(), to.port()));
+        connecting.addListener(connected -> {
+            if (!connected.isSuccess()) {
+                result.completeExceptionally(unreachable(connected.cause()));
+                return;
             }
-            if (next != '\r') {
-                header.append((char) next);
-            }
-        }
-        return header.toString();
-    }
-
-    private void check(String header, HostPort to) throws Failed {
-        Matcher status = STATUS.matcher(header);
-        if (!status.lookingAt()) {
-            throw new Unusable(this + " does not speak HTTP");
-        }
-        String answer = this + " answers \"" + status.group(1).strip() + "\"";
-        switch (status.group(2)) {
-            case "401", "407" -> // tinyproxy answers a wrong password with 401
-                throw new Denied(answer
-                        + (authorization.isEmpty()
-                                ? ": give a user and a password, as in " + variable + "=http://USER:PASSWORD@" + address
-                                : ": check the user and the password in " + variable
-                                        + "; Laconic has only Basic authentication"));
-            case "403" ->
-                throw new Denied(answer + " for " + to
-                        + ": many proxies allow only port 443, so give --invite that port on the first machine; or put "
-                        + to.host() + " into NO_PROXY, if this machine reaches it directly");
-            default -> {
-                if (!status.group(2).startsWith("2")) {
-                    throw new Failed(answer);
+            TcpConnection connection = new TcpConnection(connecting.channel());
+            handler.connectFuture().addListener(answer -> {
+                if (answer.isSuccess()) {
+                    loop.execute(() -> result.complete(connection)); // The handler first removes its codec.
+                } else {
+                    connection.close();
+                    result.completeExceptionally(failure(answer.cause(), to));
                 }
-            }
+            });
+        });
+        return result;
+    }
+
+    private ProxyHandler handler(InetSocketAddress at) {
+        if (isSocks) {
+            String[] parts = credentials.split(":", 2);
+            return credentials.isEmpty() ? new Socks5ProxyHandler(at) : new Socks5ProxyHandler(at, parts[0], parts[1]);
         }
+        HttpHeaders headers = new DefaultHttpHeaders();
+        if (!credentials.isEmpty()) {
+            byte[] bytes = credentials.getBytes(StandardCharsets.ISO_8859_1);
+            headers.add("Proxy-Authorization", "Basic " + Base64.getEncoder().encodeToString(bytes));
+        }
+        return new HttpProxyHandler(at, headers);
+    }
+
+    private Unusable unreachable(Throwable cause) {
+        return new Unusable(this + " cannot be reached: " + Failures.reason(cause));
+    }
+
+    private Failed failure(Throwable cause, HostPort to) {
+        String message = String.valueOf(cause.getMessage());
+        Matcher answer = ANSWER.matcher(message);
+        if (!answer.find()) {
+            boolean isSilent = message.endsWith("timeout") || message.endsWith("disconnected");
+            return isSilent || cause.getCause() instanceof IOException
+                    ? new Failed(this + " gives no answer")
+                    : new Unusable(this + " does not speak " + (isSocks ? "SOCKS5" : "HTTP"));
+        }
+        String words = answer.group(2).strip();
+        if (!isSocks) {
+            return httpFailure(words, to);
+        }
+        if (!answer.group(1).equals("status")) {
+            return new Denied(this + " refuses this machine" + adviceOnCredentials());
+        }
+        String sentence = this + " answers \"" + words + "\"";
+        return words.startsWith("FORBIDDEN") ? new Denied(sentence + adviceOnPort(to)) : new Failed(sentence);
+    }
+
+    private Failed httpFailure(String status, HostPort to) {
+        String sentence = this + " answers \"" + status + "\"";
+        return switch (status.split(" ")[0]) {
+            case "401", "407" -> new Denied(sentence + adviceOnCredentials()); // tinyproxy has 401 for a wrong password
+            case "403" -> new Denied(sentence + adviceOnPort(to));
+            case "999" -> new Unusable(this + " does not speak HTTP"); // Netty's status for an unreadable answer
+            default -> new Failed(sentence);
+        };
+    }
+
+    private String adviceOnCredentials() {
+        if (credentials.isEmpty()) {
+            return ": give a user and a password, as in " + variable + "=" + (isSocks ? "socks5" : "http")
+                    + "://USER:PASSWORD@" + address;
+        }
+        return ": check the user and the password in " + variable
+                + (isSocks ? "" : "; Laconic has only Basic authentication");
+    }
+
+    private static String adviceOnPort(HostPort to) {
+        return " for " + to
+                + ": many proxies allow only port 443, so give --invite that port on the first machine; or put "
+                + to.host() + " into NO_PROXY, if this machine reaches it directly";
     }
 
     @Override

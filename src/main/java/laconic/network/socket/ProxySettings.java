@@ -12,7 +12,7 @@ public record ProxySettings(Map<String, String> environment) {
     /**
      * Null for a direct connection. No name is resolved: behind a proxy, often only the proxy can do that.
      *
-     * @throws Proxy.Denied if the address needs the proxy, and the variable names no HTTP proxy
+     * @throws Proxy.Denied if the address needs the proxy, and the variable names no proxy
      */
     public Proxy proxyFor(HostPort to) throws Proxy.Denied {
         // ALL_PROXY often names a SOCKS proxy for other programs. Such a machine still dials directly.

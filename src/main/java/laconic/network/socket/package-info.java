@@ -1,2 +1,2 @@
-/** Addresses, sockets, the client of a proxy, and the threads that wait on sockets. */
+/** TCP on Netty: addresses, ports, proxies and injected limits. Begin with {@link laconic.network.socket.TcpConnection}. */
 package laconic.network.socket;

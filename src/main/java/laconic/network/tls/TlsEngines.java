@@ -3,14 +3,12 @@ package laconic.network.tls;
 import akka.actor.ActorSystem;
 import akka.remote.artery.tcp.SSLEngineProvider;
 import java.io.IOException;
-import java.net.Socket;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSession;
-import javax.net.ssl.SSLSocket;
 import laconic.network.ClusterException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -97,19 +95,6 @@ public final class TlsEngines implements SSLEngineProvider {
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         engine.setSSLParameters(parameters);
         return engine;
-    }
-
-    /** Upgrades an open connection to TLS. {@code host} is the host that was dialled; null for an accepted connection. */
-    public Socket secure(Socket plain, String host, int port) throws IOException {
-        SSLSocket socket = (SSLSocket) context().getSocketFactory().createSocket(plain, host, port, true);
-        SSLParameters parameters = parameters();
-        socket.setUseClientMode(host != null);
-        if (host != null) {
-            parameters.setEndpointIdentificationAlgorithm("HTTPS");
-        }
-        socket.setSSLParameters(parameters);
-        socket.startHandshake();
-        return socket;
     }
 
     /** The protocols, ciphers and client authentication of every connection. */

@@ -17,7 +17,8 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
         CRASH("back"),
         PARTITION("whole_again"),
         PAUSE("goes_on"),
-        SPOIL("sound_again");
+        SPOIL("sound_again"),
+        BANDWIDTH("unlimited_again");
 
         private final String end;
 
@@ -37,6 +38,10 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
         /** Whether a worker's node injects such a fault into itself. Other faults hit a machine's links. */
         public boolean isInNode() {
             return this == PAUSE || this == SPOIL;
+        }
+
+        public boolean cutsNetwork() {
+            return this == CRASH || this == PARTITION;
         }
     }
 
@@ -58,8 +63,13 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
 
     /** Such as "a crash of worker 3 from 20 s to 40 s". */
     public String description() {
-        return (kind == Kind.SPOIL ? "spoiled updates" : "a " + kind.start()) + " of " + names(workers) + " from "
-                + time(atNanos) + (heals() ? " to " + time(backNanos) : " on");
+        String what =
+                switch (kind) {
+                    case SPOIL -> "spoiled updates";
+                    case BANDWIDTH -> "a limited bandwidth";
+                    case CRASH, PARTITION, PAUSE -> "a " + kind.start();
+                };
+        return what + " of " + names(workers) + " from " + time(atNanos) + (heals() ? " to " + time(backNanos) : " on");
     }
 
     @Override

@@ -70,9 +70,6 @@ final class SliceAssigner {
     /** Whether the slices are paused at that round, so that they can return to their first hosts. */
     private boolean balancing;
 
-    /** Whether a slice's host is lost or has restarted, and not every slice has a server again. */
-    private boolean lacksServer;
-
     private boolean hasHadCheckpoint;
     /** Holds until every slice has a server. */
     private boolean areAbsentGivenUp;
@@ -140,15 +137,6 @@ final class SliceAssigner {
 
     private void setAside(int worker) {
         aside.set(worker, setup.returnsInBackground());
-        lacksServer |= isServer(worker);
-    }
-
-    boolean isServer(int worker) {
-        return assignment.hosts().stream().anyMatch(host -> host.worker() == worker);
-    }
-
-    boolean lacksServer() {
-        return lacksServer;
     }
 
     List<Report.Absent> absent() {
@@ -343,7 +331,7 @@ final class SliceAssigner {
         balancing = false;
         if (hosts.equals(assignment.hosts())) {
             areAbsentGivenUp = false;
-            lacksServer = false;
+
             listener.onSettled(out);
         } else {
             announce(round, hosts, new BitSet(), out);

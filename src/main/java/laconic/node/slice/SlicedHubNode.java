@@ -316,19 +316,9 @@ public final class SlicedHubNode implements Node {
         out.send(host(slice).worker(), slices.addressed(slice, host(slice).term(), message));
     }
 
-    /** Whether a worker serves a slice now. */
-    public boolean isServer(int worker) {
-        return assigner.isServer(worker);
-    }
-
     /** Whether a worker was lost or has restarted, and takes no part in the rounds yet. */
     public boolean isCatchingUp(int worker) {
         return assigner.isCatchingUp(worker);
-    }
-
-    /** Whether a slice has lost its server, so that the model may go back to a worker's replica or to a checkpoint. */
-    public boolean lacksServer() {
-        return assigner.lacksServer();
     }
 
     private SliceMessage.Host host(int slice) {

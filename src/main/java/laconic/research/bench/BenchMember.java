@@ -5,7 +5,6 @@ import java.io.PrintStream;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.stream.Collectors;
-import laconic.network.socket.Threads;
 
 /** The main class of a benchmark cluster's processes: runs a member, and profiles it on commands from standard input, until that closes. */
 public final class BenchMember {
@@ -23,7 +22,9 @@ public final class BenchMember {
     public static void main(String[] words) throws ReflectiveOperationException {
         PrintStream out = System.out;
         System.setOut(System.err);
-        Threads.daemon("bench", () -> listen(out));
+        Thread listener = new Thread(() -> listen(out), "bench");
+        listener.setDaemon(true);
+        listener.start();
         Class.forName(words[0]).getMethod("main", String[].class).invoke(null, (Object)
                 Arrays.copyOfRange(words, 1, words.length));
     }

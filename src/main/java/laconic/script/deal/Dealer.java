@@ -44,7 +44,7 @@ public final class Dealer {
     /** Those of the pool whose worker was lost or has left, and whether the model lacks them if the run ends now. */
     private final TreeMap<Long, Boolean> orphans = new TreeMap<>();
 
-    /** The numbers that were taken from a silent or lost worker, each with the workers that have trained it. */
+    /** The numbers that were taken from a lost worker, each with the workers that have trained it. */
     private final TreeMap<Long, Set<Seat>> revoked = new TreeMap<>();
 
     /** By pass, the number after its last one. */
@@ -104,7 +104,7 @@ public final class Dealer {
         if (note.site() != null) {
             dealToSites(seat, nanos);
         } else if (seat.takesPart()) {
-            hurryEndOfPass(seat, heard, nanos);
+            hurryEndOfPass(seat, nanos);
             deal(seat, players, nanos);
         }
         if (hasStepped || note.count() == 0) {
@@ -112,7 +112,7 @@ public final class Dealer {
         }
         // A site at a meeting draws nothing, and another site may come there only after the end of its pass.
         Stream<Seat> drawing = seats.values().stream().filter(each -> !each.meets());
-        long undrawn = lowest(drawing.map(each -> each.held), note.floor());
+        long undrawn = lowest(drawing.flatMap(each -> awaited(each, heard)), note.floor());
         long settled = lowest(seats.values().stream().flatMap(each -> each.owned().stream()), 0);
         List<Long> known =
                 List.copyOf(limits.tailMap(Numbers.pass(note.floor())).values());
@@ -281,21 +281,27 @@ public final class Dealer {
         return number >= limits.getOrDefault(Numbers.pass(number), Long.MAX_VALUE);
     }
 
-    /** A pass cannot be entered again. So its numbers leave a silent worker long before that worker is known to be lost. */
-    private void hurryEndOfPass(Seat asker, long heard, long nanos) {
+    /** A worker that waits at the end of a pass gets the numbers that the others have not drawn. */
+    private void hurryEndOfPass(Seat asker, long nanos) {
         long end = asker.end();
+        if (next < end || asker.note.floor() >= end || !asker.starves() || nanos - asker.sinceNanos < PATIENCE_NANOS) {
+            return;
+        }
         for (Seat other : seats.values()) {
-            if (other == asker || next < end || asker.note.floor() >= end) {
-                continue;
-            }
-            if (other.isSilent(heard)) {
-                revoke(other, end);
-            } else if (asker.starves() && nanos - asker.sinceNanos >= PATIENCE_NANOS) {
+            if (other != asker) {
                 // A script that has missed a whole pass has stalled. Its numbers would hold up each further pass.
                 boolean isStalled = Numbers.pass(other.note.floor()) < Numbers.pass(asker.note.floor());
                 other.recall(isStalled ? Long.MAX_VALUE : end);
             }
         }
+    }
+
+    /**
+     * The numbers that keep the workers in their pass. A pass cannot be entered again. So all numbers of a silent worker count, until that
+     * worker answers or is lost.
+     */
+    private Stream<TreeSet<Long>> awaited(Seat seat, long nanos) {
+        return seat.note.site() == null && seat.isSilent(nanos) ? seat.owned().stream() : Stream.of(seat.held);
     }
 
     private void deal(Seat asker, List<Seat> players, long nanos) {
@@ -309,7 +315,6 @@ public final class Dealer {
                 pool.remove(number);
                 orphans.remove(number);
             } else if (nanos - beganNanos >= ARRIVAL_NANOS
-                    && !isWithSilentWorker(number, nanos)
                     && seats.values().stream().noneMatch(each -> each.takesPart() && each.note.floor() <= number)) {
                 pool.remove(number);
                 missed += orphans.remove(number) == null ? 0 : 1;
@@ -318,11 +323,6 @@ public final class Dealer {
         while (asker.held.size() < asker.wanted() && next >= asker.lowest() && give(next, players, fastest)) {
             next = isBeyondItsPass(next + 1) ? Numbers.nextPass(next) : next + 1;
         }
-    }
-
-    /** Such a worker has trained the number, and will claim it unless the worker is lost. */
-    private boolean isWithSilentWorker(long number, long nanos) {
-        return revoked.getOrDefault(number, Set.of()).stream().anyMatch(each -> !each.isLost && each.isSilent(nanos));
     }
 
     private void dealToSites(Seat asker, long nanos) {

@@ -55,7 +55,7 @@ public final class LoopHub extends NodeWrapper {
     private final Noticeboard board;
     private final SiteWatch sites;
     private final MixingWatch mixing;
-    private final SilenceWatch silence;
+    private final BitSet reachable = new BitSet();
     private final ModelBeforeJump earlier;
     private final boolean everyModel;
     private long rounds;
@@ -98,7 +98,7 @@ public final class LoopHub extends NodeWrapper {
         calls = new RemoteCalls(
                 plan, plan.hub(), process, (from, it) -> CompletableFuture.completedFuture(answer(from, it)));
         files = new ModelFiles(plan.n(), calls, spools);
-        silence = new SilenceWatch(plan.n());
+        reachable.set(0, plan.n());
         meter = new TimeMeter(plan.n());
         sites = new SiteWatch(hub instanceof SlicedHubNode || hub instanceof LoopCoordinatorNode, this::tell);
         mixing = new MixingWatch(hub instanceof Coordinator peers ? peers::spread : () -> Spread.NONE, this::tell);
@@ -115,7 +115,7 @@ public final class LoopHub extends NodeWrapper {
 
     private Object answer(int worker, LoopRequest<?> request) {
         if (request instanceof Note note) {
-            if (!silence.reachable().get(worker)) {
+            if (!reachable.get(worker)) {
                 // The cluster has removed this worker, but its link is back. No step of it would reach the model.
                 return null;
             }
@@ -204,13 +204,9 @@ public final class LoopHub extends NodeWrapper {
     @Override
     public void onMessage(int from, Message message, Outbox out) {
         on(out, () -> {
-            if (silence.onMessage(from, out.nanos()) || message instanceof Message.Call && givesUpSilent()) {
-                followReachable();
-            }
             if (!calls.onMessage(from, message, out) && end == null) {
                 meter.link().note(from, message, false, out.nanos());
                 node.onMessage(from, message, this);
-                awaitSilentIfServerIsLost();
             }
         });
     }
@@ -229,41 +225,16 @@ public final class LoopHub extends NodeWrapper {
     }
 
     @Override
-    public void onPeers(BitSet reachable, Outbox out) {
+    public void onPeers(BitSet nodes, Outbox out) {
         on(out, () -> {
-            silence.onPeers(reachable);
-            followReachable();
-            awaitSilentIfServerIsLost();
+            reachable.clear();
+            reachable.or(nodes);
+            calls.onPeers(nodes);
+            board.onPeers(nodes);
+            if (end == null) {
+                node.onPeers(nodes, this);
+            }
         });
-    }
-
-    /** Only a worker whose batches the others can take, and that serves no slice. */
-    private boolean givesUpSilent() {
-        return end == null
-                && board.deals()
-                && !sites.exist()
-                && node instanceof SlicedHubNode slices
-                && !slices.lacksServer()
-                && silence.givesUp(meter.turnSeconds(), worker -> !slices.isServer(worker));
-    }
-
-    /**
-     * The run must not return to a checkpoint beside a live script, which would report the steps of the discarded model as trained. So the
-     * slices wait until a silent worker answers, or until the cluster removes it. A removed worker comes back as a new process.
-     */
-    private void awaitSilentIfServerIsLost() {
-        if (node instanceof SlicedHubNode slices && slices.lacksServer() && silence.forgiveAll()) {
-            followReachable();
-        }
-    }
-
-    private void followReachable() {
-        BitSet reachable = silence.reachable();
-        calls.onPeers(reachable);
-        board.onPeers(reachable);
-        if (end == null) {
-            node.onPeers(reachable, this);
-        }
     }
 
     @Override
@@ -383,8 +354,6 @@ public final class LoopHub extends NodeWrapper {
 
     private void endScriptsNow(LoopRequest<LoopRequest.Ended> how) {
         long ended = nanos();
-        silence.forgiveAll(); // The rounds could not wait for a silent worker, but the end can.
-        followReachable();
         List<CompletableFuture<LoopRequest.Ended>> exits = IntStream.range(0, plan.n())
                 .mapToObj(worker -> calls.call(worker, how))
                 .toList();

@@ -112,16 +112,6 @@ final class TimeMeter {
                 .orElse(0);
     }
 
-    /** The shortest turn of the last report; infinite before the first. */
-    double turnSeconds() {
-        return workers.stream()
-                .mapToDouble(
-                        each -> (each.reported.train() + each.reported.waiting()) / each.reported.get(Figure.TURNS))
-                .filter(Double::isFinite)
-                .min()
-                .orElse(Double.POSITIVE_INFINITY);
-    }
-
     void onLost(int number) {
         WorkerTimes worker = workers.get(number);
         worker.round = -1;

@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocket;
 import laconic.network.tls.Certificates;
+import laconic.network.tls.TlsCredentials;
 import laconic.network.tls.TlsEngines;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,14 +26,14 @@ class ClientSystemTest {
     void aServerThatHangsUpIsAskedAgain(@TempDir Path directory) throws Exception {
         Certificates certificates = new Certificates(directory);
         Path tls = certificates.member(certificates.authority(), "ip:127.0.0.1", "-1d");
-        TlsEngines engines = new TlsEngines(tls);
+        SSLContext context = TlsCredentials.read(tls).context();
         CompletableFuture<String> notice = new CompletableFuture<>();
         try (ServerSocket server = new ServerSocket(0, 50, InetAddress.getByName("127.0.0.1"))) {
             FutureTask<Boolean> served = new FutureTask<>(() -> {
                 boolean hasShaken = false;
                 while (!hasShaken) {
                     try (Socket socket = server.accept()) {
-                        hasShaken = notice.isDone() && shakesHands(engines, socket);
+                        hasShaken = notice.isDone() && shakesHands(context, socket);
                     }
                 }
                 return true;
@@ -46,9 +49,11 @@ class ClientSystemTest {
                 .doesNotContain("do not agree");
     }
 
-    private static boolean shakesHands(TlsEngines engines, Socket socket) {
+    private static boolean shakesHands(SSLContext context, Socket plain) {
         try {
-            return engines.secure(socket, null, 0).getInputStream().read() < 0;
+            SSLSocket secured = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);
+            secured.setSSLParameters(TlsEngines.parameters());
+            return secured.getInputStream().read() < 0;
         } catch (IOException e) {
             return false; // The client only looks whether the port is open.
         }

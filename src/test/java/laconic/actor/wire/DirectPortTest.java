@@ -9,20 +9,28 @@ import akka.actor.typed.ActorSystem;
 import akka.actor.typed.javadsl.Behaviors;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import io.netty.buffer.Unpooled;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import laconic.Ports;
 import laconic.network.ClusterException;
+import laconic.network.Garbage;
 import laconic.network.frame.CompositeBuffer;
+import laconic.network.socket.TcpConnection;
 import laconic.network.tls.Certificates;
 import laconic.network.tls.LoggingTrust;
 import org.junit.jupiter.api.AfterEach;
@@ -119,6 +127,52 @@ class DirectPortTest {
             assertThat(((TransportMessage.Direct) arrived.take()).frame().toBytes())
                     .isEqualTo(frame.toBytes());
         }
+    }
+
+    /** Two frames of 24 MiB fit into 64 MiB. */
+    @Test
+    void aThirdLargeFrameWaitsUntilTheReceiverTakesOne() throws Exception {
+        ActorSystem<Void> sender = system(ConfigFactory.empty());
+        DirectPort port = receiving(ConfigFactory.empty(), sender);
+        DirectConnection connection = connect(sender, port.port(), port.key());
+        CountDownLatch written = new CountDownLatch(3);
+        for (int k = 0; k < 3; k++) {
+            connection.send(
+                    DirectPort.of(sender).nameOf(receiver),
+                    CompositeBuffer.of(new byte[24 << 20]),
+                    done -> written.countDown());
+        }
+        TransportMessage.Direct oldest = (TransportMessage.Direct) arrived.take();
+        arrived.take();
+        written.await();
+
+        assertThat(arrived.poll(200, TimeUnit.MILLISECONDS)).isNull();
+        oldest.taken().run();
+        assertThat(arrived.take().size()).isEqualTo(24 << 20);
+    }
+
+    @Test
+    void damagedBytesBeforeAndAfterTheKeyCloseOnlyTheirConnection() throws Exception {
+        ActorSystem<Void> sender = system(ConfigFactory.empty());
+        DirectPort port = receiving(ConfigFactory.empty(), sender);
+        DirectConnection sound = connect(sender, port.port(), port.key());
+        byte[] greeting = TcpConnection.bytesOf(out -> DirectPort.greet(out, port.key(), sender.address()));
+        byte[] frame = HexFormat.of().parseHex("0001000161" + "00000001ff" + "00000000");
+        for (int seed = 0; seed < Garbage.SEEDS / 5; seed++) {
+            try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port.port())) {
+                byte[] bytes = seed % 2 == 0
+                        ? Garbage.of(greeting, seed)
+                        : Unpooled.copiedBuffer(greeting, Garbage.of(frame, seed))
+                                .array();
+                socket.setSoTimeout(60_000);
+                socket.getOutputStream().write(bytes);
+                socket.shutdownOutput();
+                assertThat(socket.getInputStream().readAllBytes()).hasSizeLessThan(3);
+            }
+        }
+
+        sound.send(DirectPort.of(sender).nameOf(receiver), CompositeBuffer.of(bytes(9)), new Counts());
+        assertThat(arrived.take().size()).isEqualTo(9);
     }
 
     @Test

@@ -3,16 +3,16 @@ package laconic.actor.wire;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import java.util.stream.IntStream;
+import laconic.network.Garbage;
 import laconic.network.frame.CompositeBuffer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,56 +23,44 @@ class DirectStreamTest {
 
     private static final long SECOND = 1_000_000_000L;
 
-    private static DirectStream.Reader reader(byte[] bytes, List<String> got) {
-        return new DirectStream.Reader(
-                new DataInputStream(new ByteArrayInputStream(bytes)), to -> message -> got.add(to + message));
+    /** Returns a line for each whole frame. The bytes arrive in pieces of 7. */
+    private static List<String> read(byte[] bytes) throws IOException {
+        List<String> got = new ArrayList<>();
+        DirectStream.Reader reader = new DirectStream.Reader(to -> message -> got.add(to + message));
+        ByteBuf in = Unpooled.wrappedBuffer(bytes).writerIndex(0);
+        while (in.writerIndex() < bytes.length) {
+            in.writerIndex(Math.min(bytes.length, in.writerIndex() + 7));
+            for (DirectStream.Arrived next = reader.read(in); next != null; next = reader.read(in)) {
+                next.receiver().accept(new TransportMessage.Direct(next.frame(), null, null));
+            }
+        }
+        return got;
+    }
+
+    /** Each node gets a frame with as many bytes as its number. */
+    private static byte[] written(int... nodes) {
+        DirectStream.Writer writer = new DirectStream.Writer();
+        ByteBuf bytes = Unpooled.buffer();
+        for (int node : nodes) {
+            bytes.writeBytes(writer.header("node-" + node));
+            writer.pieces(CompositeBuffer.of(new byte[node]), () -> null).forEachRemaining(bytes::writeBytes);
+        }
+        return ByteBufUtil.getBytes(bytes);
     }
 
     @Test
     void moreReceiversThanCachedNamesGetTheirOwnFrames() throws Exception {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        DirectStream.Writer writer = new DirectStream.Writer(new DataOutputStream(bytes));
-        List<String> sent = new ArrayList<>();
-        for (int node : new Random(1).ints(3000, 1, 600).toArray()) {
-            CompositeBuffer frame = CompositeBuffer.of(new byte[node]);
-            writer.write("node-" + node, frame, () -> null);
-            sent.add("node-" + node + new TransportMessage.Direct(frame, null, null));
-        }
-        List<String> got = new ArrayList<>();
-        DirectStream.Reader reader = reader(bytes.toByteArray(), got);
-        while (got.size() < sent.size()) {
-            reader.deliver(OutputStream.nullOutputStream());
-        }
-        assertThat(got).isEqualTo(sent);
+        int[] nodes = new Random(1).ints(3000, 1, 600).toArray();
+
+        assertThat(read(written(nodes)))
+                .isEqualTo(IntStream.of(nodes)
+                        .mapToObj(node -> "node-" + node + "Direct[" + node + " bytes]")
+                        .toList());
     }
 
-    /** Two frames of 24 MiB fit into 64 MiB. The receiver takes the first one when the sender gets a heartbeat. */
     @Test
-    void aThirdLargeFrameWaitsWithHeartbeatsUntilTheReceiverTakesOne() throws Exception {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(73 << 20);
-        DirectStream.Writer writer = new DirectStream.Writer(new DataOutputStream(bytes));
-        List<Runnable> waiting = new ArrayList<>();
-        List<Integer> waitingAtHeartbeats = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            writer.write("node", CompositeBuffer.of(new byte[24 << 20]), () -> null);
-        }
-        DirectStream.Reader reader = new DirectStream.Reader(
-                new DataInputStream(new ByteArrayInputStream(bytes.toByteArray())),
-                to -> message -> waiting.add(((TransportMessage.Direct) message).taken()));
-        OutputStream heartbeats = new OutputStream() {
-            @Override
-            public void write(int heartbeat) {
-                waitingAtHeartbeats.add(waiting.size());
-                waiting.get(0).run();
-            }
-        };
-
-        for (int i = 0; i < 3; i++) {
-            reader.deliver(heartbeats);
-        }
-
-        assertThat(waitingAtHeartbeats).containsExactly(2);
-        assertThat(waiting).hasSize(3);
+    void damagedFramesTakeLittleMemory() throws Exception {
+        Garbage.feed(written(5, 20, 5), DirectStreamTest::read);
     }
 
     @ParameterizedTest
@@ -82,8 +70,7 @@ class DirectStreamTest {
         "0001000161fffffffb, a part that did not come before"
     })
     void refusesWhatNoMemberWrites(String bytes, String reason) {
-        assertThatThrownBy(() ->
-                        reader(HexFormat.of().parseHex(bytes), List.of()).deliver(OutputStream.nullOutputStream()))
+        assertThatThrownBy(() -> read(HexFormat.of().parseHex(bytes)))
                 .isInstanceOf(IOException.class)
                 .hasMessage(reason);
     }

@@ -32,7 +32,7 @@ class FaultsOptionTest {
     @ParameterizedTest
     @MethodSource("scenarios")
     void aShippedScenarioTravelsAndKeepsTheAutomaticSettings(Path file) throws IOException {
-        if (file.getFileName().toString().matches("(server-crash|narrow-link).*")) {
+        if (file.getFileName().toString().startsWith("server-crash")) {
             assertThatThrownBy(() -> FaultsFile.override(file, 3))
                     .hasMessageEndingWith("only laconic simulate injects");
             return;

@@ -30,6 +30,7 @@ import laconic.network.call.OwnerCall;
 import laconic.network.connection.Access;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
+import laconic.network.socket.Failures;
 import laconic.network.socket.ProxySettings;
 import laconic.process.ExitCodes;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,7 @@ class LinkNetworkTest {
             }
 
             Dialer holder = new Access(TlsIdentity.create(), token, new ProxySettings(Map.of())).dialer(address);
-            assertThatThrownBy(() -> holder.dial(address).greet(holder.call(Hello.Purpose.STOP)))
+            assertThatThrownBy(() -> Failures.await(holder.ask(address, holder.call(Hello.Purpose.STOP))))
                     .isInstanceOf(IOException.class);
             OwnerCall.STOP.make(invitation, address, PATIENCE, in -> assertThat(in.readUTF())
                     .isEqualTo("stopped"));

@@ -8,7 +8,10 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.HexFormat;
+import java.util.Optional;
+import laconic.network.Garbage;
 import laconic.network.connection.Hello.Purpose;
+import laconic.network.socket.TcpConnection;
 import org.junit.jupiter.api.Test;
 
 class HelloCodecTest {
@@ -16,17 +19,32 @@ class HelloCodecTest {
     private static final String SECRET = "00112233445566778899aabbccddeeff";
 
     @Test
-    void greetingsHaveTheBytesOfEarlierReleases() throws IOException {
+    void greetingsHaveTheirDocumentedBytes() throws IOException {
         byte[] secret = HexFormat.of().parseHex(SECRET);
 
         assertBytes(
-                new Hello.Link(secret, Purpose.BULK, "a", 7, 9, null), "4c737401", "000161 01 0000000000000007 0009");
+                new Hello.Link(secret, Purpose.BULK, "a", 7, 9, null), "4c737403", "000161 01 0000000000000007 0009");
         assertBytes(
-                new Hello.Election(secret, "a", 7, "b", 2), "4c737402", "000161 03 0000000000000007 0000 000162 02");
+                new Hello.Election(secret, "a", 7, "b", 2), "4c737404", "000161 03 0000000000000007 0000 000162 02");
         assertBytes(
                 new Hello.Call(secret, Purpose.STOP, new Hello.Route("b", -1)),
-                "4c737402",
+                "4c737404",
                 "0000 05 0000000000000000 0000 000162 ff");
+    }
+
+    @Test
+    void theGreetingOfAnEarlierReleaseIsRecognizedByItsFirstBytes() throws IOException {
+        assertThat(read(HexFormat.of().parseHex("4c737401"))).isEmpty();
+    }
+
+    @Test
+    void damagedGreetingsTakeLittleMemory() throws Exception {
+        Hello hello = new Hello.Election(HexFormat.of().parseHex(SECRET), "north", 7, "a:1,b:2", 1);
+        Garbage.feed(TcpConnection.bytesOf(out -> HelloCodec.write(hello, out)), HelloCodecTest::read);
+    }
+
+    private static Optional<Hello> read(byte[] bytes) throws IOException {
+        return HelloCodec.read(new DataInputStream(new ByteArrayInputStream(bytes)));
     }
 
     private static void assertBytes(Hello hello, String version, String fields) throws IOException {
@@ -35,9 +53,6 @@ class HelloCodecTest {
         HelloCodec.write(hello, new DataOutputStream(written));
 
         assertThat(written.toByteArray()).isEqualTo(expected);
-        assertThat(HelloCodec.read(new DataInputStream(new ByteArrayInputStream(expected)))
-                        .orElseThrow())
-                .usingRecursiveComparison()
-                .isEqualTo(hello);
+        assertThat(read(expected).orElseThrow()).usingRecursiveComparison().isEqualTo(hello);
     }
 }

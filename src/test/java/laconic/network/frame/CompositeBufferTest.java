@@ -4,12 +4,14 @@ import static laconic.Contents.contentsOf;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
+import java.io.EOFException;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.zip.CRC32C;
 import laconic.compress.coding.DecodeException;
@@ -41,18 +43,43 @@ class CompositeBufferTest {
         }
     }
 
-    private byte[] written(Message message) throws IOException {
+    private static void write(Iterator<ByteBuffer> pieces, ByteArrayOutputStream into) {
+        pieces.forEachRemaining(
+                piece -> into.write(piece.array(), piece.arrayOffset() + piece.position(), piece.remaining()));
+    }
+
+    private static byte[] written(CompositeBuffer frame) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        new CompositeBufferWriter(new DataOutputStream(bytes)).write(codec.encode(2, 0, message), () -> null);
+        write(new CompositeBufferWriter().pieces(frame, () -> null), bytes);
         return bytes.toByteArray();
     }
 
-    private static CompositeBufferReader reader(byte[] written, int most) {
-        return new CompositeBufferReader(new DataInputStream(new ByteArrayInputStream(written)), most);
+    private byte[] written(Message message) {
+        return written(codec.encode(2, 0, message));
+    }
+
+    private static CompositeBuffer read(byte[] written, int most) throws IOException {
+        return Optional.ofNullable(new CompositeBufferReader(most).read(ByteBuffer.wrap(written)))
+                .orElseThrow(EOFException::new);
     }
 
     private Message read(byte[] written) throws IOException, DecodeException {
-        return codec.decode(0, reader(written, MOST).read()).message();
+        return codec.decode(0, read(written, MOST)).message();
+    }
+
+    @Test
+    void aLongPartArrivesInPiecesOfAnySize() throws IOException {
+        byte[] part = new byte[(8 << 20) + 5];
+        random.nextBytes(part);
+        ByteBuffer bytes = ByteBuffer.wrap(written(CompositeBuffer.of(List.of(new byte[3], part))))
+                .limit(0);
+        CompositeBufferReader reader = new CompositeBufferReader(2 * part.length);
+        CompositeBuffer frame = null;
+        for (int size = 1; frame == null; size++) {
+            frame = reader.read(bytes.limit(Math.min(bytes.capacity(), bytes.limit() + size)));
+        }
+
+        assertThat(Arrays.equals(frame.toBytes(3, frame.length()), part)).isTrue();
     }
 
     @Test
@@ -79,9 +106,9 @@ class CompositeBufferTest {
     void bytesDoNotDependOnTheWay() throws Exception {
         Message message = new Message.EvaluationRequest(4, new float[70_000]);
         CompositeBuffer written = codec.encode(2, 0, message);
-        new CompositeBufferWriter(new DataOutputStream(new ByteArrayOutputStream())).write(written, () -> null);
+        written(written);
         assertThat(written.toBytes()).isEqualTo(codec.encode(2, 0, message).toBytes());
-        assertThatThrownBy(() -> reader(written(message), 1000).read()).hasMessage("a frame of more than 1000 bytes");
+        assertThatThrownBy(() -> read(written(message), 1000)).hasMessage("a frame of more than 1000 bytes");
     }
 
     /** Three workers of one process get the same increment and state, the last of them a payload more. */
@@ -102,10 +129,10 @@ class CompositeBufferTest {
         List<CompositeBuffer> frames =
                 messages.stream().map(message -> codec.encode(2, 0, message)).toList();
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        CompositeBufferWriter writer = new CompositeBufferWriter(new DataOutputStream(bytes));
+        CompositeBufferWriter writer = new CompositeBufferWriter();
         for (int k = 0; k < frames.size(); k++) {
             CompositeBuffer next = k + 1 == frames.size() ? null : frames.get(k + 1);
-            writer.write(frames.get(k), () -> next);
+            write(writer.pieces(frames.get(k), () -> next), bytes);
         }
 
         assertThat(frames).extracting(CompositeBuffer::spared).containsExactly(0, 140_000, 100_000, 0, 0);
@@ -113,13 +140,13 @@ class CompositeBufferTest {
                 .isBetween(
                         340_000,
                         341_000); // three times the payload, once where it is another array, and the state once
-        CompositeBufferReader reader = reader(bytes.toByteArray(), MOST);
+        CompositeBufferReader reader = new CompositeBufferReader(MOST);
+        ByteBuffer in = ByteBuffer.wrap(bytes.toByteArray());
         for (int k = 0; k < frames.size(); k++) {
-            CompositeBuffer frame = reader.read();
+            CompositeBuffer frame = reader.read(in);
             assertThat(frame.spared()).isEqualTo(frames.get(k).spared());
             assertThat(codec.decode(0, frame).message()).has(contentsOf(messages.get(k)));
         }
-        assertThatThrownBy(() -> reader(new byte[] {-1, -1, -1, -2}, MOST).read())
-                .hasMessage("a part that did not come before");
+        assertThatThrownBy(() -> read(new byte[] {-1, -1, -1, -2}, MOST)).hasMessage("a part that did not come before");
     }
 }

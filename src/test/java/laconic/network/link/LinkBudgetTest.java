@@ -20,13 +20,13 @@ class LinkBudgetTest {
     }
 
     @Test
-    void manyLinksDivideTheRoomButOneLargerFrameMayWait() throws InterruptedException {
-        WaitingFrames waiting = new WaitingFrames(of(64));
+    void manyLinksDivideTheRoomButOneLargerFrameMayWait() {
+        WaitingFrames waiting = new WaitingFrames(of(64), () -> {});
         CompositeBuffer half = CompositeBuffer.of(new byte[2 << 20]);
-        List<Runnable> taken = List.of(waiting.admit(half, 0), waiting.admit(half, 0));
+        List<Runnable> taken = List.of(waiting.admit(half), waiting.admit(half));
 
-        assertThat(waiting.admit(half, 0)).isNull();
+        assertThat(waiting.admit(half)).isNull();
         taken.forEach(Runnable::run);
-        assertThat(waiting.admit(CompositeBuffer.of(new byte[5 << 20]), 0)).isNotNull();
+        assertThat(waiting.admit(CompositeBuffer.of(new byte[5 << 20]))).isNotNull();
     }
 }

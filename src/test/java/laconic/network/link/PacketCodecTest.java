@@ -3,17 +3,14 @@ package laconic.network.link;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.io.ByteArrayInputStream;
+import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.Map;
+import java.util.List;
 import java.util.Random;
-import laconic.network.connection.Connection;
+import laconic.network.Garbage;
 import org.junit.jupiter.api.Test;
 
 class PacketCodecTest {
@@ -28,12 +25,8 @@ class PacketCodecTest {
         return bytes.toByteArray();
     }
 
-    private static DataInputStream stream(byte[] bytes) {
-        return new DataInputStream(new ByteArrayInputStream(bytes));
-    }
-
-    private void offer() throws IOException {
-        sender.read(stream(written(receiver, new Signal.Offer())));
+    private static LinkMessage read(PacketCodec codec, byte[] bytes) throws IOException {
+        return codec.read(Unpooled.wrappedBuffer(bytes).skipBytes(Math.min(bytes.length, PacketCodec.LENGTH_BYTES)));
     }
 
     private Packet packet(Packet.Kind kind, int length) {
@@ -45,54 +38,48 @@ class PacketCodecTest {
     /** Checks that the packet arrives, and returns its bytes on the link. */
     private int carry(Packet packet) throws IOException {
         byte[] bytes = written(sender, packet);
-        DataInputStream in = stream(bytes);
-        Packet arrived = (Packet) receiver.read(in);
+        Packet arrived = (Packet) read(receiver, bytes);
         assertThat(arrived).isEqualTo(new Packet(packet.kind(), packet.from(), packet.to(), arrived.content()));
         assertThat(arrived.content().toBytes()).isEqualTo(packet.content().toBytes());
-        assertThat(in.available()).isZero();
+        assertThat(Unpooled.wrappedBuffer(bytes).readUnsignedMedium())
+                .isEqualTo(bytes.length - PacketCodec.LENGTH_BYTES);
         return bytes.length;
     }
 
     @Test
-    void packetsOfAllLengthsArriveBeforeAndAfterTheOffer() throws IOException {
-        for (int pass = 0; pass < 2; pass++) {
-            for (int length : new int[] {0, 1, 1000, 1001, 32_767, 32_768, 32_769, 200_000}) {
-                carry(packet(Packet.Kind.AKKA, length));
-                carry(packet(Packet.Kind.FRAME, length));
-            }
-            offer();
+    void packetsOfAllLengthsArrive() throws IOException {
+        for (int length : new int[] {0, 1, 1000, 1001, 32_767, 32_768, 32_769, PacketCodec.CONTENT_MAX}) {
+            carry(packet(Packet.Kind.AKKA, length));
+            carry(packet(Packet.Kind.FRAME, length));
         }
     }
 
     @Test
-    void anEarlierReleaseGetsItsOwnFormat() throws IOException {
-        sender.read(stream(new byte[9])); // its heartbeat
-
-        assertThat(written(sender, new Packet(Packet.Kind.FRAME, "a", "b", new byte[] {9})))
-                .containsExactly(2, 0, 1, 'a', 0, 1, 'b', 0, 0, 0, 1, 9);
+    void allSignalsArrive() throws IOException {
+        for (Signal each : List.of(
+                new Signal.Start(1, -2),
+                new Signal.Acknowledgement(3, 4, 5),
+                new Signal.Goodbye(),
+                new Signal.Ping(),
+                new Signal.Pong(),
+                new Signal.FillerReceipt(6, 7, 8))) {
+            assertThat(read(receiver, written(sender, each))).isEqualTo(each);
+        }
     }
 
+    /** The server endpoint would relay them, and so end the link of their receiver. */
     @Test
-    void signalsHaveTheBytesOfEarlierReleases() throws IOException {
-        Map<Signal, String> contents = Map.of(
-                new Signal.Heartbeat(), "",
-                new Signal.Offer(), "01",
-                new Signal.Ping(), "0000",
-                new Signal.Pong(), "000000",
-                new Signal.Loopback(new Connection.Ports(1, 2)), "0000000100000002",
-                new Signal.FillerReceipt(1, 2, 3), "0000000100000000000000020000000000000003");
-        for (var each : contents.entrySet()) {
-            byte[] bytes = HexFormat.of()
-                    .parseHex("0000000000%08x%s".formatted(each.getValue().length() / 2, each.getValue()));
-
-            assertThat(written(sender, each.getKey())).isEqualTo(bytes);
-            assertThat(receiver.read(stream(bytes))).isEqualTo(each.getKey());
+    void aLongNameOrContentIsRefused() {
+        for (Packet each : List.of(
+                new Packet(Packet.Kind.AKKA, "a", "b".repeat(1200), new byte[1]),
+                packet(Packet.Kind.AKKA, PacketCodec.CONTENT_MAX + 1))) {
+            assertThatThrownBy(() -> read(new PacketCodec(), written(new PacketCodec(), each)))
+                    .hasMessageContaining("of more than");
         }
     }
 
     @Test
     void headersAndRepeatedPacketsTakeFewBytesAlsoBetweenLongFrames() throws IOException {
-        offer();
         Packet heartbeat = packet(Packet.Kind.AKKA, 400);
         carry(heartbeat);
         for (int k = 0; k < 20; k++) {
@@ -103,17 +90,15 @@ class PacketCodecTest {
     }
 
     @Test
-    void aCutOrDamagedPacketEndsTheLink() throws IOException {
-        offer();
-        byte[] bytes = written(sender, packet(Packet.Kind.FRAME, 1100));
-        for (byte[] bad : new byte[][] {Arrays.copyOf(bytes, 20), Arrays.copyOf(bytes, 900), {-1, 0, 1, -1}}) {
-            assertThatThrownBy(() -> new PacketCodec().read(stream(bad))).isInstanceOf(IOException.class);
+    void damagedMessagesTakeLittleMemory() throws Exception {
+        for (LinkMessage each :
+                List.of(packet(Packet.Kind.FRAME, 1100), packet(Packet.Kind.AKKA, 50), new Signal.Start(1, 2))) {
+            Garbage.feed(written(new PacketCodec(), each), bytes -> read(new PacketCodec(), bytes));
         }
     }
 
     @Test
     void theStatusesOfALargeMeetingAreDeflated() throws IOException {
-        offer();
         String status = "{\"round\": 912, \"step\": %s, \"pass\": [3, 4], \"restored\": null, \"missed\": false}";
         byte[] list = random.ints(64, 5000, 6000)
                 .mapToObj(status::formatted)

@@ -1,6 +1,9 @@
 package laconic.network.routing;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static laconic.network.routing.Inbox.TIMEOUT;
+import static laconic.network.routing.Inbox.random;
+import static laconic.network.routing.Inbox.send;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -20,23 +23,22 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Random;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import laconic.network.ClusterException;
 import laconic.network.auth.Invitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
+import laconic.network.connection.Access;
 import laconic.network.connection.Dialer;
-import laconic.network.connection.Listener;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.link.Filler;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
 import laconic.network.link.WaitingFrames;
+import laconic.network.routing.Inbox.Arrived;
+import laconic.network.socket.Failures;
+import laconic.network.socket.Port;
 import laconic.network.socket.ProxySettings;
 import laconic.node.event.Fault;
 import org.junit.jupiter.api.AfterEach;
@@ -46,28 +48,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Tests endpoints on the loopback. The first one is behind a {@link Relay}. */
 class EndpointTest {
-
-    private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-    private record Arrived(String from, byte[] bytes, Runnable taken) {}
-
-    private static final class Inbox implements Endpoint.Receiver {
-        private final BlockingQueue<Arrived> arrived = new LinkedBlockingQueue<>();
-
-        @Override
-        public void onAkka(String from, byte[] bytes) {
-            arrived.add(new Arrived(from, bytes, () -> {}));
-        }
-
-        @Override
-        public void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken) {
-            arrived.add(new Arrived(from, frame.toBytes(), taken));
-        }
-
-        Arrived next() throws InterruptedException {
-            return arrived.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-        }
-    }
 
     private final Deque<AutoCloseable> open = new ArrayDeque<>();
     private final List<String> notices = new CopyOnWriteArrayList<>();
@@ -115,22 +95,6 @@ class EndpointTest {
         return endpoint;
     }
 
-    private static Inbox inboxOf(Endpoint endpoint) {
-        Inbox inbox = new Inbox();
-        endpoint.attach(endpoint.name() + ":7", inbox);
-        return inbox;
-    }
-
-    private static void send(Endpoint from, Endpoint to, byte[] bytes) {
-        from.sendFrame(to.name() + ":7", "node", CompositeBuffer.of(bytes), sent -> {});
-    }
-
-    private static byte[] random(int length) {
-        byte[] bytes = new byte[length];
-        new Random(length).nextBytes(bytes);
-        return bytes;
-    }
-
     private void assertRefused(Token token, String sentence) {
         assertThatThrownBy(() -> join(token, null))
                 .isInstanceOfSatisfying(
@@ -154,11 +118,12 @@ class EndpointTest {
     @Test
     void aShortPartitionHoldsFramesBackAndLosesNone() throws Exception {
         WorkerEndpoint endpoint = join();
-        Inbox inbox = inboxOf(endpoint);
+        Inbox inbox = Inbox.of(endpoint);
         Fault cut = new Fault(Fault.Kind.PARTITION, List.of(1), 0, 400_000_000);
         long began = System.nanoTime();
 
         assertThat(first.inject(endpoint.name(), cut)).isTrue();
+        await().atMost(TIMEOUT).until(() -> !notices.isEmpty());
         send(first, endpoint, random(10));
 
         assertThat(inbox.next().bytes()).isEqualTo(random(10));
@@ -170,7 +135,7 @@ class EndpointTest {
     void aSlowLinkDropsARetryOnlyWhileItsFrameHasNotLeft() throws Exception {
         WorkerEndpoint endpoint = join();
         endpoint.links().get(first.name()).filler().assume(100_000);
-        Inbox inbox = inboxOf(first);
+        Inbox inbox = Inbox.of(first);
         CompletableFuture<Void> free = new CompletableFuture<>();
         endpoint.sendFrame(first.name() + ":7", "node", CompositeBuffer.of(random(20_000)), sent -> free.join());
 
@@ -180,21 +145,21 @@ class EndpointTest {
         free.complete(null);
 
         for (int length : new int[] {20_000, 20_001, 20_002}) {
-            assertThat(inbox.next().bytes).isEqualTo(random(length));
+            assertThat(inbox.next().bytes()).isEqualTo(random(length));
         }
         send(endpoint, first, random(20_001));
-        assertThat(inbox.next().bytes).hasSize(20_001);
+        assertThat(inbox.next().bytes()).hasSize(20_001);
     }
 
     @Test
     void aSlowLinkDeliversAPacketOfAkkaThatNoOtherFollows() throws Exception {
         WorkerEndpoint endpoint = join();
         endpoint.links().get(first.name()).filler().assume(100_000);
-        Inbox inbox = inboxOf(first);
+        Inbox inbox = Inbox.of(first);
 
         endpoint.sendAkka(first.name() + ":7", random(30));
 
-        assertThat(inbox.next().bytes).isEqualTo(random(30));
+        assertThat(inbox.next().bytes()).isEqualTo(random(30));
     }
 
     @Test
@@ -224,15 +189,11 @@ class EndpointTest {
     @Test
     void anEndpointCannotTakeAnotherEndpointsName() throws Exception {
         String name = join().name();
-        Dialer dialer = new Dialer(
-                first.name(),
-                TlsIdentity.create().context(shown -> true),
-                token(),
-                new ProxySettings(Map.of()),
-                () -> 0);
+        Dialer dialer = new Access(TlsIdentity.create(), token(), new ProxySettings(Map.of())).dialer(first.name());
 
-        dialer.probe(relay.address(), "");
-        assertThatThrownBy(() -> dialer.probe(relay.address(), name)).isInstanceOf(IOException.class);
+        Failures.await(dialer.probe(relay.address(), ""));
+        assertThatThrownBy(() -> Failures.await(dialer.probe(relay.address(), name)))
+                .isInstanceOf(IOException.class);
     }
 
     @Test
@@ -253,14 +214,14 @@ class EndpointTest {
     void theFirstEndpointRelaysFramesUnderTheirTrueSendersName() throws Exception {
         WorkerEndpoint one = join();
         WorkerEndpoint other = join();
-        Inbox inbox = inboxOf(other);
+        Inbox inbox = Inbox.of(other);
 
         for (int length : new int[] {1, Link.SMALL + 1, 3_000_000}) {
             one.route(
                     new Packet(Packet.Kind.FRAME, first.name(), other.name() + ":7 node", random(length)), sent -> {});
             Arrived arrived = inbox.next();
-            assertThat(arrived.from).isEqualTo(one.name());
-            assertThat(arrived.bytes).isEqualTo(random(length));
+            assertThat(arrived.from()).isEqualTo(one.name());
+            assertThat(arrived.bytes()).isEqualTo(random(length));
         }
         assertThat(one.terms()).isEqualTo("the terms");
     }
@@ -298,13 +259,13 @@ class EndpointTest {
         WorkerEndpoint home = join();
         WorkerEndpoint cloud = join(token(), 0);
         await().atMost(TIMEOUT).until(() -> home.links().containsKey(cloud.name()));
-        Inbox atHome = inboxOf(home);
-        Inbox inCloud = inboxOf(cloud);
+        Inbox atHome = Inbox.of(home);
+        Inbox inCloud = Inbox.of(cloud);
 
         send(home, cloud, random(2_000_000));
-        assertThat(inCloud.next().bytes).hasSize(2_000_000);
+        assertThat(inCloud.next().bytes()).hasSize(2_000_000);
         send(cloud, home, random(2_000_000));
-        assertThat(atHome.next().from).isEqualTo(cloud.name());
+        assertThat(atHome.next().from()).isEqualTo(cloud.name());
 
         assertThat(relay.seen().length).isLessThan(1_000_000);
     }
@@ -312,7 +273,7 @@ class EndpointTest {
     @Test
     void aCaptureShowsNeitherTheTokenNorTheContent() throws Exception {
         WorkerEndpoint endpoint = join();
-        Inbox inbox = inboxOf(first);
+        Inbox inbox = Inbox.of(first);
         for (int count : new int[] {1, 10_000}) {
             send(endpoint, first, "encoder.weight".repeat(count).getBytes(ISO_8859_1));
             assertThat(inbox.next()).isNotNull();
@@ -332,25 +293,25 @@ class EndpointTest {
     void aBusyReceiverBoundsWhatWaitsAndStillGetsSmallFrames() throws Exception {
         WorkerEndpoint endpoint = join(invitation.token("127.0.0.1:" + first.port()), null);
         await().atMost(TIMEOUT).until(() -> endpoint.isConnected(endpoint.server()));
-        Inbox inbox = inboxOf(first);
+        Inbox inbox = Inbox.of(first);
         byte[] large = new byte[WaitingFrames.BYTES_MAX / 2];
         for (int k = 0; k < 3; k++) {
             send(endpoint, first, large.clone()); // One array would be sent once.
         }
         Arrived oldest = inbox.next();
-        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+        assertThat(inbox.next().bytes()).hasSameSizeAs(large);
 
         send(endpoint, first, new byte[5]);
-        assertThat(inbox.next().bytes).hasSize(5);
+        assertThat(inbox.next().bytes()).hasSize(5);
         assertThat(inbox.arrived).isEmpty();
 
-        oldest.taken.run();
-        assertThat(inbox.next().bytes).hasSameSizeAs(large);
+        oldest.taken().run();
+        assertThat(inbox.next().bytes()).hasSameSizeAs(large);
     }
 
     @Test
     void silentAndGarbledConnectionsKeepNoWorkerOut() throws Exception {
-        for (int k = 0; k < 2 * Listener.UNVERIFIED_MAX + 100; k++) {
+        for (int k = 0; k < 2 * Port.UNVERIFIED_MAX + 100; k++) {
             Socket socket = opened(new Socket(InetAddress.getLoopbackAddress(), first.port()));
             if (k % 2 == 1) {
                 socket.getOutputStream().write(random(k));
@@ -365,7 +326,7 @@ class EndpointTest {
         WorkerEndpoint one = join();
         WorkerEndpoint other = join(token(), 0);
         await().atMost(TIMEOUT).until(() -> one.links().containsKey(other.name()));
-        Inbox inbox = inboxOf(other);
+        Inbox inbox = Inbox.of(other);
         first.announce("workers = 2");
         await().atMost(TIMEOUT).until(() -> other.isAnnounced("workers = 2"));
 
@@ -407,7 +368,7 @@ class EndpointTest {
         WorkerEndpoint cloud = join(token(), 0);
         Link broken = await().atMost(TIMEOUT).until(() -> home.links().get(cloud.name()), Objects::nonNull);
 
-        broken.threads().end("broken");
+        broken.lifetime().end("broken");
 
         await().atMost(TIMEOUT).until(() -> home.links().getOrDefault(cloud.name(), broken) != broken);
     }

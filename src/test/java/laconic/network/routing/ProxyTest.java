@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.BufferedReader;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
@@ -16,13 +17,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import laconic.network.ClusterException;
 import laconic.network.auth.Invitation;
-import laconic.network.frame.CompositeBuffer;
 import laconic.network.socket.HostPort;
+import laconic.network.socket.Lifetime;
 import laconic.network.socket.ProxySettings;
-import laconic.network.socket.Threads;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,22 +44,25 @@ class ProxyTest {
     private final CompletableFuture<String> retry = new CompletableFuture<>();
     private final ServerSocket server = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final String address = "127.0.0.1:" + server.getLocalPort();
-    private final Threads threads = new Threads("test");
+    private final ExecutorService joining = Executors.newSingleThreadExecutor();
 
     ProxyTest() throws IOException {}
 
     @AfterEach
     void close() throws IOException {
-        threads.end("the test has ended");
+        joining.shutdownNow();
         server.close();
     }
 
     /** @param port to which tunnels lead; 0 for none */
     private void serve(String answer, int port) {
-        threads.start(() -> {
+        serve(client -> () -> tunnel(client, answer, port));
+    }
+
+    private void serve(Function<Socket, Lifetime.Work> handling) {
+        Relay.start(() -> {
             while (true) {
-                Socket client = server.accept();
-                new Threads("tunnel").start(() -> tunnel(client, answer, port));
+                Relay.start(handling.apply(server.accept()));
             }
         });
     }
@@ -69,12 +75,37 @@ class ProxyTest {
                     .collect(Collectors.joining("\n")));
             client.getOutputStream().write((answer + "\r\nVia: test\r\n\r\n").getBytes(UTF_8));
             if (port != 0) {
-                try (Socket first = new Socket(InetAddress.getLoopbackAddress(), port)) {
-                    new Threads("tunnel").start(() -> first.getInputStream().transferTo(client.getOutputStream()));
-                    client.getInputStream().transferTo(first.getOutputStream());
-                }
+                forward(client, port);
             }
         }
+    }
+
+    private static void forward(Socket client, int port) throws IOException {
+        try (Socket first = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            Relay.start(() -> first.getInputStream().transferTo(client.getOutputStream()));
+            client.getInputStream().transferTo(first.getOutputStream());
+        }
+    }
+
+    /** The server of RFC 1928 and RFC 1929, with the user ada and the password p@ß. */
+    private void tunnelBySocks(Socket client, int reply, int port) throws IOException {
+        try (client) {
+            DataInputStream in = new DataInputStream(client.getInputStream());
+            in.skipNBytes(1);
+            boolean offersPassword = field(in).contains("\2");
+            client.getOutputStream().write(new byte[] {5, (byte) (offersPassword ? 2 : 0xff)});
+            in.skipNBytes(1);
+            boolean isKnown = (field(in) + ":" + field(in)).equals("ada:p@ß");
+            client.getOutputStream().write(new byte[] {1, (byte) (isKnown ? 0 : 1)});
+            in.skipNBytes(4);
+            requests.add(field(in) + ":" + in.readUnsignedShort());
+            client.getOutputStream().write(new byte[] {5, (byte) reply, 0, 1, 0, 0, 0, 0, 0, 0});
+            forward(client, port);
+        }
+    }
+
+    private static String field(DataInputStream in) throws IOException {
+        return new String(in.readNBytes(in.readUnsignedByte()), UTF_8);
     }
 
     private WorkerEndpoint join(String url) throws ClusterException, InterruptedException {
@@ -88,30 +119,54 @@ class ProxyTest {
     }
 
     private String firstRetry() {
-        threads.start(() -> assertThatThrownBy(() -> join(address)).isInstanceOf(InterruptedException.class));
+        joining.execute(() -> assertThatThrownBy(() -> join(address)).isInstanceOf(InterruptedException.class));
         return assertThat(retry).succeedsWithin(TIMEOUT).asString().actual();
+    }
+
+    private static void assertCarriesALargeFrame(Endpoint first, Endpoint joined) throws InterruptedException {
+        Inbox inbox = Inbox.of(joined);
+        Inbox.send(first, joined, new byte[1 << 20]);
+        assertThat(inbox.next().bytes()).hasSize(1 << 20);
+    }
+
+    @Test
+    void aSocksProxyGetsThePasswordAndResolvesTheName() throws Exception {
+        try (ServerEndpoint first = new ServerEndpoint(INVITATION, 0, "")) {
+            serve(client -> () -> tunnelBySocks(client, 0, first.port()));
+            try (WorkerEndpoint joined = join("socks5://ada:p%40ß@" + address)) {
+                assertCarriesALargeFrame(first, joined);
+                assertThat(requests).hasSizeGreaterThan(1).containsOnly(FIRST);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "'', give a user and a password",
+        "ada:hidden@, check the user and the password",
+        "ada:p@ß@, allow only port 443"
+    })
+    void aDenialOfASocksProxyIsBadInput(String credentials, String advice) {
+        serve(client -> () -> tunnelBySocks(client, 2, 0));
+
+        assertThatThrownBy(() -> join("socks5h://" + credentials + address))
+                .isInstanceOfSatisfying(
+                        ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(2))
+                .hasMessageContainingAll("the proxy " + address, advice)
+                .hasMessageNotContaining("hidden");
     }
 
     @Test
     void allConnectionsOfALinkTakeTheProxy() throws Exception {
-        CompletableFuture<Integer> arrived = new CompletableFuture<>();
+
         try (ServerEndpoint first = new ServerEndpoint(INVITATION, 0, "")) {
             serve("HTTP/1.0 200 Connection established", first.port());
             try (WorkerEndpoint joined = join("http://ada:p%40ß+%@:/w@" + address + "/")) {
-                joined.attach(joined.name() + ":7", new Endpoint.Receiver() {
-                    @Override
-                    public void onAkka(String from, byte[] bytes) {}
+                assertCarriesALargeFrame(first, joined);
 
-                    @Override
-                    public void onFrame(String from, String actor, CompositeBuffer frame, Runnable taken) {
-                        arrived.complete(frame.toBytes().length);
-                    }
-                });
-                first.sendFrame(joined.name() + ":7", "node", CompositeBuffer.of(new byte[1 << 20]), sent -> {});
-                assertThat(arrived).succeedsWithin(TIMEOUT).isEqualTo(1 << 20);
                 assertThat(requests)
                         .hasSizeGreaterThan(1)
-                        .containsOnly("CONNECT " + FIRST + " HTTP/1.1\nHost: " + FIRST + "\nProxy-Authorization: Basic "
+                        .containsOnly("CONNECT " + FIRST + " HTTP/1.1\nhost: " + FIRST + "\nProxy-Authorization: Basic "
                                 + Base64.getEncoder().encodeToString("ada:p@ß+%@:/w".getBytes(UTF_8)));
             }
         }
@@ -157,7 +212,7 @@ class ProxyTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "socks5://ada:hidden@p:1",
+                "socks4://ada:hidden@p:1",
                 "https://ada:hidden@p",
                 "http://ada:hidden",
                 "ada:hidden@p:0",
@@ -170,7 +225,13 @@ class ProxyTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"p, p:80", "HTTP://p:3128/, p:3128", "http://[fd00::1], [fd00::1]:80", "a:b@[fd00::1]:8, [fd00::1]:8"})
+    @CsvSource({
+        "p, p:80",
+        "socks5://p, p:1080",
+        "HTTP://p:3128/, p:3128",
+        "http://[fd00::1], [fd00::1]:80",
+        "a:b@[fd00::1]:8, [fd00::1]:8"
+    })
     void theVariableInLowerCaseWins(String url, String proxy) throws IOException {
         assertThat(new ProxySettings(Map.of("https_proxy", url, "HTTPS_PROXY", "other"))
                         .proxyFor(HostPort.parse(FIRST)))

@@ -6,10 +6,14 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import laconic.network.socket.Threads;
+import java.util.concurrent.atomic.AtomicLong;
+import laconic.network.socket.EventLoops;
+import laconic.network.socket.Lifetime;
 
-/** A mapped port on the loopback: it forwards connections to another port, records their first bytes, and can reset them. */
+/** A mapped port on the loopback: it forwards connections to another port, records their first bytes, and can reset or silence them. */
 public final class Relay implements AutoCloseable {
 
     /** In place of a port: each connection is closed at once. */
@@ -20,8 +24,12 @@ public final class Relay implements AutoCloseable {
 
     private final ServerSocket outer = new ServerSocket(0, 100, InetAddress.getLoopbackAddress());
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private final Set<Socket> silenced = ConcurrentHashMap.newKeySet();
     private final ByteArrayOutputStream seen = new ByteArrayOutputStream();
+    private final AtomicLong bytesUntilReset = new AtomicLong(Long.MAX_VALUE);
+
     private volatile int inner = NOWHERE;
+    private volatile InetAddress source = InetAddress.getLoopbackAddress();
 
     public Relay() throws IOException {
         start(() -> {
@@ -33,8 +41,9 @@ public final class Relay implements AutoCloseable {
         });
     }
 
-    private static void start(Threads.Work work) {
-        new Threads("relay").start(work);
+    /** Runs the work on a thread of its own, until a socket closes. */
+    static void start(Lifetime.Work work) {
+        EventLoops.BLOCKING.execute(() -> new Lifetime("a test's socket").run(work));
     }
 
     private void forward(Socket from) throws IOException {
@@ -44,7 +53,7 @@ public final class Relay implements AutoCloseable {
             return;
         }
         try (from;
-                Socket to = new Socket(InetAddress.getLoopbackAddress(), port)) {
+                Socket to = new Socket(InetAddress.getLoopbackAddress(), port, source, 0)) {
             start(() -> copy(to, from));
             copy(from, to);
         }
@@ -57,7 +66,12 @@ public final class Relay implements AutoCloseable {
                 if (seen.size() < RECORDED_MAX) {
                     seen.write(buffer, 0, count);
                 }
-                to.getOutputStream().write(buffer, 0, count);
+                if (bytesUntilReset.addAndGet(-count) < 0) {
+                    bytesUntilReset.set(Long.MAX_VALUE);
+                    reset();
+                } else if (!silenced.contains(from) && !silenced.contains(to)) {
+                    to.getOutputStream().write(buffer, 0, count);
+                }
             }
         }
     }
@@ -79,8 +93,21 @@ public final class Relay implements AutoCloseable {
         return seen.toByteArray();
     }
 
-    public void reset() {
-        sockets.forEach(Threads::close);
+    public void reset() throws IOException {
+        for (Socket each : sockets) {
+            each.close();
+        }
+    }
+
+    /** Resets all connections once, amid their next bytes. */
+    void resetAfter(long bytes) {
+        bytesUntilReset.set(bytes);
+    }
+
+    /** As a laptop that changes its network: the present connections fall silent, and new ones come from this address. */
+    void moveTo(InetAddress address) {
+        source = address;
+        silenced.addAll(sockets);
     }
 
     @Override

@@ -3,6 +3,7 @@ package laconic.network.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -12,6 +13,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class SocketRaceTest {
+    private static TcpConnection connect(InetSocketAddress... addresses) throws IOException {
+        EventLoop loop = EventLoops.next();
+        return Failures.await(SocketRace.run(loop, List.of(addresses), each -> SocketRace.connect(loop, each)));
+    }
+
     @Test
     void theAddressThatAnswersWins() throws IOException {
         InetAddress here = InetAddress.getLoopbackAddress();
@@ -19,12 +25,10 @@ class SocketRaceTest {
                 Socket bound = new Socket()) {
             bound.bind(new InetSocketAddress(here, 0));
             var closed = new InetSocketAddress(here, bound.getLocalPort());
-            try (Socket socket =
-                    SocketRace.connect(List.of(closed, new InetSocketAddress(here, open.getLocalPort())))) {
-                assertThat(socket.getPort()).isEqualTo(open.getLocalPort());
+            try (TcpConnection connection = connect(closed, new InetSocketAddress(here, open.getLocalPort()))) {
+                assertThat(connection.remoteAddress().getPort()).isEqualTo(open.getLocalPort());
             }
-            assertThatThrownBy(() -> SocketRace.connect(List.of(closed, closed)))
-                    .hasMessage("Connection refused");
+            assertThatThrownBy(() -> connect(closed, closed)).hasMessage("Connection refused");
         }
     }
 }

@@ -95,9 +95,9 @@ class RareMomentsTest {
         });
     }
 
-    /** The hub gives up the silent worker after some seconds, and the cluster would remove its member after 15 s. */
+    /** The cluster would remove the silent worker's member after 15 s. */
     @Test
-    void noStepIsLostIfTheOtherScriptsRestartWhileTheRoundsGoOnWithoutASilentWorker() {
+    void noStepIsLostIfTheOtherScriptsRestartBesideASilentWorker() {
         // The worker is heard long after the restart, just after it, or just before it.
         for (double seconds : new double[] {3, 5, 13, 13.8}) {
             cutOffWhileOthersRestart(13.5, seconds, (computer, operator) -> computer.running()
