@@ -528,7 +528,7 @@
           <forkCount>${forks}</forkCount>
           <reportsDirectory>${reports}</reportsDirectory>
           <!-- A small computer would have one event loop, which hides the races of a large computer. -->
-          <argLine>-Xmx2g -Dio.netty.eventLoopThreads=3 ${jvm.compiler} ${jvm.pages} ${jvm.unsafe}</argLine>
+          <argLine>-Xmx2g -Dio.netty.eventLoopThreads=3 -Dio.netty.leakDetection.level=simple ${jvm.compiler} ${jvm.pages} ${jvm.unsafe}</argLine>
           <environmentVariables>
             <XDG_STATE_HOME>${project.build.directory}/state</XDG_STATE_HOME>
             <LACONIC_TIMEOUTS>include required(file("${project.basedir}/src/test/resources/timeouts.conf"))</LACONIC_TIMEOUTS>

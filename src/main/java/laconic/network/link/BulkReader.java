@@ -18,7 +18,7 @@ final class BulkReader {
             4 * HEARTBEAT_MILLIS,
             HEARTBEAT_MILLIS + Timeouts.millis(Timeouts.current().heartbeat()));
 
-    /** A reader that has waited so long for a chunk is much faster than its link. */
+    /** A reader that waits so long for each chunk is much faster than its link. */
     private static final int WAIT_NANOS = 400_000;
 
     /** Within a long frame, such a reader lets TCP packets gather for up to this time. Else each packet would wake the event loop. */
@@ -27,6 +27,8 @@ final class BulkReader {
     private final TcpConnection connection;
     private final Consumer<Chunk> chunks;
     private long waitingSince = System.nanoTime();
+    private long lastWait = waitingSince;
+    private long chunksSinceWait;
     private long fullInRow;
     private boolean gathers;
 
@@ -45,13 +47,23 @@ final class BulkReader {
     private void onMessage(ByteBuf message) throws IOException {
         Chunk chunk = Chunk.read(message);
         fullInRow = chunk.bytes().remaining() == Chunk.CONTENT_MAX ? fullInRow + 1 : 0;
-        if (!gathers && fullInRow > 2 && System.nanoTime() - waitingSince > WAIT_NANOS) {
-            gathers = true;
-            connection.pauseReading();
-            connection.loop().schedule(this::readOn, Math.min(fullInRow, GATHER_MILLIS), TimeUnit.MILLISECONDS);
+        chunksSinceWait++;
+        long now = System.nanoTime();
+        if (!gathers && now - waitingSince > WAIT_NANOS) {
+            if (fullInRow > 2 && now - lastWait > chunksSinceWait * WAIT_NANOS) {
+                gather();
+            }
+            lastWait = now;
+            chunksSinceWait = 0;
         }
         chunks.accept(chunk);
         waitingSince = System.nanoTime();
+    }
+
+    private void gather() {
+        gathers = true;
+        connection.pauseReading();
+        connection.loop().schedule(this::readOn, Math.min(fullInRow, GATHER_MILLIS), TimeUnit.MILLISECONDS);
     }
 
     private void readOn() {

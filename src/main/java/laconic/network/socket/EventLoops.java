@@ -39,6 +39,8 @@ public final class EventLoops {
     static {
         // Netty's events would load Java's flight recorder at every start, also without a recording.
         System.getProperties().putIfAbsent("io.netty.jfr.enabled", "false");
+        // The search for leaked buffers takes stack traces. The tests turn it on.
+        System.getProperties().putIfAbsent("io.netty.leakDetection.level", "disabled");
     }
 
     private static final boolean IS_NATIVE = Epoll.isAvailable();

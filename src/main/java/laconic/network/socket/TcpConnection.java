@@ -125,6 +125,7 @@ public final class TcpConnection implements AutoCloseable {
                 fail(handshake.cause());
             }
         });
+        add(new ToHeap());
         add(tls);
         return secured;
     }
@@ -317,6 +318,15 @@ public final class TcpConnection implements AutoCloseable {
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             wasHeard = true;
             context.fireChannelRead(bytes);
+        }
+    }
+
+    /** Java's TLS decrypts an array several times as fast as the native memory into which a socket reads. */
+    private static final class ToHeap extends SimpleChannelInboundHandler<ByteBuf> {
+        @Override
+        protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+            context.fireChannelRead(
+                    context.alloc().heapBuffer(bytes.readableBytes()).writeBytes(bytes));
         }
     }
 
