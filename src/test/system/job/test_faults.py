@@ -1,5 +1,6 @@
 """Tests the README's job under faults of single machines."""
 
+import os
 import re
 import signal
 
@@ -16,7 +17,11 @@ def long_absence(job):
     job.wait("the notice of machine 1", lambda: "this one waits" in job.machines[1].printed())
 
 
-def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(tmp_path, timeouts):
+def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(
+    tmp_path, timeouts, monkeypatch
+):
+    # All other tests have Linux's native transport.
+    monkeypatch.setenv("JDK_JAVA_OPTIONS", f"{os.environ['JDK_JAVA_OPTIONS']} -Dio.netty.transport.noNative=true")
     # The time until the advice begins when the first machine counts as lost. It outlasts the removal of members.
     timeouts("heartbeat = 10s, advice = 8s")
     faults = [kill(2), steps(10), again(2), steps(8), sigterm(1), steps(8), again(1), steps(8)]

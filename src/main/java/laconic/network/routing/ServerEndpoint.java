@@ -255,6 +255,7 @@ public final class ServerEndpoint extends Endpoint {
         measureNewcomer(link);
         link.lifetime().ended().thenAccept(reason -> lifetime().execute(() -> {
             LOG.debug("the link to {} has ended: {}", link.peer(), reason);
+            links().remove(link.peer(), link);
             publish();
         }));
         return new Welcome(link.peer(), terms);
@@ -415,7 +416,9 @@ public final class ServerEndpoint extends Endpoint {
 
     /** Ends all links at once, because another machine leads. */
     public void cutOff() {
-        super.close();
+        String reason = "another machine leads";
+        lifetime().end(reason);
+        links().values().forEach(link -> link.lifetime().end(reason));
     }
 
     @Override

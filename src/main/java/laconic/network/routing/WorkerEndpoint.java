@@ -211,11 +211,11 @@ public final class WorkerEndpoint extends Endpoint {
     /** Returns the pause before the next attempt; empty for no further attempt. */
     private OptionalLong onObstacle(Throwable failure, String address) {
         if (failure instanceof Connection.Refused) {
-            refusal.complete("the machine at " + address + " " + failure.getMessage());
+            refuse("the machine at " + address + " " + failure.getMessage());
             return OptionalLong.empty();
         }
         if (failure instanceof Proxy.Denied && !isAdmitted()) {
-            refusal.complete(failure.getMessage());
+            refuse(failure.getMessage());
             return OptionalLong.empty();
         }
         if (failure instanceof Proxy.Denied) {
@@ -232,6 +232,11 @@ public final class WorkerEndpoint extends Endpoint {
             notices.accept(silence() + " yet" + causes() + "; retrying");
         }
         return OptionalLong.of(RETRY_MILLIS);
+    }
+
+    /** What follows a refusal may wait for a disk. */
+    private void refuse(String sentence) {
+        refusal.completeAsync(() -> sentence, EventLoops.BLOCKING);
     }
 
     private void start(Link link) {
@@ -327,7 +332,7 @@ public final class WorkerEndpoint extends Endpoint {
             case MEASURE -> onMeasure(packet.content().toBytes());
             case TAKEOVER -> survivors.set(directory.endpoints().keySet());
             case REMOVED -> removed.add(new String(packet.content().toBytes(), StandardCharsets.UTF_8));
-            case END -> end.complete(null);
+            case END -> end.completeAsync(() -> null, EventLoops.BLOCKING); // A dismissed member writes a checkpoint.
             case RATE -> {
                 measured = LinkRates.read(packet.content().toBytes());
                 links().values().forEach(link -> link.filler().assume(measured.uplink()));

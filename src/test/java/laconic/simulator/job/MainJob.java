@@ -113,7 +113,7 @@ public final class MainJob {
                 fate.faults(n, firstTrains, random));
         experiment = Experiment.parse(text, "the main job", Path.of(""), List.of());
         scripts = new Scripts(steps, DIMENSION, stepNanos, experiment.sliceLayout(), sites);
-        scripts.tellsTurns = kind == Fate.Kind.SILENCE;
+
         nodes = new JobNodes(experiment, scripts, 1);
     }
 

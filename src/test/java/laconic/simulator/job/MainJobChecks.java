@@ -98,11 +98,14 @@ final class MainJobChecks {
         require(
                 missing <= reported || !told(RunEvent.SliceLost.class).isEmpty(),
                 missing + " steps are missing, and " + reported + " are reported");
-        // The steps of a worker whose notes are lost may be dealt again.
-        if ((fate.is(Fate.Kind.NOTHING) || fate.is(Fate.Kind.DEPARTURE)) && job.hasReliableNetwork()) {
+        boolean isUndisturbed =
+                (fate.is(Fate.Kind.NOTHING) || fate.is(Fate.Kind.DEPARTURE)) && job.hasReliableNetwork();
+        if (isUndisturbed || fate.is(Fate.Kind.NOTHING) || fate.is(Fate.Kind.SILENCE)) {
             require(
                     stepsWith(model, steps, times -> times == 1) == steps,
-                    "without a failure, not each step is trained once");
+                    "no worker is lost, but not each step is trained once");
+        }
+        if (isUndisturbed) {
             require(
                     told(RunEvent.Trouble.class).stream()
                             .allMatch(each -> fate.is(Fate.Kind.DEPARTURE) && each instanceof RunEvent.Warning),

@@ -72,7 +72,7 @@ class MainJobTest {
     }
 
     @Test
-    void aWorkerThatIsSilentAtTheVeryEndGetsTheFinalModel() {
+    void aWorkerThatIsSilentAtTheVeryEndKeepsItsStepsAndGetsTheFinalModel() {
         for (int seed = 1; seed <= Seeds.of(10); seed++) {
             MainJob job = MainJob.withSilenceAtEnd(seed, 13);
             assertThat(job.violation()).as("seed %d: %s", seed, job).isNull();

@@ -57,7 +57,6 @@ class RareMomentsTest {
                 .limit(3)
                 .forEach(seed -> {
                     WholeJob job = new WholeJob(seed, (world, operator) -> {
-                        world.scripts.tellsTurns = true;
                         BitSet last = new BitSet();
                         last.set(2);
                         world.clock.after(CUT, () -> world.network.cut(last, world.disturb(nanos(cutSeconds))));

@@ -45,9 +45,6 @@ final class Scripts {
     MeasuredLinks links = MeasuredLinks.UNKNOWN;
     boolean hasEqualSteps;
 
-    /** The hub gives up a silent worker only if it knows how long a turn takes. */
-    boolean tellsTurns;
-
     /** Null with a server. */
     Mixing graph;
 

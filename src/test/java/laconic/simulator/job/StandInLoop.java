@@ -420,7 +420,7 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
 
     @Override
     public TimeSpent takeTimeSpent() {
-        return scripts.tellsTurns ? new TimeSpent(1, 0.5, 0, 0, Map.of(TimeSpent.Figure.TURNS, 1.0)) : TimeSpent.NONE;
+        return TimeSpent.NONE;
     }
 
     @Override
