@@ -171,7 +171,8 @@ public final class LoopHub extends NodeWrapper {
      */
     private CompletableFuture<Report.ModelFile> exportPinned() {
         if (!(node instanceof LoopCoordinatorNode peers)) {
-            return files.export(new LoopRequest.Export(0, 0));
+            // The site that has left may never answer, and the others would train on meanwhile.
+            return files.exportLiveFirst(sites.presentWorkers(), new LoopRequest.Export(0, 0));
         }
         pinnedMean = RemotePeers.future(peers.wantMean(0));
         CompletableFuture<Report.ModelFile> file =

@@ -31,6 +31,8 @@ final class SiteWatch {
     /** By site, its newest note. */
     private final TreeMap<Integer, SiteNote> notes = new TreeMap<>();
 
+    private final Map<Integer, Integer> siteOfWorker = new TreeMap<>();
+
     /** Null until a dealer has heard of sites. */
     private Turnout turnout;
 
@@ -63,6 +65,7 @@ final class SiteWatch {
     void hear(int worker, Note note) {
         if (note.site() != null) {
             notes.put(note.site().index(), note.site());
+            siteOfWorker.put(worker, note.site().index());
         }
         for (Hand.Note hand : note.hands().values()) {
             if (hand.site() != null) {
@@ -129,6 +132,14 @@ final class SiteWatch {
         return turnout != null
                 && needsAll()
                 && (lack() != null || !turnout.absent().isEmpty() && !turnout.isOver());
+    }
+
+    /** The workers whose sites are not absent. Call it only while this {@link #pins}. */
+    BitSet presentWorkers() {
+        BitSet present = new BitSet();
+        siteOfWorker.forEach(
+                (worker, site) -> present.set(worker, !turnout.absent().contains(site)));
+        return present;
     }
 
     Board.Pin pin(int worker) {

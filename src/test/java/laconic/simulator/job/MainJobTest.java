@@ -79,6 +79,12 @@ class MainJobTest {
         }
     }
 
+    /** In this seed the site of worker 0 leaves, and its machine is silent after the handover. */
+    @Test
+    void theModelWithAllSitesIsFetchedFromASiteThatStays() {
+        assertThat(new MainJob(36, true, false).violation()).isNull();
+    }
+
     @Test
     void withEqualStepsTheRunEndsWithOneModelAndNoWorkerGetsFarAhead() {
         for (int seed = 1; seed <= Seeds.of(10); seed++) {
