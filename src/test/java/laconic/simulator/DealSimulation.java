@@ -64,6 +64,10 @@ final class DealSimulation {
     private long longestWait;
     private double speeds;
     private boolean fetchesAhead;
+    private boolean hasLostWorker;
+
+    /** Until then the others may wait at an epoch's end for a silent worker. */
+    private long silenceEnd;
 
     DealSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
@@ -105,6 +109,8 @@ final class DealSimulation {
         long away = random.nextInt(30) * SECONDS;
         script.cutUntil = isCut ? now + away : 0;
         script.isDead |= !isCut;
+        hasLostWorker |= !isCut || away > DETECTION;
+        silenceEnd = Math.max(silenceEnd, now + Math.min(away, DETECTION));
         if (away > DETECTION) {
             after(DETECTION, () -> dealer.onLost(script.worker));
         }
@@ -220,8 +226,9 @@ final class DealSimulation {
                 long number = hand.draw(first, knowsLength ? first + length : Hand.NO_LIMIT);
                 if (number == Hand.WAIT) {
                     waitsSince = waitsSince < 0 ? now : waitsSince;
-                    longestWait =
-                            Math.max(longestWait, now < cutUntil + 5 * SECONDS && cutUntil > 0 ? 0 : now - waitsSince);
+                    longestWait = Math.max(
+                            longestWait,
+                            now < cutUntil + 5 * SECONDS && cutUntil > 0 ? 0 : now - Math.max(waitsSince, silenceEnd));
                     after(25 * MILLIS, this::train);
                     return;
                 }
@@ -297,8 +304,10 @@ final class DealSimulation {
         long untrained =
                 numbers(length).filter(each -> !trained.containsKey(each)).count();
         long repeats = trained.values().stream().mapToLong(times -> times - 1).sum();
-        if (trouble.compareTo(Trouble.DEPARTURES) <= 0) {
-            check(repeats == 0 && dealer.repeated() == 0, repeats + " numbers were trained twice without a crash");
+        if (trouble != Trouble.RESTARTS && !hasLostWorker) {
+            check(
+                    repeats == 0 && dealer.repeated() == 0,
+                    repeats + " numbers were trained twice without a lost worker");
             check(untrained == 0 || trouble == Trouble.DEPARTURES && fetchesAhead, untrained + " numbers are missing");
         }
         // A loader's batches are lost with it, if they come back after their epoch. A restarted hub cannot know of
