@@ -400,6 +400,14 @@ public record FaultsConfig(
                 .reduce(Double.POSITIVE_INFINITY, Math::min);
     }
 
+    /** The first moment after {@code nanos} at which a limit begins or ends; {@link Long#MAX_VALUE} for none. */
+    public long nextChangeOfLimits(long nanos) {
+        return limits.stream()
+                .flatMapToLong(each -> LongStream.of(each.atNanos, each.backNanos))
+                .filter(each -> each > nanos)
+                .reduce(Long.MAX_VALUE, Math::min);
+    }
+
     /** The delay of a worker's messages. */
     public long slowNanos(int worker) {
         return slow.stream()

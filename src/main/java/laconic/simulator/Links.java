@@ -193,13 +193,8 @@ final class Links {
         long at = begin;
         double left = bits;
         while (true) {
-            double rate = usual;
-            long until = Long.MAX_VALUE;
-            for (FaultsConfig.Limit each : config.limits()) {
-                rate = each.holds(worker, direction, at) ? Math.min(rate, each.bitsPerSecond()) : rate;
-                until = each.atNanos() > at ? Math.min(until, each.atNanos()) : until;
-                until = each.backNanos() > at ? Math.min(until, each.backNanos()) : until;
-            }
+            double rate = Math.min(usual, config.rate(worker, direction, at));
+            long until = config.nextChangeOfLimits(at);
             faults += rate < usual ? 1 : 0;
             long nanos = nanos(left, rate);
             if (nanos <= until - at) {

@@ -79,12 +79,20 @@ final class FaultInjector {
         if (injected.endpoint() != null || faults.limits().isEmpty()) {
             return 0;
         }
-        double bits = message.payloadBits();
-        uplinkFreeAt =
-                Math.max(uplinkFreeAt, now) + Math.round(1e9 * bits / faults.rate(self, FaultsConfig.Way.OUT, now));
-        downlinksFreeAt[to] =
-                Math.max(downlinksFreeAt[to], now) + Math.round(1e9 * bits / faults.rate(to, FaultsConfig.Way.IN, now));
+        long bits = message.payloadBits();
+        uplinkFreeAt = carried(bits, self, FaultsConfig.Way.OUT, Math.max(uplinkFreeAt, now));
+        downlinksFreeAt[to] = carried(bits, to, FaultsConfig.Way.IN, Math.max(downlinksFreeAt[to], now));
         return Math.max(uplinkFreeAt, downlinksFreeAt[to]) - now;
+    }
+
+    /** The moment at which a worker's link has carried so many bits, at the rates that it has meanwhile. */
+    private long carried(double bits, int worker, FaultsConfig.Way direction, long begin) {
+        double rate = faults.rate(worker, direction, begin);
+        long change = faults.nextChangeOfLimits(begin);
+        long nanos = Math.round(1e9 * bits / rate);
+        return nanos <= change - begin
+                ? begin + nanos
+                : carried(bits - rate * (change - begin) / 1e9, worker, direction, change);
     }
 
     /** The hub calls it whenever a limit begins or ends, and whenever a worker gets a machine. */
@@ -97,9 +105,10 @@ final class FaultInjector {
 
     /** The moments from {@code now} on at which a limit begins or ends. */
     LongStream changesOfLimits(long now) {
-        return faults.limits().stream()
-                .flatMapToLong(each -> LongStream.of(each.atNanos(), each.backNanos()))
-                .filter(nanos -> self == n && nanos > now && nanos < Long.MAX_VALUE);
+        return LongStream.iterate(
+                faults.nextChangeOfLimits(now),
+                nanos -> self == n && nanos < Long.MAX_VALUE,
+                faults::nextChangeOfLimits);
     }
 
     /** When a message that is lost now is sent again; −1 if that is left to the protocol. */

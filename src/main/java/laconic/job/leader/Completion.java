@@ -89,8 +89,8 @@ final class Completion {
         // A failed script needs no shares, and a served model has no slices.
         boolean needsShares =
                 first.handle((answer, e) -> e == null && answer.isAutomatic()).getNow(true);
-        // A continued run has no clock yet, so only the limits without an end count.
-        network.limit(members, isResumed ? Long.MAX_VALUE - 1 : 0);
+        network.limit(
+                isResumed ? List.of() : members); // A continued run learns only later which machine has which workers.
         // The links are measured while the scripts start.
         CompletableFuture<Void> measured =
                 initial.isAutomatic() && needsShares ? network.measureLinks() : CompletableFuture.completedFuture(null);

@@ -42,12 +42,8 @@ public interface ServerNetwork {
     /** Allows the members to run this text. */
     default void announce(String experiment) {}
 
-    /**
-     * Gives these members' machines the injected limits of their workers, before their links are measured.
-     *
-     * @param nanos of the run's clock
-     */
-    default void limit(List<String> present, long nanos) {}
+    /** Gives these members' machines the injected limits that their workers have at the run's start, before their links are measured. */
+    default void limit(List<String> present) {}
 
     default CompletableFuture<Void> measureLinks() {
         return CompletableFuture.completedFuture(null);
@@ -139,7 +135,7 @@ public interface ServerNetwork {
         }
 
         @Override
-        public void limit(List<String> present, long nanos) {
+        public void limit(List<String> present) {
             int workers = setup.experiment().workers();
             int[] bounds = Roster.bounds(workers, setup.asked().members().max());
             List<String> hosts = new ArrayList<>(Collections.nCopies(workers, ""));
@@ -147,7 +143,7 @@ public interface ServerNetwork {
                 String member = present.get(k);
                 Collections.fill(hosts.subList(bounds[k], bounds[k + 1]), member.substring(0, member.lastIndexOf(':')));
             }
-            InjectedFaults.limit(endpoint, setup.experiment().faults(), hosts, nanos);
+            InjectedFaults.limit(endpoint, setup.experiment().faults(), hosts, 0);
         }
 
         @Override

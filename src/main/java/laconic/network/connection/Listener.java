@@ -19,7 +19,7 @@ public final class Listener {
         void accept(Connection connection, Hello hello) throws IOException;
     }
 
-    /** A wrong secret is answered after this time. With {@link Port#UNVERIFIED_MAX}, that bounds the guesses in a second. */
+    /** A wrong secret is answered after this time. */
     private static final long REFUSAL_MILLIS = 1000;
 
     private final Port port;
@@ -61,6 +61,7 @@ public final class Listener {
         }
         Hello hello = greeting.get();
         if (!access.token().hasSecret(hello.secret()) || !hello.fits(access.token())) {
+            LoggingTrust.refused("from " + connection.host(), "its token is not this run's");
             connection.tcp().loop().schedule(() -> refuseSecret(connection), REFUSAL_MILLIS, TimeUnit.MILLISECONDS);
         } else if (port.release(connection.tcp())) {
             admitted.accept(connection, hello);
@@ -69,7 +70,6 @@ public final class Listener {
 
     private void refuseSecret(Connection connection) {
         if (port.release(connection.tcp())) {
-            LoggingTrust.refused("from " + connection.host(), "its token is not this run's");
             connection.refuseSecret();
         }
     }

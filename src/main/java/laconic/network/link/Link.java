@@ -1,5 +1,6 @@
 package laconic.network.link;
 
+import io.netty.handler.codec.DecoderException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,8 @@ import laconic.network.socket.Failures;
 import laconic.network.socket.Lifetime;
 import laconic.network.socket.TcpConnection;
 import laconic.process.Timeouts;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The packets between two endpoints. Small packets have the control connection to themselves ({@link ControlStream}), so they never wait
@@ -42,6 +45,8 @@ public final class Link {
     public static final int SMALL = Connection.RECORD;
 
     static final int BULK_CONNECTIONS_MAX = 32;
+
+    private static final Logger LOG = LoggerFactory.getLogger("laconic.cluster");
 
     private static final int COMPARED_MAX = 8 << 20;
     private static final long GOODBYE_MILLIS = 1000;
@@ -67,6 +72,7 @@ public final class Link {
 
     private volatile Presence.Verdict verdict = Presence.Verdict.HEARD;
     private boolean resumes = true;
+    private boolean dials;
     private Runnable whileInterrupted = () -> {};
     private IntConsumer carried = bytes -> {};
 
@@ -128,6 +134,7 @@ public final class Link {
      * @param onCarried is told the bytes of large packets, in both directions
      */
     void watch(Runnable onInterruptedTick, IntConsumer onCarried) {
+        dials = true;
         whileInterrupted = onInterruptedTick;
         carried = onCarried;
     }
@@ -163,6 +170,7 @@ public final class Link {
                 tcp.close();
             } else {
                 connections.add(tcp);
+                presence.onBulkOpened();
                 large.add(tcp);
             }
         });
@@ -203,16 +211,16 @@ public final class Link {
     }
 
     private void onPath(boolean isDirect, boolean isOnLoopback) {
-        presence.onPath(isDirect);
+        presence.onPath(isDirect && !dials); // A laptop that leaves its network may close its own connections.
         filler.onPath(isDirect && isOnLoopback);
     }
 
     private void onClosed(Throwable cause) {
-        if (!resumes) {
+        if (!resumes || cause instanceof DecoderException) { // A damaged message would come again.
             lifetime.end(Failures.reason(cause));
             return;
         }
-        Filler.LOG.debug("the link to {} is interrupted: {}", peer, Failures.reason(cause));
+        LOG.debug("the link to {} is interrupted: {}", peer, Failures.reason(cause));
         closeConnections();
         presence.onClosed();
         verdict = Presence.Verdict.INTERRUPTED;
@@ -231,6 +239,9 @@ public final class Link {
             wasHeard |= each.takeHeard();
         }
         verdict = presence.tick(wasHeard);
+        if (presence.lacksBulk()) {
+            LOG.warn("the link to {} opens no second connection; a proxy or a firewall must allow several", peer);
+        }
         if (verdict == Presence.Verdict.LOST) {
             lifetime.end("the other end has not returned");
             return;

@@ -32,7 +32,11 @@ final class Presence {
      */
     private static final int CLOSED_TICKS = 6;
 
+    /** A link that carries only small packets would hold up the rounds for ever, as behind a proxy that allows one connection. */
+    private static final int OPENINGS_WITHOUT_BULK_MAX = 8;
+
     private final long silentTicksMax;
+    private int openingsWithoutBulk;
     private int silentTicks;
     private int closedTicks;
     private boolean isOpen;
@@ -48,6 +52,15 @@ final class Presence {
         isOpen = true;
         silentTicks = 0;
         closedTicks = 0;
+        openingsWithoutBulk++;
+    }
+
+    void onBulkOpened() {
+        openingsWithoutBulk = 0;
+    }
+
+    boolean lacksBulk() {
+        return openingsWithoutBulk > OPENINGS_WITHOUT_BULK_MAX;
     }
 
     /** @param direct whether both ends see the same two addresses of the control connection */
@@ -63,7 +76,7 @@ final class Presence {
     Verdict tick(boolean wasHeard) {
         silentTicks = wasHeard ? 0 : silentTicks + 1;
         closedTicks += isOpen ? 0 : 1;
-        if (silentTicks > silentTicksMax || isDirect && closedTicks > CLOSED_TICKS) {
+        if (silentTicks > silentTicksMax || isDirect && closedTicks > CLOSED_TICKS || lacksBulk()) {
             return Verdict.LOST;
         }
         return isOpen && silentTicks < 2 * HEARTBEAT_TICKS ? Verdict.HEARD : Verdict.INTERRUPTED;

@@ -23,6 +23,9 @@ public final class Port implements AutoCloseable {
 
     public static final int UNVERIFIED_MAX = 256;
 
+    /** A TLS handshake and a greeting need less. */
+    private static final int UNVERIFIED_BYTES_MAX = 1 << 16;
+
     private final Channel channel;
     private final int number;
 
@@ -64,7 +67,10 @@ public final class Port implements AutoCloseable {
     }
 
     private void take(TcpConnection connection, Consumer<TcpConnection> accepted) {
-        connection.limitHandshake(add(connection));
+        CompletableFuture<Void> released = add(connection);
+        connection.limitHandshake(released);
+        connection.limitReading(UNVERIFIED_BYTES_MAX);
+        released.thenRun(() -> connection.limitReading(Long.MAX_VALUE));
         connection.closed().thenRun(() -> drop(connection));
         try {
             accepted.accept(connection);

@@ -12,6 +12,8 @@ import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoop;
 import io.netty.channel.SimpleChannelInboundHandler;
 import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.CorruptedFrameException;
+import io.netty.handler.codec.DecoderException;
 import io.netty.handler.codec.LengthFieldBasedFrameDecoder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleState;
@@ -71,6 +73,7 @@ public final class TcpConnection implements AutoCloseable {
 
     private volatile boolean wasHeard;
     private volatile Throwable failure;
+    private volatile long bytesAllowed = Long.MAX_VALUE;
     private int pauses;
 
     /** @param channel is connected */
@@ -115,7 +118,14 @@ public final class TcpConnection implements AutoCloseable {
 
     /** Begins TLS. The result completes after the handshake, whose time-out is the caller's. */
     public CompletableFuture<Void> secure(SSLEngine engine) {
-        SslHandler tls = new SslHandler(engine, EventLoops.HANDSHAKES);
+        SslHandler tls = new SslHandler(
+                engine,
+                task -> EventLoops.HANDSHAKES.execute(() -> {
+                    if (!closed
+                            .isDone()) { // Else a flood of connections would leave a long queue of signatures behind.
+                        task.run();
+                    }
+                }));
         tls.setHandshakeTimeoutMillis(0);
         CompletableFuture<Void> secured = untilClosed();
         tls.handshakeFuture().addListener(handshake -> {
@@ -190,7 +200,8 @@ public final class TcpConnection implements AutoCloseable {
     }
 
     /**
-     * From now on the reader gets whole messages, each of which has come after its length.
+     * From now on the reader gets whole messages, each of which has come after its length. A message that is too long, or that the reader
+     * refuses, closes the connection with a {@link DecoderException}.
      *
      * @param lengthBytes of that length
      */
@@ -198,9 +209,13 @@ public final class TcpConnection implements AutoCloseable {
         add(new LengthFieldBasedFrameDecoder(lengthBytes + bytesMax, 0, lengthBytes, 0, lengthBytes));
         add(new SimpleChannelInboundHandler<ByteBuf>() {
             @Override
-            protected void channelRead0(ChannelHandlerContext context, ByteBuf message) throws IOException {
-                if (failure == null) {
-                    reader.read(message);
+            protected void channelRead0(ChannelHandlerContext context, ByteBuf message) {
+                try {
+                    if (failure == null) {
+                        reader.read(message);
+                    }
+                } catch (IOException e) {
+                    fail(new CorruptedFrameException(Failures.reason(e)));
                 }
             }
         });
@@ -230,6 +245,11 @@ public final class TcpConnection implements AutoCloseable {
                         Timeouts.current().handshake().toMillis(),
                         TimeUnit.MILLISECONDS);
         done.whenComplete((result, e) -> timer.cancel(false));
+    }
+
+    /** Closes the connection when so many further bytes have arrived. */
+    void limitReading(long bytes) {
+        bytesAllowed = bytes;
     }
 
     /** Whether bytes have arrived since the last call. */
@@ -317,6 +337,10 @@ public final class TcpConnection implements AutoCloseable {
         @Override
         public void channelRead(ChannelHandlerContext context, Object bytes) {
             wasHeard = true;
+            bytesAllowed -= ((ByteBuf) bytes).readableBytes();
+            if (bytesAllowed < 0) {
+                fail(new IOException("too many bytes have come before the greeting"));
+            }
             context.fireChannelRead(bytes);
         }
     }

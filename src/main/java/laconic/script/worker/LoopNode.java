@@ -39,7 +39,7 @@ public final class LoopNode extends NodeWrapper {
     /** Between two notes the slowest link can carry so many bits. A note then takes about a twentieth of that link. */
     private static final double NOTE_GAP_BITS = 50_000;
 
-    /** A shorter gap would save little. After a much longer one the hub would take the worker for silent. */
+    /** A shorter gap would save little. After a much longer one the dealer would take the worker for silent. */
     private static final double NOTE_GAP_SECONDS_MIN = 0.15;
 
     private static final double NOTE_GAP_SECONDS_MAX = 1.2;

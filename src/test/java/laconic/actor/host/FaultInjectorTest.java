@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.stream.LongStream;
 import laconic.experiment.Experiment;
 import laconic.node.Message;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -25,6 +26,14 @@ class FaultInjectorTest {
                         + ", at = 10s, back = 20s }]";
         Experiment experiment = Experiment.parse(text, "a test", Path.of(""), List.of());
         return InjectedFaults.of(experiment, null).of(node, 2, 0);
+    }
+
+    @Test
+    void theEndOfALimitLetsWaitingMessagesPass() {
+        FaultInjector injector = injector(0, "out");
+
+        assertThat(LongStream.of(19, 19, 19, 20).map(now -> injector.transferNanos(2, MESSAGE, now * SECOND)))
+                .containsExactly(SECOND, SECOND, SECOND, 0L);
     }
 
     @ParameterizedTest

@@ -44,6 +44,16 @@ class PresenceTest {
     }
 
     @Test
+    void aLinkThatNeverGetsABulkConnectionIsLost() {
+        for (int opening = 0; opening < 8; opening++) {
+            assertThat(presence.tick(true)).isEqualTo(Presence.Verdict.HEARD);
+            presence.onOpened();
+        }
+
+        assertThat(presence.tick(true)).isEqualTo(Presence.Verdict.LOST);
+    }
+
+    @Test
     void eachOutageHasTheWholeTime() {
         for (int outage = 0; outage < 3; outage++) {
             presence.onClosed();
