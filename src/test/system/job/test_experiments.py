@@ -22,7 +22,7 @@ def test_a_ring_takes_a_killed_peer_back_and_ends_with_one_model(tmp_path):
     assert len(result.rows) == 3 * task.ROWS
     assert "consensus step 0.8" in job.first.printed()
     assert "% apart" in job.first.printed()
-    assert "has closed its connection" in next(job.first.folder.glob("state/logs/*")).read_text()
+    assert "has lost its link" in next(job.first.folder.glob("state/logs/*")).read_text()
 
 
 def test_peers_may_come_later_and_have_one_model_at_each_meeting(tmp_path):

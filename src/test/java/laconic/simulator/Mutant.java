@@ -26,7 +26,10 @@ enum Mutant {
     END_WITHOUT_THE_MISSED_STEPS("script/hub/LoopHub.java", "board.report(ended);", ""),
     DEALER_KEEPS_A_LOST_WORKERS_NUMBERS("script/deal/Dealer.java", "pool.addAll(numbers);", ""),
     DEALER_IGNORES_A_NEW_PROCESS("script/deal/Dealer.java", "        onLost(worker);\n", ""),
-    DEALER_WAITS_FOR_A_SILENT_WORKER("script/deal/Dealer.java", "revoke(other, end);", ""),
+    DEALER_GIVES_UP_A_SILENT_WORKER(
+            "script/deal/Dealer.java",
+            "hurryEndOfPass(seat, nanos);",
+            "seats.values().stream().filter(each -> each.isSilent(heard)).forEach(each -> revoke(each, Long.MAX_VALUE));hurryEndOfPass(seat, nanos);"),
     DEALER_RECALLS_NOTHING("script/deal/Dealer.java", "other.recall(isStalled ? Long.MAX_VALUE : end);", ""),
     DEALER_SETTLES_WHAT_IS_ONLY_DRAWN(
             "script/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
@@ -394,7 +397,7 @@ enum Mutant {
             "keeper.status()"),
     HUNG_LEADER_KEEPS_THE_LEAD(Target.WHOLE_JOB, "job/Term.java", "onHealth(health.check());", ""),
     REMOVED_WORKER_IS_DEALT_STEPS(
-            Target.WHOLE_JOB, "script/hub/LoopHub.java", "if (!silence.reachable().get(worker)) {", "if (false) {"),
+            Target.WHOLE_JOB, "script/hub/LoopHub.java", "if (!reachable.get(worker)) {", "if (false) {"),
     SPOILED_STEPS_COUNT_AS_TRAINED(
             Target.WHOLE_JOB,
             "script/deal/Hand.java",
