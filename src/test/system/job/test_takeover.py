@@ -221,7 +221,10 @@ def test_the_first_of_two_machines_learns_the_run_from_the_other(tmp_path):
 @pytest.mark.slow
 def test_an_injected_crash_hits_the_leader(tmp_path):
     faults = tmp_path / "faults.conf"
-    faults.write_text("faults { crash = [{ node = worker-0, at = 8s, back = 25s }] }")
+    faults.write_text(
+        "faults.crash = [{ node = worker-0, at = 8s, back = 25s }]\n"
+        "faults.bandwidth = [{ nodes = [worker-1, worker-2], rate = 1 Mbit, at = 0s }]"
+    )
     with loop(tmp_path, options=["--faults", str(faults)]) as job:
         job.inject([again(0, 1, 2), steps(5), successor, steps(25)])
         result = job.finish()
@@ -229,6 +232,7 @@ def test_an_injected_crash_hits_the_leader(tmp_path):
     assert_one_good_model(result, [0, 0, 0])
     assert [scripts(each) for each in job.machines] == [2, 1, 1]
     assert "crash of worker 0" in str(summary(job.first)["faults"])
+    assert "limited bandwidth of workers 1, 2" in str(summary(job.first)["faults"])
 
 
 @pytest.mark.slow

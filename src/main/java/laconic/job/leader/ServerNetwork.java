@@ -42,7 +42,11 @@ public interface ServerNetwork {
     /** Allows the members to run this text. */
     default void announce(String experiment) {}
 
-    /** Gives these members' machines the injected limits that their workers have at the run's start, before their links are measured. */
+    /**
+     * Gives machines the injected limits that their workers have at the run's start, before their links are measured.
+     *
+     * @param present the members or their hosts, in the order of their workers
+     */
     default void limit(List<String> present) {}
 
     default CompletableFuture<Void> measureLinks() {
@@ -140,8 +144,8 @@ public interface ServerNetwork {
             int[] bounds = Roster.bounds(workers, setup.asked().members().max());
             List<String> hosts = new ArrayList<>(Collections.nCopies(workers, ""));
             for (int k = 0; k < Math.min(present.size(), bounds.length - 1); k++) {
-                String member = present.get(k);
-                Collections.fill(hosts.subList(bounds[k], bounds[k + 1]), member.substring(0, member.lastIndexOf(':')));
+                String host = present.get(k).split(":")[0];
+                Collections.fill(hosts.subList(bounds[k], bounds[k + 1]), host);
             }
             InjectedFaults.limit(endpoint, setup.experiment().faults(), hosts, 0);
         }
