@@ -29,7 +29,8 @@ enum Mutant {
     DEALER_GIVES_UP_A_SILENT_WORKER(
             "script/deal/Dealer.java",
             "hurryEndOfPass(seat, nanos);",
-            "seats.values().stream().filter(each -> each.isSilent(heard)).forEach(each -> revoke(each, Long.MAX_VALUE));hurryEndOfPass(seat, nanos);"),
+            "seats.values().stream().filter(each -> each.isSilent(heard)).forEach(each -> revoke(each, Long.MAX_VALUE));"
+                    + " hurryEndOfPass(seat, nanos);"),
     DEALER_RECALLS_NOTHING("script/deal/Dealer.java", "other.recall(isStalled ? Long.MAX_VALUE : end);", ""),
     DEALER_SETTLES_WHAT_IS_ONLY_DRAWN(
             "script/deal/Dealer.java", "flatMap(each -> each.owned().stream())", "map(each -> each.held)"),
