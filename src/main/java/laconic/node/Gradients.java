@@ -103,6 +103,11 @@ public interface Gradients extends NodeFuture {
         return false;
     }
 
+    /** Whether the node writes no checkpoint in this round, because the last one is or may be {@link #isCheckpointPinned pinned}. */
+    default boolean skipsCheckpoint(long round) {
+        return isCheckpointPinned();
+    }
+
     /** The node writes a checkpoint of its model before the next gradient. A training loop then saves its own state, too. */
     default void checkpointed() {}
 

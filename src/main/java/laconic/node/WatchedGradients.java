@@ -77,6 +77,11 @@ public abstract class WatchedGradients implements Gradients {
     }
 
     @Override
+    public boolean skipsCheckpoint(long round) {
+        return source.skipsCheckpoint(round);
+    }
+
+    @Override
     public void checkpointed() {
         source.checkpointed();
     }

@@ -45,7 +45,7 @@ final class PeerCheckpoints {
         }
         boolean due = next != tick
                 && tick >= 0
-                && !data.isCheckpointPinned()
+                && !data.skipsCheckpoint(next)
                 && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
         tick = next;
         if (due && write(next, out)) {

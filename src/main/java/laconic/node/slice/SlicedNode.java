@@ -106,7 +106,7 @@ public final class SlicedNode implements Node {
         assigned = !returning;
         checkpoints = new ModelCheckpoints(setup, self, disk);
         gradient = new SharedGradient(data, slices, round -> {
-            if (!data.isCheckpointPinned()
+            if (!data.skipsCheckpoint(round)
                     && checkpoints.writeIfDue(round, data.wantsCheckpoint(round), workers, out)) {
                 data.checkpointed();
             }

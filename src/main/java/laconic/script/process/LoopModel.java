@@ -170,6 +170,13 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
     }
 
     @Override
+    public boolean skipsCheckpoint(long round) {
+        ModelDescription model = processes.begun().join();
+        boolean mayBePinned = model.ownData() && model.ownPace();
+        return mayBePinned && processes.loop(worker).postponesCheckpoint(round) || isCheckpointPinned();
+    }
+
+    @Override
     public void checkpointed() {
         checkpointed = true;
     }

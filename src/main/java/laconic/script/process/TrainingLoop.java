@@ -319,6 +319,11 @@ public final class TrainingLoop implements Loop {
         return effectiveWorkers;
     }
 
+    /** As {@link laconic.script.worker.LoopCheckpoints#isPostponed}. */
+    boolean postponesCheckpoint(long round) {
+        return published.checkpoints.isPostponed(round);
+    }
+
     /** As {@link laconic.script.worker.LoopCheckpoints#isWanted}. */
     boolean wantsCheckpoint(long round) {
         return published.checkpoints.isWanted(round);

@@ -21,6 +21,12 @@ public final class LoopCheckpoints {
     /** Null until the hub has told it. A process that begins during a pin has no model of the time before. */
     private Pin pin;
 
+    /** The round of the last {@link #isPostponed}. */
+    private long round = -1;
+
+    /** Whether the worker has missed rounds since its last board. A pin may have begun in those rounds. */
+    private boolean hasMissedRounds;
+
     /** As {@link laconic.script.message.Note.Status#jump}. */
     private long jump;
 
@@ -41,6 +47,7 @@ public final class LoopCheckpoints {
 
     /** @param ofHub null changes nothing */
     public synchronized void pin(Pin ofHub) {
+        hasMissedRounds = false;
         // The checkpoint of a stop stays the last one. The user has read its step, and a site that leaves has it, too.
         boolean isOfStop = isBegun && newest.round <= begunRound;
         if (ofHub == Pin.NEXT && (pin == null || isOfStop)) {
@@ -53,6 +60,16 @@ public final class LoopCheckpoints {
     /** Whether the checkpoint on the disk must stay even at a stop, because the model may lack a site. */
     public synchronized boolean isPinned() {
         return pin == Pin.LAST;
+    }
+
+    /**
+     * Whether a site's regular checkpoint must wait for the hub's next board. After an absence the model may have forgotten this site. Call
+     * this in each round.
+     */
+    public synchronized boolean isPostponed(long next) {
+        hasMissedRounds |= next > round + 1;
+        round = next;
+        return hasMissedRounds && next < wantedFrom;
     }
 
     /** Asks for a checkpoint in the first round from this one on. */

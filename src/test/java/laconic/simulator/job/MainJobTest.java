@@ -85,6 +85,13 @@ class MainJobTest {
         assertThat(new MainJob(36, true, false).violation()).isNull();
     }
 
+    /** In the first seed the site's process survives its absence, and in the second it does not. */
+    @Test
+    void aSiteThatReturnsWritesNoCheckpointBeforeItHearsOfThePin() {
+        assertThat(new MainJob(149, true).withMeasuredRate(30_000).violation()).isNull();
+        assertThat(MainJob.withRemoval(50, true, 20).violation()).isNull();
+    }
+
     @Test
     void withEqualStepsTheRunEndsWithOneModelAndNoWorkerGetsFarAhead() {
         for (int seed = 1; seed <= Seeds.of(10); seed++) {

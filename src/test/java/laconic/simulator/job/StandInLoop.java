@@ -338,6 +338,11 @@ final class StandInLoop implements Loop, Loop.Hands, Gradients {
     }
 
     @Override
+    public boolean skipsCheckpoint(long next) {
+        return scripts.sites != null && checkpoints.isPostponed(next) || checkpoints.isPinned();
+    }
+
+    @Override
     public void checkpointed() {
         saves = true;
     }
