@@ -47,6 +47,9 @@ def test_ten_cuts_of_a_forwarder_cost_no_step_and_no_script(tmp_path, monkeypatc
     assert result.exit_codes == [0, 0, 0]
     assert scripts(job) == [1, 1, 1]
     assert "was lost" not in job.first.printed()
+    log = "".join(each.read_text() for each in (job.first.folder / "state" / "logs").iterdir())
+    assert " is interrupted" in log
+    assert " is back" in log
     assert sum(len(machine.steps()) for machine in job.machines) == EPOCHS * task.ROWS // task.BATCH
     assert result.rows == {(epoch, row): 1 for epoch in range(EPOCHS) for row in range(task.ROWS)}
     assert result.models == 3 * [result.model_file]

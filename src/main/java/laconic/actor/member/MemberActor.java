@@ -428,7 +428,7 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
     public void hold(long session, ActorRef<Commands.Deployment> deployment, Hosted hosted) {
         hosted.program.factory().releaseResources();
         LOG.info(
-                "the run has stopped on its server; this member keeps {} for {} s",
+                "the run's server has stopped, or cannot be reached; this member keeps {} for {} s",
                 Roster.workers(hosted.slots()),
                 serverTimeout.toSeconds());
         getContext().scheduleOnce(serverTimeout, self, new Forget(session, deployment));

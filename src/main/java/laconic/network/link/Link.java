@@ -148,7 +148,7 @@ public final class Link {
             closeConnections();
             connections.add(tcp);
             presence.onOpened();
-            verdict = Presence.Verdict.HEARD;
+            follow(Presence.Verdict.HEARD);
             small.attach(tcp, codec, ends);
         });
         tcp.readMessages(PacketCodec.LENGTH_BYTES, PacketCodec.MESSAGE_MAX, bytes -> {
@@ -220,10 +220,24 @@ public final class Link {
             lifetime.end(Failures.reason(cause));
             return;
         }
-        LOG.debug("the link to {} is interrupted: {}", peer, Failures.reason(cause));
+        LOG.debug("a connection to {} has closed: {}", peer, Failures.reason(cause));
         closeConnections();
         presence.onClosed();
-        verdict = Presence.Verdict.INTERRUPTED;
+        follow(Presence.Verdict.INTERRUPTED);
+    }
+
+    /** The machine's log gets a line for each change. */
+    private void follow(Presence.Verdict now) {
+        if (now != verdict) {
+            String state =
+                    switch (now) {
+                        case HEARD -> "back";
+                        case INTERRUPTED -> "interrupted";
+                        case LOST -> "lost";
+                    };
+            Filler.LOG.debug("the link to {} is {}", peer, state);
+        }
+        verdict = now;
     }
 
     private void closeConnections() {
@@ -238,7 +252,7 @@ public final class Link {
         for (TcpConnection each : connections) {
             wasHeard |= each.takeHeard();
         }
-        verdict = presence.tick(wasHeard);
+        follow(presence.tick(wasHeard));
         if (presence.lacksBulk()) {
             LOG.warn("the link to {} opens no second connection; a proxy or a firewall must allow several", peer);
         }

@@ -132,7 +132,7 @@ public record Proxy(String variable, boolean isSocks, HostPort address, String c
         if (!answer.find()) {
             boolean isSilent = message.endsWith("timeout") || message.endsWith("disconnected");
             return isSilent || cause.getCause() instanceof IOException
-                    ? new Failed(this + " gives no answer")
+                    ? new Failed(this + " gives no answer" + (isSocks ? "" : "; a SOCKS proxy needs socks5://"))
                     : new Unusable(this + " does not speak " + (isSocks ? "SOCKS5" : "HTTP"));
         }
         String words = answer.group(2).strip();
