@@ -48,6 +48,10 @@ final class DealSimulation {
     private final Trouble trouble;
     private final int length;
     private final boolean isStream;
+
+    /** Whether all crashes are outages that end before the worker is lost. */
+    private final boolean hasOnlyOutages;
+
     private final List<Script> scripts = new ArrayList<>();
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::order));
@@ -72,6 +76,7 @@ final class DealSimulation {
     DealSimulation(long seed) {
         random = new Random(seed * 0x9E3779B97F4A7C15L);
         trouble = Trouble.values()[(int) (seed % Trouble.values().length)];
+        hasOnlyOutages = seed / Trouble.values().length % 4 == 2;
         length = 300 + random.nextInt(200);
         isStream = random.nextInt(4) == 0;
         for (int worker = 0, count = 2 + random.nextInt(3); worker < count; worker++) {
@@ -99,14 +104,14 @@ final class DealSimulation {
                 script.step = (50 + random.nextInt(1000)) * MILLIS;
             }
             case DEPARTURES -> script.isLeaving = true;
-            case CRASHES -> crash(script, which);
+            case CRASHES -> crash(script, which || hasOnlyOutages);
             case RESTARTS -> restart(which);
             case NONE -> {}
         }
     }
 
     private void crash(Script script, boolean isCut) {
-        long away = random.nextInt(30) * SECONDS;
+        long away = random.nextInt(hasOnlyOutages ? 14 : 30) * SECONDS;
         script.cutUntil = isCut ? now + away : 0;
         script.isDead |= !isCut;
         hasLostWorker |= !isCut || away > DETECTION;
