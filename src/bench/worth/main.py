@@ -9,7 +9,7 @@ and time-outs do not scale. The cores suffice if they are at most 80 % busy, and
 Each run of Laconic prints both. For eight and sixteen machines with all ports open, the measure is:
 
     worth TEXT OUT --seeds 1 --listen --machines 8 --step-seconds 0.4
-    worth TEXT OUT --seeds 1 --listen --machines 16 --step-seconds 0.9
+    worth TEXT OUT --seeds 1 --listen --machines 16 --step-seconds 0.9 --mbit 6
 
 A run that OUT has already is not repeated. The runs of one machine and of all-reduce serve every --step-seconds.
 OUT also gets the table worth.md and the figure worth.svg of the last command.
