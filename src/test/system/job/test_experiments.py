@@ -59,7 +59,7 @@ def test_a_trainer_in_a_ring_stops_with_the_peers_mean_and_loads_one_best_model(
 
 
 @pytest.mark.slow
-def test_after_a_short_cut_a_worker_returns_with_its_running_script(tmp_path):
+def test_a_short_injected_cut_costs_no_worker_and_no_script(tmp_path):
     (tmp_path / "cut.conf").write_text("faults.partition = [{ nodes = [worker-2], at = 25s, back = 32s }]")
 
     with Job(tmp_path, 3, OWN_LOOP, ["6", "own"]) as job:
@@ -69,7 +69,7 @@ def test_after_a_short_cut_a_worker_returns_with_its_running_script(tmp_path):
     assert result.exit_codes == [0, 0, 0]
     assert result.models == 3 * [result.model_file]
     assert len(result.rows) == 6 * task.ROWS
-    assert "worker 2 counted as lost" in job.first.printed()
+    assert "no worker counted as lost" in job.first.printed()
     assert "joining again" not in job.machines[2].printed()
 
 
