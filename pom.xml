@@ -57,6 +57,7 @@
     <fastcsv.version>4.4.0</fastcsv.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <pdfbox.version>3.0.8</pdfbox.version>
+    <jgit.version>7.8.1.202611041320-r</jgit.version>
     <junit.version>5.14.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
@@ -311,6 +312,18 @@
       <groupId>org.apache.pdfbox</groupId>
       <artifactId>pdfbox</artifactId>
       <version>${pdfbox.version}</version>
+    </dependency>
+    <dependency>
+      <!-- Only matches the patterns of .gitignore. That needs SLF4J, and none of JGit's other dependencies. -->
+      <groupId>org.eclipse.jgit</groupId>
+      <artifactId>org.eclipse.jgit</artifactId>
+      <version>${jgit.version}</version>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
 
     <dependency>

@@ -1,0 +1,160 @@
+package laconic.job.code;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import laconic.experiment.BadInputException;
+
+/** Compares an offered project with a folder, and decides for each file: write, delete, keep, or refuse the project. Only reads. */
+final class Comparison {
+
+    private final Path folder;
+    private final Receipt receipt;
+    private final List<CodeFile> toWrite = new ArrayList<>();
+    private final List<String> toDelete = new ArrayList<>();
+    private final Set<String> kept = new TreeSet<>();
+
+    Comparison(Path folder, Project offered) throws IOException {
+        this.folder = folder;
+        this.receipt = Receipt.read(folder);
+        Set<String> unshared = new TreeSet<>(receipt.receivedNames());
+        offered.files().forEach(file -> unshared.remove(file.name()));
+        for (String name : unshared) {
+            decideUnshared(name);
+        }
+        for (CodeFile file : offered.files()) {
+            decide(file);
+        }
+    }
+
+    Receipt receipt() {
+        return receipt;
+    }
+
+    List<CodeFile> toWrite() {
+        return toWrite;
+    }
+
+    List<String> toDelete() {
+        return toDelete;
+    }
+
+    /** This machine's own files that are in the place of a shared or once shared file. */
+    Set<String> kept() {
+        return kept;
+    }
+
+    private void decideUnshared(String name) throws IOException {
+        Path path = folder.resolve(name);
+        if (firstLink(name).isPresent() || !Files.isRegularFile(path)) {
+            return;
+        }
+        if (receipt.hasReceived(name, CodeFile.hash(LocalFiles.read(path)))) {
+            requireWritable(name);
+            toDelete.add(name);
+        } else {
+            keep(name, "is no longer shared");
+        }
+    }
+
+    private void decide(CodeFile file) throws IOException {
+        String name = file.name();
+        Path path = folder.resolve(name);
+        Optional<String> link = firstLink(name);
+        boolean isPresent = Files.isRegularFile(path) && !isDeleted(name);
+        byte[] content = isPresent ? LocalFiles.read(path) : new byte[0];
+        boolean isReceived = isPresent && link.isEmpty() && receipt.hasReceived(name, CodeFile.hash(content));
+        boolean hasNewFlag = isReceived && !receipt.hasReceived(file);
+        if (isPresent && file.matches(content) && !hasNewFlag) {
+            return;
+        }
+        if (link.isPresent()) {
+            throw new BadInputException("the shared file " + name + " would be written through the link "
+                    + folder.resolve(link.get()) + "; remove the link, or start in an empty folder");
+        }
+        if (isPresent && !isReceived) {
+            keep(name, "differs from the shared file");
+            return;
+        }
+        requireRoom(name);
+        requireWritable(name);
+        toWrite.add(file);
+    }
+
+    private void keep(String name, String conflict) {
+        if (FileNames.isCodeOrSettings(name)) {
+            throw new BadInputException(folder.resolve(name) + " was made or edited on this machine, and " + conflict
+                    + "; move the file away, or start in an empty folder");
+        }
+        kept.add(name);
+    }
+
+    private Optional<String> firstLink(String name) {
+        return Stream.concat(FileNames.folders(name).stream(), Stream.of(name))
+                .filter(part -> Files.isSymbolicLink(folder.resolve(part)))
+                .findFirst();
+    }
+
+    /** Where a file system ignores letter case, a deleted file has several names. */
+    private boolean isDeleted(String name) throws IOException {
+        for (String deleted : toDelete) {
+            if (deleted.equalsIgnoreCase(name) && Files.isSameFile(folder.resolve(deleted), folder.resolve(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void requireRoom(String name) throws IOException {
+        for (String above : FileNames.folders(name)) {
+            Path path = folder.resolve(above);
+            if (Files.exists(path) && !Files.isDirectory(path) && !isDeleted(above)) {
+                throw inTheWay(path, name);
+            }
+        }
+        Path path = folder.resolve(name);
+        if (Files.exists(path) && !Files.isRegularFile(path) && !vanishes(path)) {
+            throw inTheWay(path, name);
+        }
+    }
+
+    /** Whether the deletions leave nothing of a file or a folder. */
+    private boolean vanishes(Path path) throws IOException {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            return toDelete.contains(LocalFiles.name(folder, path));
+        }
+        List<Path> inside;
+        try (Stream<Path> paths = Files.list(path)) {
+            inside = paths.filter(each -> !Bytecode.isFolder(each)).toList();
+        }
+        for (Path each : inside) {
+            if (!vanishes(each)) {
+                return false;
+            }
+        }
+        return !inside.isEmpty();
+    }
+
+    private static BadInputException inTheWay(Path path, String name) {
+        return new BadInputException(
+                path + " is in the way of the shared file " + name + "; move that away, or start in an empty folder");
+    }
+
+    private void requireWritable(String name) {
+        Path above = folder.resolve(name).getParent();
+        while (!Files.isDirectory(above)) {
+            above = above.getParent();
+        }
+        if (!Files.isWritable(above)) {
+            throw new BadInputException(
+                    above + " cannot be written to, but " + name + " must change; start in a writable folder");
+        }
+    }
+}
