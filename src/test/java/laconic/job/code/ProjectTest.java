@@ -1,0 +1,131 @@
+package laconic.job.code;
+
+import static laconic.job.code.Folders.file;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.compress.coding.Records;
+import laconic.experiment.BadInputException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+class ProjectTest {
+
+    private static final String HASH = file("a", "").sha256();
+
+    private static Project project(CodeFile... files) {
+        return new Project(Arrays.asList(files));
+    }
+
+    private static Project many(int count, int size) {
+        return new Project(IntStream.range(0, count)
+                .mapToObj(k -> new CodeFile("f" + k, size, HASH, false))
+                .toList());
+    }
+
+    private static void assertRefused(Project project, String words) {
+        assertThatThrownBy(project::check).isInstanceOf(BadInputException.class).hasMessageContaining(words);
+    }
+
+    static Stream<String> badNames() {
+        return Stream.of(
+                "",
+                "..",
+                "../a",
+                "a/../../b",
+                "/a",
+                "C:/a",
+                "a//b",
+                "a/",
+                "./a",
+                ".env",
+                "a/.git/config",
+                ".laconic-code",
+                "a\\b",
+                "a\nb",
+                "a\0",
+                "a\033[2J",
+                "a" + (char) 0x202e + "yp",
+                "a" + (char) 0x2066,
+                "a" + (char) 0xd800,
+                "a".repeat(256),
+                "a/".repeat(300) + "a",
+                "runs/a",
+                "Runs/a",
+                "runs",
+                "a/__pycache__/b.pyc");
+    }
+
+    @ParameterizedTest(name = "{index}")
+    @MethodSource("badNames")
+    void refusesANameInPrintableWords(String name) {
+        assertThatThrownBy(project(file(name, ""))::check)
+                .isInstanceOf(BadInputException.class)
+                .hasMessageMatching("the shared project has the name [ -~]{1,500}");
+    }
+
+    @Test
+    void allowsOrdinaryNamesAndTheLimitsThemselves() {
+        Project names = project(file("a..b", ""), file("my notes.md", ""), file("größe.py", ""), file("a/runs/b", ""));
+        for (Project each : List.of(names, many(2000, 0), many(20, 1_000_000))) {
+            assertThatCode(each::check).doesNotThrowAnyException();
+        }
+    }
+
+    @Test
+    void refusesNamesThatCannotExistTogether() {
+        assertRefused(project(file("a", ""), file("a", "")), "twice");
+        assertRefused(project(file("a.py", ""), file("A.py", "")), "twice");
+        assertRefused(project(file("é", ""), file("e" + (char) 0x301, "")), "twice");
+        assertRefused(project(file("a", ""), file("A/b", "")), "a file and a folder");
+        assertRefused(project(file("a/b/c", ""), file("a/b", "")), "a file and a folder");
+    }
+
+    @Test
+    void refusesWhatIsPastALimit() {
+        assertRefused(many(1, -1), "-1 bytes");
+        assertRefused(many(1, 1_000_001), "1 MB");
+        assertRefused(many(21, 1_000_000), "20 MB");
+        assertRefused(many(2001, 0), "2000");
+    }
+
+    @Test
+    void refusesMissingValues() {
+        assertRefused(new Project(null), "no list");
+        assertRefused(project((CodeFile) null), "without a name");
+        assertRefused(project(new CodeFile(null, 0, HASH, false)), "without a name");
+        assertRefused(project(new CodeFile("a", 0, null, false)), "no SHA-256");
+        assertRefused(project(new CodeFile("a", 0, "abc", false)), "no SHA-256");
+    }
+
+    @Test
+    void hashCoversNamesFlagsAndContentsButNotTheOrder() {
+        CodeFile a = file("a", "");
+        CodeFile b = file("b", "1");
+        assertThat(project(a, b).hash()).isEqualTo(project(b, a).hash()).matches("[0-9a-f]{64}");
+        assertThat(Stream.of(
+                                project(a, b),
+                                project(a),
+                                project(a, file("c", "1")),
+                                project(a, file("b", "2")),
+                                project(file("a", "1"), file("b", "")),
+                                project(new CodeFile("a", 0, HASH, true), b))
+                        .map(Project::hash))
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void travelsAsARecordAndListsItsFiles() throws Exception {
+        Project project = project(file("a.py", "abc"), new CodeFile("b/c.sh", 1500, HASH, true));
+        assertThat(Records.decode(Project.class, Records.encode(Project.class, project)))
+                .isEqualTo(project);
+        assertThat(project.bytes()).isEqualTo(1503);
+        assertThat(project.lines()).containsExactly("      3 B  a.py", "   1.5 kB  b/c.sh (executable)");
+    }
+}
