@@ -19,12 +19,11 @@ import tokenize
 from collections.abc import Iterator
 from contextlib import suppress
 from importlib import import_module, metadata, util
-from importlib.machinery import PathFinder
 from typing import TYPE_CHECKING, Callable, NamedTuple
 
 import numpy as np
 
-from laconic._script import source
+from laconic._script import imports, modules, source
 from laconic._trainers import versions
 
 if TYPE_CHECKING:
@@ -47,10 +46,10 @@ class Check(NamedTuple):
 
 
 def main() -> None:
-    """The arguments are a folder for shared memory, and perhaps a script."""
-    folder, script = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
+    """The argument is a script, if any. The file that calls this function is in a folder for shared memory."""
+    folder, script = os.path.dirname(sys.argv[0]), sys.argv[1] if len(sys.argv) > 1 else None
     if script:
-        sys.path[0] = os.path.dirname(os.path.realpath(script))
+        modules.set_path(script)
     for check in checks(folder, script):
         print(f"\n{PREFIX}{json.dumps(check._asdict())}", flush=True)  # A library may have left a line unfinished.
 
@@ -280,21 +279,26 @@ def check_script(script: str, interfaces: list[str]) -> Iterator[Check]:
         )
         verdict = NOTE if "laconic" in used else FAILED
         yield Check("script", verdict, f"{name} compiles, but calls none of {', '.join(INTERFACES)}: {remedy}")
-    yield _check_imports(trees, "sys.path" in used)
+    yield _check_imports(script, trees)
 
 
-def _check_imports(trees: dict[str, ast.Module], changes_path: bool) -> Check:
+def _check_imports(script: str, trees: dict[str, ast.Module]) -> Check:
     """An import inside `if`, `try` or a function may never run, and is left out."""
-    imports = [
+    relative = [node for node in trees[script].body if isinstance(node, ast.ImportFrom) and node.level]
+    if relative and source.root is None and "__package__" not in ast.unparse(trees[script]):
+        place = f"{os.path.basename(script)}, line {relative[0].lineno}"
+        return Check("imports", FAILED, f"{place}: a relative import needs -m package.module in place of the file")
+    changes_path = "sys.path" in source.names_used(script)
+    nodes = [
         (file, node)
         for file, tree in trees.items()
         for node in tree.body
         if isinstance(node, (ast.Import, ast.ImportFrom))
     ]
     errors = []
-    for file, node in imports:
+    for file, node in nodes:
         try:
-            _resolve(node)
+            _resolve(node, script)
         except Exception as error:  # noqa: BLE001 (a broken installation raises anything)
             errors.append(f"{os.path.basename(file)}, line {node.lineno}: {_line(error)}")
     if not errors:
@@ -307,25 +311,15 @@ def _check_imports(trees: dict[str, ast.Module], changes_path: bool) -> Check:
     return Check("imports", NOTE if changes_path else FAILED, "; ".join([*errors, remedy]))
 
 
-def _resolve(node: ast.Import | ast.ImportFrom) -> None:
+def _resolve(node: ast.Import | ast.ImportFrom, script: str) -> None:
     """Imports from an installed library. A module of the user's is only looked for, because its import could train."""
-    if isinstance(node, ast.Import):
-        statements = {each.name: f"import {each.name}" for each in node.names}
-    else:
-        statements = {} if node.level else {node.module or "": ast.unparse(node)}
-    for module, statement in statements.items():
-        package, *inner = module.split(".")
-        spec = util.find_spec(package)
-        folders = list(spec.submodule_search_locations or []) if spec else []
-        if spec and (
-            spec.origin in ("built-in", "frozen") or any(map(source.is_library, [spec.origin or "", *folders]))
-        ):
+    for module, statement in imports.statements(node).items():
+        spec = util.find_spec(module.partition(".")[0])
+        places = [spec.origin or "", *modules.folders_of(spec)] if spec else []
+        is_own = any(script.startswith(os.path.join(each, "")) for each in modules.folders_of(spec))
+        if spec and not is_own and (spec.origin in ("built-in", "frozen") or any(map(source.is_library, places))):
             exec(statement, {})  # noqa: S102
-            continue
-        for part in inner:
-            spec = PathFinder.find_spec(part, folders)
-            folders = [os.path.join(folder, part) for folder in folders]
-        if spec is None:
+        elif modules.find(module) is None:
             raise ModuleNotFoundError(f"No module named {module!r}")
 
 

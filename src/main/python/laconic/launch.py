@@ -1,4 +1,4 @@
-"""Runs a worker's script as `python train.py` would, and stays in the run after the script has ended or failed.
+"""Runs a worker's script as Python would, and stays in the run after the script has ended or failed.
 
 The run needs this process after the script's last line, for evaluations and the model file. An `atexit` handler would
 be too late: by then torch has closed its loaders.
@@ -8,7 +8,6 @@ from __future__ import annotations
 
 import os
 import sys
-import tokenize
 from collections.abc import Sequence
 from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
@@ -16,7 +15,7 @@ from typing import Any, Callable
 
 from laconic._channel import group, sigterm
 from laconic._data import generators
-from laconic._script import opened_files, ranks
+from laconic._script import modules, opened_files, ranks
 
 OF_LAUNCHERS = "PMI_", "OMPI_", "MV2_", "MPI_LOCAL", "SLURM_NTASKS"
 """With these variables of srun or mpirun, Accelerate and Lightning would look for a process group of all machines."""
@@ -24,15 +23,18 @@ OF_LAUNCHERS = "PMI_", "OMPI_", "MV2_", "MPI_LOCAL", "SLURM_NTASKS"
 LIGHTNING_RANKS = "lightning.fabric.utilities.rank_zero", "lightning_fabric.utilities.rank_zero"
 """The modules that decide whether Lightning's loggers write in this process."""
 
+LAUNCHING = __name__, modules.__name__
+"""The modules whose frames come before the script's."""
+
 
 def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
-    sys.path[0] = os.path.dirname(os.path.realpath(script))
     sigterm.postpone()
     for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
         del os.environ[name]
     group.start()
+    module = modules.set_path(script)  # The followers have inherited its variable by now.
     if type(group.current) is group.Group:
         ranks.set_for(script)
     else:  # The processes share one file, and an unbuffered `print` writes each of its parts alone.
@@ -49,17 +51,14 @@ def main() -> None:
     sys.meta_path.insert(0, _ImportHooks(["torch"], *hooks))
     sys.meta_path.insert(0, _ImportHooks(LIGHTNING_RANKS, _set_lightning_rank))
     opened_files.watch(script)
-    module = sys.modules["__main__"] = ModuleType("__main__")
-    module.__file__ = script
     try:
-        with tokenize.open(script) as file:
-            code = compile(file.read(), script, "exec", dont_inherit=True)
-        exec(code, vars(module))  # noqa: S102
+        exec(*modules.new_main(script, module))  # noqa: S102
     except SystemExit as end:
         _finish(None, end.code if isinstance(end.code, int) else int(end.code is not None))
         raise
-    except BaseException as error:  # noqa: BLE001 (printed as Python would, without this file's frame)
-        error.__traceback__ = error.__traceback__ and error.__traceback__.tb_next
+    except BaseException as error:  # noqa: BLE001 (printed as Python would, without the launcher's frames)
+        while error.__traceback__ and error.__traceback__.tb_frame.f_globals.get("__name__") in LAUNCHING:
+            error.__traceback__ = error.__traceback__.tb_next
         sys.excepthook(type(error), error, error.__traceback__)
         _finish(error, 1)
         raise SystemExit(1) from None

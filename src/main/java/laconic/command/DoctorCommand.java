@@ -9,13 +9,16 @@ import java.util.Map;
 import java.util.TreeMap;
 import laconic.experiment.BadInputException;
 import laconic.job.training.ExperimentOptions;
+import laconic.job.training.ModuleOption;
 import laconic.process.ExitCodes;
+import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.report.JsonLine;
 import laconic.script.process.doctor.Check;
 import laconic.script.process.doctor.MachineChecks;
 import laconic.script.process.doctor.PythonChecks;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code laconic doctor}: prints one line for each check of this machine, and fails if the machine is not ready for a script. */
@@ -31,6 +34,13 @@ final class DoctorCommand extends JsonCommand {
                     "Also checks that this script compiles, finds its imports and calls Laconic. It does not run.")
     private Path script;
 
+    @Option(
+            names = ModuleOption.NAME,
+            paramLabel = "MODULE",
+            preprocessor = ModuleOption.class,
+            description = ModuleOption.DESCRIPTION)
+    private String module;
+
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (script != null && !(ExperimentOptions.isScript(script.toString()) && Files.isRegularFile(script))) {
@@ -38,7 +48,8 @@ final class DoctorCommand extends JsonCommand {
         }
         Path file = script == null ? null : script.toAbsolutePath().normalize();
         Scripts scripts = Scripts.beside(file == null ? Path.of("") : file.getParent());
-        long failed = print(MachineChecks.run()) + print(PythonChecks.run(scripts, file, PYTHON_LIMIT));
+        Script checked = file == null ? null : scripts.script(file.toString(), module, List.of());
+        long failed = print(MachineChecks.run()) + print(PythonChecks.run(scripts, checked, PYTHON_LIMIT));
         if (!json) {
             out().println(
                             failed == 0

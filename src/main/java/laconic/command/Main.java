@@ -140,7 +140,7 @@ public final class Main {
     private static String scriptHint(CommandLine.ParameterException e, String... given) {
         return e instanceof CommandLine.UnmatchedArgumentException unknown
                         && e.getCommandLine().getCommandName().matches("sweep|simulate|submit")
-                        && Arrays.stream(given).anyMatch(ExperimentOptions::isScript)
+                        && Arrays.stream(given).anyMatch(ExperimentOptions::mayNameScript)
                 ? "; if that is for the script, write --set '"
                         + ExperimentOptions.scriptArguments(unknown.getUnmatched()) + "'"
                 : "";

@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.actor.client.ClusterSubmission;
 import laconic.command.option.Subcommand;
@@ -17,6 +18,7 @@ import laconic.job.training.ResumeOverrides;
 import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
 import laconic.job.training.Training;
+import laconic.process.Modules;
 import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -102,11 +104,14 @@ final class ResumeCommand extends Subcommand {
         if (recorded == null || script == null && Files.exists(recorded)) {
             return experiment;
         }
+        Path name = Optional.ofNullable(experiment.module())
+                .flatMap(module -> Modules.pathOf(module, recorded))
+                .orElse(recorded.getFileName());
         Path found = script != null
                 ? script.toAbsolutePath().normalize()
                 : Stream.iterate(directory.toAbsolutePath().normalize(), Objects::nonNull, Path::getParent)
                         .limit(FOLDERS_SOUGHT)
-                        .map(each -> each.resolve(recorded.getFileName()))
+                        .map(each -> each.resolve(name))
                         .filter(Files::isRegularFile)
                         .findFirst()
                         .orElseThrow(() -> new BadInputException("the run's script " + recorded

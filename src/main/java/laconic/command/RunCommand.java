@@ -68,7 +68,9 @@ final class RunCommand extends Subcommand {
 
     /** Passes all arguments after a script to the script, as {@code join} does, unless all of them are this command's options. */
     static void findScriptArguments(CommandLine line, String... words) {
-        if (words.length > 0 && words[0].equals("run") && Arrays.stream(words).anyMatch(ExperimentOptions::isScript)) {
+        if (words.length > 0
+                && words[0].equals("run")
+                && Arrays.stream(words).anyMatch(ExperimentOptions::mayNameScript)) {
             RunCommand probe = new RunCommand();
             boolean theirs;
             try {

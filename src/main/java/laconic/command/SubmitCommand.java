@@ -71,6 +71,11 @@ final class SubmitCommand extends Subcommand {
         }
         experiment = method.applyTo(experiment);
         Experiment checked = ExperimentOptions.refusingCrashes(experiment.readForCluster());
+        if (checked.module() != null) {
+            throw new BadInputException("-m " + checked.module()
+                    + " is not allowed here, because a cluster's members start only the files in their process.scripts;"
+                    + " submit a script that imports the module, or use laconic join");
+        }
         Consumer<String> notices = ProgressLine.notices(output.quiet(), err());
         if (checked.needsScript()) {
             notices.accept("asking a member for the script's model; one must join within a minute");

@@ -299,14 +299,22 @@ public final class Experiment {
                 : null;
     }
 
-    /** The script with its arguments, as a machine with these scripts finds it. */
-    public Script scriptIn(Scripts scripts) {
-        Settings problem = problem().settings();
-        return scripts.script(problem.get(ProcessProblem.SCRIPT), problem.get(ProcessProblem.ARGUMENTS));
+    /** The name under which the script runs, as with {@code python -m}; null for a plain script, or none. */
+    public String module() {
+        return hasScript() ? problem().settings().get(ProcessProblem.MODULE) : null;
     }
 
+    /** The script with its arguments, as a machine with these scripts finds it. */
+    public Script scriptIn(Scripts scripts) {
+        return ProcessProblem.script(problem().settings(), scripts);
+    }
+
+    /** A module that has moved also leaves its earlier working directory. */
     public Experiment withScript(Path file) {
-        Settings moved = problem().settings().with(ProcessProblem.SCRIPT, file.toString(), null);
+        Settings moved = problem()
+                .settings()
+                .with(ProcessProblem.SCRIPT, file.toString(), null)
+                .with(ProcessProblem.DIRECTORY, null, null);
         return with(settings.with(ExperimentKeys.PROBLEM, problem().with(moved), null));
     }
 

@@ -2,6 +2,7 @@ package laconic.experiment;
 
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -19,6 +20,7 @@ import laconic.math.StartVector;
 import laconic.objective.Layer;
 import laconic.objective.Problem;
 import laconic.objective.RemoteObjective;
+import laconic.process.Modules;
 import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.script.channel.ProcessException;
@@ -42,6 +44,14 @@ public final class ProcessProblem {
             Kind.text("the name of a script, such as train.py", "\\S(.*\\S)?"),
             "script with laconic.sync, laconic.prepare, laconic.steps or laconic.serve; or the socket of "
                     + "a running one. On a cluster: in the members' process.scripts");
+    static final Key<String> MODULE = Key.optional(
+            "module",
+            Kind.text("the name of a module, such as shop.train", Modules.NAME),
+            "starts the script as python -m starts this module; -m sets both keys");
+    static final Key<String> DIRECTORY = Key.optional(
+            "directory",
+            Kind.text("a folder", ".+"),
+            "the module's working directory in a run on one machine, for laconic resume; set by the run");
     static final Key<List<String>> ARGUMENTS = Key.of(
             "arguments",
             Kind.listOf(Kind.text("a text", ".*")),
@@ -96,6 +106,8 @@ public final class ProcessProblem {
             "docs/reference/pytorch.md",
             List.of(
                     SCRIPT,
+                    MODULE,
+                    DIRECTORY,
                     ARGUMENTS,
                     SPLIT,
                     SampleKeys.DIRICHLET_ALPHA,
@@ -160,10 +172,7 @@ public final class ProcessProblem {
         int known = s.get(LAYERS) == null
                 ? 0
                 : layers(s.get(LAYERS)).stream().mapToInt(Layer::size).sum();
-        Script script = given.scripts()
-                .script(s.get(SCRIPT), s.get(ARGUMENTS))
-                .inGroupsOf(group)
-                .inRun(given.evaluateEvery(), known);
+        Script script = script(s, given.scripts()).inGroupsOf(group).inRun(given.evaluateEvery(), known);
         if (!Files.exists(script.file()) || Files.isDirectory(script.file())) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + ": there is no file " + script.file());
         }
@@ -200,7 +209,9 @@ public final class ProcessProblem {
                     digest = configured;
                 }
             }
+            boolean keepsDirectory = script.module() != null && !given.scripts().closed();
             Settings found = s.with(SCRIPT, name, null)
+                    .with(DIRECTORY, keepsDirectory ? script.directory().toString() : null, null)
                     .with(LOOP, loop ? true : null, null)
                     .with(FLOAT64, float64 ? true : null, null)
                     .with(OWN_DATA, model.ownData() ? true : null, null)
@@ -226,6 +237,24 @@ public final class ProcessProblem {
             processes.close();
             throw e;
         }
+    }
+
+    /** @throws BadInputException if the script's file is not that of the module */
+    static Script script(Settings s, Scripts scripts) {
+        Script script = scripts.script(s.get(SCRIPT), s.get(MODULE), s.get(ARGUMENTS));
+        if (script.module() == null) {
+            return script;
+        }
+        if (Files.exists(script.file())
+                && Modules.pathOf(script.module(), script.file()).isEmpty()) {
+            throw s.place(MODULE)
+                    .refuse("= " + script.module() + " is not the module of " + script.file()
+                            + "; the file's path must end in " + script.module().replace('.', '/') + ".py");
+        }
+        Path earlier = scripts.closed() || s.get(DIRECTORY) == null
+                ? null
+                : scripts.directory().resolve(s.get(DIRECTORY));
+        return earlier != null && Files.isDirectory(earlier) ? script.in(earlier) : script;
     }
 
     private static ModelProcesses started(Script script, Settings s, Problems.Given given) {

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  *
  * @param python the command before the script: {@code python3}, or {@code conda run -n torch python}
  * @param file a script that ends with {@code laconic.serve(…)}, or has a training loop with {@code laconic.sync} or {@code laconic.steps}
+ * @param module the name under which the file runs, as with {@code python -m}; null for a plain script
  * @param arguments the script's arguments
  * @param directory the working directory
  * @param environment added to this process's environment
@@ -22,6 +23,7 @@ import java.util.regex.Pattern;
 public record Script(
         List<String> python,
         Path file,
+        String module,
         List<String> arguments,
         Path directory,
         Map<String, String> environment,
@@ -42,7 +44,10 @@ public record Script(
     /** The environment variable with the experiment's number of processes, on a machine that has another. */
     private static final String USUAL_GROUP = "LACONIC_USUAL_PROCESSES";
 
-    /** The file beside the socket that starts a training loop's script. */
+    /** The environment variable with the {@link #module}. */
+    public static final String MODULE = "LACONIC_MODULE";
+
+    /** The file beside the socket that starts a training loop's script, or a module. */
     public static final String LAUNCHER = "laconic_launch.py";
 
     private static final Pattern LOOPS = Pattern.compile("\\blaconic\\.(sync|steps|prepare)\\(");
@@ -56,16 +61,32 @@ public record Script(
         environment = Map.copyOf(environment);
     }
 
+    /** A plain script. */
+    public Script(
+            List<String> python,
+            Path file,
+            List<String> arguments,
+            Path directory,
+            Map<String, String> environment,
+            Path output) {
+        this(python, file, null, arguments, directory, environment, output);
+    }
+
     /** A copy with further environment variables. */
     public Script with(Map<String, String> further) {
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(further);
-        return new Script(python, file, arguments, directory, all, output);
+        return new Script(python, file, module, arguments, directory, all, output);
     }
 
-    /** A copy that runs another file, in that file's directory. */
-    public Script withCommandOf(Path other, List<String> otherArguments) {
-        return new Script(python, other, otherArguments, other.getParent(), environment, output);
+    /** A copy that runs another script's file or module, in that script's directory. */
+    public Script withCommandOf(Script other, List<String> otherArguments) {
+        return new Script(python, other.file, other.module, otherArguments, other.directory, environment, output);
+    }
+
+    /** A copy with another working directory. */
+    public Script in(Path other) {
+        return new Script(python, file, module, arguments, other, environment, output);
     }
 
     /** A copy whose optimizers may have other settings than those of the other workers. */
@@ -103,7 +124,7 @@ public record Script(
 
     /** A copy that prints to another file; null for a temporary file. */
     public Script printingTo(Path other) {
-        return new Script(python, file, arguments, directory, environment, other);
+        return new Script(python, file, module, arguments, directory, environment, other);
     }
 
     /** Guesses from the source whether the script serves a model. Otherwise it has a training loop, perhaps in an imported file. */

@@ -6,7 +6,8 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 
 /**
- * Resolves script names on this machine, and sets which scripts may run and with which Python. A script runs in its own directory.
+ * Resolves script names on this machine, and sets which scripts may run and with which Python. A script runs in its own directory,
+ * and a module in this process's.
  *
  * @param python the command before the script, such as {@code python3}
  * @param directory against which names are resolved
@@ -65,12 +66,21 @@ public record Scripts(
         return new Scripts(python, directory, closed, file, workers, replacement);
     }
 
-    /** Resolves a script's name. If the directory is closed, a path that leads out of it is reduced to its file name. */
     public Script script(String name, List<String> arguments) {
+        return script(name, null, arguments);
+    }
+
+    /**
+     * Resolves a script's name. If the directory is closed, a path that leads out of it is reduced to its file name.
+     *
+     * @param module null for a plain script
+     */
+    public Script script(String name, String module, List<String> arguments) {
         Path file = directory.resolve(name).normalize();
         if (closed && !file.startsWith(directory)) {
             file = directory.resolve(file.getFileName());
         }
-        return replacement.apply(new Script(python, file, arguments, file.getParent(), Map.of(), output));
+        Path working = module == null ? file.getParent() : Path.of("").toAbsolutePath();
+        return replacement.apply(new Script(python, file, module, arguments, working, Map.of(), output));
     }
 }

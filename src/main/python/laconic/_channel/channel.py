@@ -21,6 +21,7 @@ from pathlib import Path
 from typing import Any
 
 from laconic._channel.gate import Gate
+from laconic._script import source
 from laconic.errors import BadRowError, UsageError
 
 EXIT_GRACE_SECONDS = 10
@@ -207,6 +208,7 @@ def describe_error(error: BaseException) -> str:
         return f"{error}: {describe_error(error.__cause__)}"
     text = traceback.format_exception_only(type(error), error)[-1].strip()
     for frame in reversed(traceback.extract_tb(error.__traceback__)):
-        if os.path.dirname(os.path.abspath(frame.filename)) == os.path.abspath(sys.path[0]):
+        is_beside = os.path.dirname(os.path.abspath(frame.filename)) == os.path.abspath(sys.path[0])
+        if is_beside or source.is_of_module(frame.filename):
             return f"{text} ({os.path.basename(frame.filename)}, line {frame.lineno})"
     return text

@@ -104,6 +104,6 @@ current = OpenedFiles()
 def watch(script: str) -> None:
     """Call it before the script's first line."""
     global current
-    folders = os.path.dirname(os.path.abspath(script)), os.path.dirname(os.path.realpath(script)), os.getcwd()
+    folders = source.folder_of(os.path.abspath(script)), os.path.dirname(os.path.realpath(script)), os.getcwd()
     current = OpenedFiles(each for each in folders if each != os.sep)
     sys.addaudithook(current.on_event)

@@ -20,6 +20,9 @@ FILES = 200
 SCOPES = ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef
 LIBRARIES = os.path.dirname(os.__file__), os.path.dirname(os.path.dirname(__file__))
 
+root: str | None = None
+"""For a script that runs as a module: the folder of its outermost package, where absolute imports begin."""
+
 
 @cache
 def tree(file: str) -> ast.Module:
@@ -106,21 +109,40 @@ def _instruction(frame: FrameType) -> str:
 
 def files_of(script: str) -> list[str]:
     """A script, and the files of its folder that it imports."""
-    files = [script]
+    files = list(dict.fromkeys([script, *packages_around(script)]))
     for file in files:
         for node in ast.walk(tree(file)):
-            for imported in _imported(node, file, script):
-                if imported not in files and len(files) < FILES:
-                    files.append(imported)
+            for each in imported(node, file, script):
+                if each not in files and len(files) < FILES:
+                    files.append(each)
     return files
+
+
+def folder_of(script: str) -> str:
+    """The folder in which a script's absolute imports begin."""
+    return root if root and script.startswith(os.path.join(root, "")) else os.path.dirname(script)
+
+
+def packages_around(script: str) -> list[str]:
+    """The `__init__.py` files that run before a module, the outermost first."""
+    top = folder_of(script)
+    parts = script[len(top) :].strip(os.sep).split(os.sep)
+    files = (os.path.join(top, *parts[:depth], "__init__.py") for depth in range(1, len(parts)))
+    return list(filter(os.path.isfile, files))
+
+
+def is_of_module(file: str) -> bool:
+    """Whether the script runs as a module, and the file is in the script's folder."""
+    return root is not None and file.startswith(os.path.join(root, "")) and not is_library(file)
 
 
 def is_library(file: str) -> bool:
     return "site-packages" in file or "dist-packages" in file or file.startswith(LIBRARIES)
 
 
-def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
-    folder = os.path.dirname(script)
+def imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
+    """The script's own files that a node of `file` imports."""
+    folder = folder_of(script)
     if isinstance(node, ast.Import):
         modules = [each.name for each in node.names]
     elif isinstance(node, ast.ImportFrom):
@@ -128,6 +150,9 @@ def _imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
         folder = os.path.join(os.path.dirname(file), *[".."] * (node.level - 1)) if node.level else folder
     else:
         return
+    if folder == root and is_library(folder):  # The libraries beside an installed package are not the script's.
+        package = os.path.relpath(script, folder).split(os.sep)[0]
+        modules = [each for each in modules if each.partition(".")[0] == package]
     for module in modules:
         stem = os.path.normpath(os.path.join(folder, *module.split(".")))
         yield from filter(os.path.isfile, [f"{stem}.py", os.path.join(stem, "__init__.py")])

@@ -32,7 +32,7 @@ class CommandLinePageTest {
 
     /** Shared options that come together, by the name that the page gives them. */
     private static final Map<String, String> GROUPS = new TreeMap<>(Map.of(
-            "*experiment*", "`FILE.conf`, `--set`, `--processes-per-worker`",
+            "*experiment*", "`FILE.conf`, `-m`, `--set`, `--processes-per-worker`",
             "*output*", "`--quiet`, `--tensorboard`, `--json`, `--strict`",
             "*figure*", "`--figure`, `--width`, `--height`, `--font-size`, `--band`, `--legend`"));
 

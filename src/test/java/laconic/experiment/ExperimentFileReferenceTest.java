@@ -54,7 +54,7 @@ class ExperimentFileReferenceTest {
         SHORT.put("\\{ type = … } with one of the types logistic, .*", "a [problem](#problems)");
         SHORT.put("a file \\(LIBSVM.*with options", "a [data file](#data-files)");
         SHORT.put("a file with a line of row numbers.*", "a [file](#who-has-which-rows)");
-        SHORT.put("(a file|the name of a script), such as .*", "$1");
+        SHORT.put("(a file|the name of a script|the name of a module), such as .*", "$1");
         SHORT.put("the name of an encoding, such as ", "such as ");
         SHORT.put("^a name of | of samples(?=, or how)", "");
         SHORT.put("true or false", "true, false");

@@ -99,6 +99,7 @@ record Continuation(KeptRun run) {
         if (typed.hasScript()) {
             overrides.add(ExperimentOptions.scriptArguments(
                     typed.scriptIn(typed.scripts()).arguments()));
+            overrides.add(ExperimentOptions.MODULE + typed.module()); // The value null removes the key.
         }
         Experiment stored = stored(overrides);
         return typed.hasScript() && stored.hasScript() ? stored.withScript(typed.script()) : stored;

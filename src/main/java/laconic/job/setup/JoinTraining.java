@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import laconic.actor.rules.Roster;
 import laconic.experiment.BadInputException;
@@ -11,6 +12,7 @@ import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
+import laconic.job.training.ModuleOption;
 import laconic.network.auth.Token;
 import laconic.store.RunRecord;
 
@@ -68,16 +70,21 @@ public record JoinTraining(
         return training(file, false).replace('\n', ' ');
     }
 
-    /** The words of this command that say what to train, with this name for its file. A stored command has only {@code --set}. */
+    /** The words of this command that say what to train, with this name for its file. A stored command has only {@code --set} and {@code -m}. */
     private String training(String file, boolean isPrinted) {
         List<String> words = new ArrayList<>(allowDifferent ? List.of("--allow-different") : List.of());
-        experiment.overrides().forEach(each -> words.addAll(List.of("--set", each)));
+        Optional<String> module = experiment.module();
+        experiment.overrides().stream()
+                .filter(each -> module.isEmpty() || !each.startsWith(ExperimentOptions.MODULE))
+                .forEach(each -> words.addAll(List.of("--set", each)));
         int last = words.size() - 1;
         if (isPrinted && last > 0 && words.get(last).matches("problem\\.processes-per-worker=\\d+")) {
             words.set(last - 1, "--processes-per-worker");
             words.set(last, words.get(last).split("=")[1]);
         }
-        if (experiment.named()) {
+        if (module.isPresent()) {
+            words.addAll(List.of(ModuleOption.NAME, module.get()));
+        } else if (experiment.named()) {
             words.add(file);
         }
         words.addAll(arguments);

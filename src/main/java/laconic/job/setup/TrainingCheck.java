@@ -93,7 +93,7 @@ public final class TrainingCheck implements Program.Survey {
     /** The script to start when the server's experiment names {@code named}. */
     private Script chosen(Script named) {
         if (allowsDifferent) {
-            return named.withCommandOf(script.file(), script.arguments()).allowedToDiffer();
+            return named.withCommandOf(script, script.arguments()).allowedToDiffer();
         }
         if (named.file().equals(script.file())) {
             return named;
@@ -101,7 +101,7 @@ public final class TrainingCheck implements Program.Survey {
         boolean same = server.thenApply(own::hasScriptOf)
                 .completeOnTimeout(false, QUESTION_SECONDS, TimeUnit.SECONDS)
                 .join();
-        return same ? named.withCommandOf(script.file(), named.arguments()) : named;
+        return same ? named.withCommandOf(script, named.arguments()) : named;
     }
 
     @Override

@@ -63,7 +63,7 @@ public record TrainingDescription(
                 ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, null)
                 : new TrainingDescription(
                         members,
-                        SourceFile.withImports(script.file()),
+                        SourceFile.withImports(script.file(), script.module()),
                         script.arguments(),
                         settings,
                         List.of(),

@@ -13,11 +13,15 @@ import laconic.experiment.Catalogue;
 import laconic.experiment.Experiment;
 import laconic.experiment.Preset;
 import laconic.node.ScriptQuestion;
+import laconic.process.Modules;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** The command-line options that select an experiment file and override its keys. */
 public final class ExperimentOptions {
+
+    /** Begins the override that {@code -m} stands for, beside the module's file. */
+    public static final String MODULE = "problem.module=";
 
     private static final String QUICK_START = "quickstart";
 
@@ -61,6 +65,13 @@ public final class ExperimentOptions {
     private String file;
 
     @Option(
+            names = ModuleOption.NAME,
+            paramLabel = "MODULE",
+            preprocessor = ModuleOption.class,
+            description = ModuleOption.DESCRIPTION)
+    private String module;
+
+    @Option(
             names = "--set",
             paramLabel = "PATH=VALUE",
             description = "Overrides a value of the file, such as --set method.step=0.1; repeatable.")
@@ -97,6 +108,9 @@ public final class ExperimentOptions {
 
     public List<String> overrides() {
         List<String> all = new ArrayList<>(overrides);
+        if (module != null) {
+            all.add(MODULE + module);
+        }
         if (processesPerWorker != null) {
             all.add("problem.processes-per-worker=" + processesPerWorker);
         }
@@ -114,6 +128,15 @@ public final class ExperimentOptions {
 
     public boolean namesScript() {
         return named() && isScript(file);
+    }
+
+    /** The name after {@code -m}, also if the command has the file and the override that this option stands for. */
+    public Optional<String> module() {
+        return overrides().stream()
+                .filter(each -> namesScript() && each.startsWith(MODULE))
+                .reduce((earlier, later) -> later)
+                .map(each -> each.substring(MODULE.length()))
+                .filter(name -> name.matches(Modules.NAME) && !name.equals("null"));
     }
 
     /** The preset that an override names, as that of {@code --method} does. */
@@ -255,12 +278,17 @@ public final class ExperimentOptions {
         return file.endsWith(".py");
     }
 
-    private static Experiment ofScript(Path script, List<String> overrides, boolean unasked) {
+    /** Whether a word of a command line is a script, or the option for a module. */
+    public static boolean mayNameScript(String word) {
+        return isScript(word) || word.startsWith(ModuleOption.NAME);
+    }
+
+    private Experiment ofScript(Path script, List<String> overrides, boolean unasked) {
         boolean hasMethod =
                 unasked || overrides.stream().anyMatch(each -> each.matches(AUTOMATIC) || each.matches(PRESET));
         String name = script.getFileName().toString();
-        String text = OF_SCRIPT.formatted(
-                ConfigUtil.quoteString(name.replaceFirst("\\.py$", "")), ConfigUtil.quoteString(name));
+        String title = module().filter(any -> name.equals(Modules.MAIN)).orElse(name.replaceFirst("\\.py$", ""));
+        String text = OF_SCRIPT.formatted(ConfigUtil.quoteString(title), ConfigUtil.quoteString(name));
         return Experiment.parse(
                 text + (hasMethod ? "" : AVERAGING), "the experiment for " + name, script.getParent(), overrides);
     }

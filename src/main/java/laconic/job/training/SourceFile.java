@@ -12,11 +12,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
+import laconic.process.Modules;
 
 /**
  * The hashes of a Python file. The kind of line ending makes no difference.
  *
- * @param name relative to the script's folder
+ * @param name relative to the script's folder, or to the folder of a module's outermost package
  * @param digest of all lines; it decides whether two files are equal
  * @param lines a short hash of each line, to find the first that differs; empty beyond {@link #LINES_MAX}
  */
@@ -35,9 +36,20 @@ public record SourceFile(String name, String digest, String lines) {
 
     private static final Pattern NAME = Pattern.compile("(?:^|[(,])\\s*(\\w[\\w.]*)");
 
-    /** The script, then the files of its folder that import statements reach. Empty if the script is no file. */
-    public static List<SourceFile> withImports(Path script) {
-        Path folder = script.getParent();
+    /** Matches the names of the folders with Python's libraries. */
+    private static final String LIBRARIES = "(site|dist)-packages|python3\\.\\d+t?";
+
+    /**
+     * The script, then the files of its folder that import statements reach. Empty if the script is no file.
+     *
+     * @param module null for a plain script. A module's folder is that of its outermost package, and its packages count as imported
+     */
+    public static List<SourceFile> withImports(Path script, String module) {
+        Path folder = Modules.root(script, module);
+        // The libraries beside an installed package are not the script's.
+        boolean isInstalled =
+                module != null && String.valueOf(folder.getFileName()).matches(LIBRARIES);
+        Path own = isInstalled ? folder.resolve(folder.relativize(script).getName(0)) : folder;
         List<Path> files = new ArrayList<>(Files.isRegularFile(script) ? List.of(script) : List.of());
         List<SourceFile> sources = new ArrayList<>();
         int linesLeft = LINES_MAX;
@@ -48,9 +60,13 @@ public record SourceFile(String name, String digest, String lines) {
             linesLeft -= lines.size();
             sources.add(new SourceFile(
                     folder.relativize(file).toString(), Experiment.hash(text), linesLeft < 0 ? "" : hashes(lines)));
-            for (Path module : candidates(text, folder, file.getParent())) {
-                if (module.startsWith(folder) && Files.isRegularFile(module) && !files.contains(module)) {
-                    files.add(module);
+            List<Path> imported = candidates(text, folder, file.getParent());
+            if (k == 0 && module != null) {
+                addModule(imported, folder, module);
+            }
+            for (Path each : imported) {
+                if (each.startsWith(own) && Files.isRegularFile(each) && !files.contains(each)) {
+                    files.add(each);
                 }
             }
         }

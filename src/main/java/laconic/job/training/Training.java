@@ -309,7 +309,7 @@ public final class Training {
                 : recording.andThen(progress).andThen(this::show);
         ScriptVersion version = new ScriptVersion(folder);
         if (script != null && resolved.hasLoop()) {
-            version.update(script)
+            version.update(script, resolved.module())
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";

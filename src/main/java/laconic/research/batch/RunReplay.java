@@ -28,7 +28,8 @@ public final class RunReplay {
 
     private static final long NOTICE_NANOS = 5_000_000_000L;
     /** The keys of files that may have moved. */
-    private static final List<String> WHERE = List.of("problem.script", "problem.data", "problem.test");
+    private static final List<String> WHERE =
+            List.of("problem.script", "problem.directory", "problem.data", "problem.test");
 
     private final Path directory;
     private final List<String> overrides;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import laconic.process.Modules;
 import laconic.process.Script;
 import laconic.process.Timeouts;
 import laconic.script.channel.ProcessGoneException;
@@ -105,13 +106,26 @@ public final class ChildProcesses implements ProcessSource {
                                 + " put its training loop into a block of laconic.sync(model, optimizer)");
             }
             String why = shareable(output.get(output.size() - 1));
-            throw new ProcessGoneException(e.getMessage() + ": " + why
-                    + (why.startsWith("ModuleNotFoundError")
-                            ? " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT
-                            : why.contains("MASTER_ADDR")
-                                    ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
-                                    : ""));
+            throw new ProcessGoneException(e.getMessage() + ": " + why + remedy(why));
         }
+    }
+
+    /** What to do about the error with which the script has ended before it connected; empty if that is not known. */
+    private String remedy(String error) {
+        Path file = script.file().toAbsolutePath();
+        String module = Modules.nameInPackage(file);
+        boolean needsPackage = error.contains("relative import with no known parent package")
+                || error.endsWith("No module named '" + module.split("\\.")[0] + "'")
+                        && Files.exists(file.resolveSibling("__init__.py"));
+        if (needsPackage && script.module() == null) {
+            return "; give -m " + module + " in place of the file, in the folder " + Modules.root(file, module);
+        }
+        if (error.startsWith("ModuleNotFoundError")) {
+            return " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT;
+        }
+        return error.contains("MASTER_ADDR")
+                ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
+                : "";
     }
 
     @Override

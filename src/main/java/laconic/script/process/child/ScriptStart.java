@@ -12,16 +12,19 @@ import laconic.process.Script;
 /** Starts a {@link Script}'s process, with Laconic's Python package on its path. */
 public final class ScriptStart {
 
+    private static final String LOOP = "from laconic.launch import main\nmain()\n";
+    private static final String SERVED_MODULE = "from laconic._script.modules import run\nrun()\n";
+
     private ScriptStart() {}
 
     /** Starts the script, which will connect to the socket. */
     public static Process start(Script script, Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(script.python());
         String rank = script.environment().get(Script.RANK);
-        if (rank != null) {
+        if (rank != null || script.module() != null) {
             // The launcher is a file, because the command need not be Python itself: it may be a profiler, or uv run.
             Path launcher = socket.resolveSibling(Script.LAUNCHER);
-            command.add(Files.writeString(launcher, "from laconic.launch import main\nmain()\n")
+            command.add(Files.writeString(launcher, rank != null ? LOOP : SERVED_MODULE)
                     .toString());
         }
         command.add(script.file().toAbsolutePath().toString());
@@ -42,6 +45,7 @@ public final class ScriptStart {
                 ? Path.of("site-models")
                 : script.output().resolveSibling("site-models");
         variables.putIfAbsent("LACONIC_SITE_MODELS", models.toAbsolutePath().toString());
+        variables.compute(Script.MODULE, (name, inherited) -> script.module());
         variables.putAll(script.environment());
         variables.put("LACONIC_SOCKET", socket.toString());
         variables.put("PYTHONUNBUFFERED", "1"); // Otherwise a killed process's last output is lost.

@@ -11,46 +11,121 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import laconic.process.Script;
 import laconic.process.Scripts;
+import laconic.script.process.child.ChildProcesses;
 import laconic.script.process.child.ScriptStart;
 import laconic.script.process.doctor.Check.Verdict;
 import laconic.store.TemporaryFolder;
+import org.slf4j.LoggerFactory;
 
-/** Runs {@code laconic/doctor.py} with the Python, directory and environment that a run's script gets, and reads its checks. */
+/** Runs {@code laconic/doctor.py}, or asks about imports, with the Python, directory and environment that a run's script gets. */
 public final class PythonChecks {
 
     private static final String PREFIX = "laconic-check ";
     private static final String REMEDY =
             "; a script needs Python 3.9 or newer with NumPy, and LACONIC_PYTHON can name another Python";
 
+    private static final String DOCTOR = "from laconic.doctor import main\nmain()\n";
+
+    /** Calls a function of {@code laconic/_script/imports.py}. It skips the package's {@code __init__.py}, which needs NumPy. */
+    private static final String QUESTION = """
+            import sys
+            from importlib import util
+            sys.modules["laconic"] = util.module_from_spec(util.find_spec("laconic"))
+            from laconic._script import imports
+            imports.%s()
+            """;
+
+    private static final String ANSWER = "laconic-answer ";
+    private static final Duration QUESTION_LIMIT = Duration.ofMinutes(1);
+
+    /** @param code the exit code; null if the process was stopped at its time limit */
+    private record Output(List<String> lines, Integer code) {}
+
     private PythonChecks() {}
 
     /** @param script null for none */
-    public static List<Check> run(Scripts scripts, Path script, Duration limit)
+    public static List<Check> run(Scripts scripts, Script script, Duration limit)
+            throws IOException, InterruptedException {
+        String python = String.join(" ", scripts.python());
+        List<String> arguments =
+                script == null ? List.of() : List.of(script.file().toString());
+        Optional<Output> output = execute(DOCTOR, script == null ? anyScript(scripts) : script, arguments, limit);
+        return output.isEmpty()
+                ? List.of(new Check("Python", Verdict.FAILED, python + " cannot be started" + REMEDY))
+                : checks(python, output.get(), limit);
+    }
+
+    /**
+     * A sentence with the packages that the script or Laconic is sure to import, and that the script's Python lacks. Nothing is imported.
+     * Empty also if the script may find more than Python does now, or if Python gives no answer.
+     */
+    public static Optional<String> missingImports(Script script) {
+        List<String> missing = Files.isRegularFile(script.file())
+                ? ask("print_missing", script, script.file().toString())
+                : List.of();
+        if (missing.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(ChildProcesses.nameOf(script.file(), Path.of("")) + " needs " + String.join(", ", missing)
+                + ", which " + String.join(" ", script.python()) + " lacks; install "
+                + (missing.size() == 1 ? "that package" : "these packages")
+                + ", or name another Python in LACONIC_PYTHON");
+    }
+
+    /** The file that {@code python -m} would run in the scripts' directory. Empty also if Python gives no answer. */
+    public static Optional<Path> fileOfModule(Scripts scripts, String module) {
+        return ask("print_file", anyScript(scripts), module).stream()
+                .findFirst()
+                .map(Path::of);
+    }
+
+    /** Stands for a plain script in the scripts' directory. */
+    private static Script anyScript(Scripts scripts) {
+        return new Script(scripts.python(), scripts.directory(), List.of(), scripts.directory(), Map.of(), null);
+    }
+
+    private static List<String> ask(String function, Script script, String argument) {
+        try {
+            Optional<Output> output = execute(QUESTION.formatted(function), script, List.of(argument), QUESTION_LIMIT);
+            for (String line : output.map(Output::lines).orElse(List.of())) {
+                if (line.startsWith(ANSWER)) {
+                    return List.of(new ObjectMapper().readValue(line.substring(ANSWER.length()), String[].class));
+                }
+            }
+        } catch (IOException e) {
+            LoggerFactory.getLogger(PythonChecks.class).debug("Python has not answered: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        return List.of();
+    }
+
+    /** Runs a program with a script's Python, directory and module. Empty if that Python cannot be started. */
+    private static Optional<Output> execute(String program, Script script, List<String> arguments, Duration limit)
             throws IOException, InterruptedException {
         Path folder = Files.createTempDirectory(TemporaryFolder.inMemory(), "doctor-");
         try {
-            Path launcher =
-                    Files.writeString(folder.resolve(Script.LAUNCHER), "from laconic.doctor import main\nmain()\n");
-            List<String> arguments =
-                    script == null ? List.of(folder.toString()) : List.of(folder.toString(), script.toString());
-            return run(new Script(scripts.python(), launcher, arguments, scripts.directory(), Map.of(), null), limit);
+            Path launcher = Files.writeString(folder.resolve(Script.LAUNCHER), program);
+            Map<String, String> variables = script.module() == null ? Map.of() : Map.of(Script.MODULE, script.module());
+            return execute(
+                    new Script(script.python(), launcher, arguments, script.directory(), variables, null), limit);
         } finally {
             TemporaryFolder.remove(folder);
         }
     }
 
-    private static List<Check> run(Script doctor, Duration limit) throws IOException, InterruptedException {
-        String python = String.join(" ", doctor.python());
-        Path output = doctor.file().resolveSibling("output");
+    private static Optional<Output> execute(Script program, Duration limit) throws IOException, InterruptedException {
+        Path output = program.file().resolveSibling("output");
         Process process;
         try {
             // Nothing listens on the socket. Its name makes the process end if this JVM is killed.
-            process = ScriptStart.start(doctor, doctor.file().resolveSibling("socket"), output);
+            process = ScriptStart.start(program, program.file().resolveSibling("socket"), output);
         } catch (IOException e) {
-            return List.of(new Check("Python", Verdict.FAILED, python + " cannot be started" + REMEDY));
+            return Optional.empty();
         }
         boolean ended;
         try {
@@ -60,9 +135,15 @@ public final class PythonChecks {
             process.destroyForcibly();
             children.forEach(ProcessHandle::destroyForcibly);
         }
+        String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8);
+        return Optional.of(new Output(List.of(text.split("\\R")), ended ? process.exitValue() : null));
+    }
+
+    private static List<Check> checks(String python, Output output, Duration limit) throws IOException {
+        boolean ended = output.code() != null;
         List<Check> checks = new ArrayList<>();
         String said = "";
-        for (String line : new String(Files.readAllBytes(output), StandardCharsets.UTF_8).split("\\R")) {
+        for (String line : output.lines()) {
             if (line.startsWith(PREFIX)) {
                 checks.add(parse(line.substring(PREFIX.length())));
                 said = "";
@@ -70,10 +151,9 @@ public final class PythonChecks {
                 said = ": " + line.strip();
             }
         }
-        if (!ended || process.exitValue() != 0 || checks.isEmpty()) {
-            String how = ended
-                    ? " ended with exit code " + process.exitValue()
-                    : " was stopped after " + limit.toSeconds() + " s";
+        if (!ended || output.code() != 0 || checks.isEmpty()) {
+            String how =
+                    ended ? " ended with exit code " + output.code() : " was stopped after " + limit.toSeconds() + " s";
             String where = checks.isEmpty()
                     ? ""
                     : " in the check that follows '"

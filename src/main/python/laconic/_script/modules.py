@@ -1,0 +1,76 @@
+"""Finds and starts a script as Python does: as a file, or as a module of `python -m`."""
+
+from __future__ import annotations
+
+import os
+import sys
+import tokenize
+from importlib import util
+from importlib.machinery import ModuleSpec, PathFinder
+from types import CodeType, ModuleType
+
+from laconic._script import source
+
+VARIABLE = "LACONIC_MODULE"
+"""Has the name after `-m`."""
+
+
+def find(module: str) -> ModuleSpec | None:
+    """Unlike `find_spec`, this imports none of the packages around the module."""
+    package, *inner = module.split(".")
+    spec = util.find_spec(package)
+    for part in inner:
+        spec = PathFinder.find_spec(part, folders_of(spec))
+    return spec
+
+
+def folders_of(spec: ModuleSpec | None) -> list[str]:
+    return list(spec.submodule_search_locations or []) if spec else []
+
+
+def file_of(module: str) -> str | None:
+    """The file that `python -m` would run."""
+    spec = find(module)
+    if folders_of(spec):
+        spec = find(f"{module}.__main__")
+    return os.path.abspath(spec.origin) if spec and spec.origin and spec.has_location else None
+
+
+def set_path(script: str) -> str | None:
+    """Makes `sys.path` that of the script. Returns the full name of its module, or None for a plain script."""
+    module = os.environ.pop(VARIABLE, None)
+    if module is None:
+        sys.path[0] = os.path.dirname(os.path.realpath(script))
+        return None
+    if os.path.basename(script) == "__main__.py" and module.rpartition(".")[2] != "__main__":
+        module += ".__main__"
+    source.root = os.path.normpath(os.path.join(script, *[".."] * len(module.split("."))))
+    sys.path[0] = os.getcwd()
+    if not _is_file_of(module, script):  # The command has named the file, or is typed in another folder this time.
+        sys.path.insert(0, source.root)
+    return module
+
+
+def _is_file_of(module: str, script: str) -> bool:
+    file = file_of(module)
+    return file is not None and os.path.realpath(file) == os.path.realpath(script)
+
+
+def new_main(script: str, module: str | None) -> tuple[CodeType, dict[str, object]]:
+    """Replaces `__main__`, and imports the packages around a module. Returns the arguments for `exec`."""
+    main = sys.modules["__main__"] = ModuleType("__main__")
+    main.__file__ = script
+    if module:
+        spec = util.find_spec(module) if _is_file_of(module, script) else None
+        if spec is None:
+            package = module.partition(".")[0]
+            raise ImportError(f"{script} is not the module {module}, because Python has another {package}")
+        vars(main).update(__spec__=spec, __package__=spec.parent, __loader__=spec.loader, __cached__=spec.cached)
+    with tokenize.open(script) as file:
+        return compile(file.read(), script, "exec", dont_inherit=True), vars(main)
+
+
+def run() -> None:
+    """Starts a module that serves a model. The arguments are its file, and its own."""
+    del sys.argv[0]
+    exec(*new_main(sys.argv[0], set_path(sys.argv[0])))  # noqa: S102
