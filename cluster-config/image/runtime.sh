@@ -6,13 +6,12 @@ set -euo pipefail
 
 root=$(realpath -m -- "${1:?usage: runtime.sh ROOT}")
 java_home=${JAVA_HOME:-$(dirname -- "$(dirname -- "$(readlink -f -- "$(command -v java)")")")}
-modules=java.base,java.logging,java.management,java.naming,java.net.http,java.sql,java.xml
-modules+=,jdk.crypto.ec,jdk.httpserver,jdk.incubator.vector,jdk.jfr,jdk.management,jdk.unsupported
+options=$(dirname -- "${BASH_SOURCE[0]}")/jlink-options.txt
 
 [[ ! -e $root/made ]] || exit 0
 rm -rf -- "$root"
 mkdir -p -- "$root"/{etc,tmp,opt,var/lib/laconic}
-"$java_home/bin/jlink" --add-modules "$modules" --strip-debug --no-header-files --no-man-pages --compress=2 --output "$root/opt/java"
+"$java_home/bin/jlink" "@$options" --compress=2 --output "$root/opt/java"
 
 # What the loader says that java and its libraries load.
 { find "$root/opt/java" \( -name '*.so' -o -path '*/bin/*' \) -type f -exec ldd {} + 2>/dev/null || true; } |
