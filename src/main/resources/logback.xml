@@ -24,6 +24,8 @@
   <logger name="akka.remote.artery.InboundHandshake" level="ERROR"/>
   <logger name="akka.remote.artery.Association" level="ERROR"/>
 
+  <!-- JGit skips a malformed pattern of .gitignore, as git does, and would log a stack trace. -->
+  <logger name="org.eclipse.jgit" level="OFF"/>
   <root level="WARN">
     <appender-ref ref="STDERR"/>
   </root>

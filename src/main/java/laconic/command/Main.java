@@ -4,11 +4,16 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import laconic.command.join.FetchCommand;
 import laconic.command.join.InviteCommand;
 import laconic.command.join.JoinCommand;
 import laconic.command.join.KeeperCommand;
 import laconic.command.join.KeptCommand;
+import laconic.command.join.LogsCommand;
+import laconic.command.join.RemoveCommand;
+import laconic.command.join.StatusCommand;
 import laconic.command.join.StopCommand;
+import laconic.command.join.TokenCommand;
 import laconic.command.option.ImpliedOverrides;
 import laconic.experiment.Settings;
 import laconic.job.training.ExperimentOptions;
@@ -42,7 +47,12 @@ public final class Main {
             SimulateCommand.class,
             JoinCommand.class,
             InviteCommand.class,
+            StatusCommand.class,
+            LogsCommand.class,
             StopCommand.class,
+            TokenCommand.class,
+            RemoveCommand.class,
+            FetchCommand.class,
             KeeperCommand.class,
             KeptCommand.class,
             NodeCommand.class,

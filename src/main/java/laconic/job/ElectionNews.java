@@ -12,7 +12,7 @@ import laconic.job.election.Role;
 import laconic.job.election.Standing;
 
 /** Tells a machine's user who leads, where the results are, and what the run waits for. Each sentence is printed when it changes. */
-final class ElectionNews {
+public final class ElectionNews {
 
     /** A state must last so long to be news. */
     private static final long STEADY_NANOS = 3_000_000_000L;
@@ -73,8 +73,12 @@ final class ElectionNews {
         return "the run would wait if this machine were lost, because " + why;
     }
 
-    /** What the election lacks, as far as this machine can see. */
     String awaited(Standing standing) {
+        return awaited(addresses, membersMin, standing);
+    }
+
+    /** What the election lacks, as far as this machine can see. */
+    public static String awaited(List<String> addresses, int membersMin, Standing standing) {
         if (!standing.self().hasPlace()) {
             return "waiting for a leader at " + String.join(", ", addresses)
                     + "; if a router maps one of these to another port here, name that port with --listen";

@@ -39,6 +39,9 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** This machine can no longer take part in the election. */
     record Excluded(Ending why) implements Event {}
 
+    /** The leader's progress line. */
+    record Progress(String line) implements Event {}
+
     /** A write of this machine's votes hangs. */
     record VotesBlocked() implements Event {}
 
@@ -124,6 +127,7 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     private Standing standing;
     private RunCopy copy;
+    private SharedProgress progress;
     private boolean isAdmitted;
     private boolean hasJoined;
     private boolean isSignalled;
@@ -158,6 +162,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         copy = RunCopy.of(stored);
         standing = Standing.before(job.machine(), job.trains(), stored);
         heardLeader = host.now();
+        progress = new SharedProgress(host.now());
         delivery = port.keeper()
                 .map(keeper -> host.spawn(
                         "delivery",
@@ -215,6 +220,8 @@ public final class Machine implements StateMachine<Machine.Event> {
             dismiss(dismissed.why());
         } else if (event instanceof Excluded excluded) {
             abort(excluded.why());
+        } else if (event instanceof Progress shared && phases.is(Phase.FOLLOWING)) {
+            port.showProgress(shared.line());
         } else if (event instanceof VotesBlocked) {
             terminal.notice("warning: this machine's state folder hangs, so the machine cannot vote");
             tellTerm(new Term.VotesBlocked());
@@ -277,6 +284,10 @@ public final class Machine implements StateMachine<Machine.Event> {
             end(dismissal.get());
         } else if (phases.is(Phase.FOLLOWING) && standing.role() == Role.LEADER && term.isEmpty()) {
             lead();
+        }
+        if (phases.is(Phase.LEADING)) {
+            progress.due(port::progress, job.members().max(), host.now())
+                    .ifPresent(line -> voting.accept(new Voting.ShareProgress(standing.term(), line)));
         }
         boolean takesPart = phases.is(Phase.FOLLOWING) || phases.is(Phase.LEADING);
         if (takesPart && dismissal.isEmpty() && !job.hasFixedLeader()) {
@@ -343,8 +354,7 @@ public final class Machine implements StateMachine<Machine.Event> {
     private void onWorkersJoined() {
         hasJoined = true;
         if (!job.hasFixedLeader() || !phases.is(Phase.LEADING)) {
-            terminal.notice("this machine has joined; " + (job.hasFixedLeader() ? "the first machine" : "the leader")
-                    + " shows the progress");
+            terminal.notice("this machine has joined" + port.pageRemark());
         }
     }
 

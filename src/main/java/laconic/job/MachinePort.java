@@ -34,6 +34,15 @@ public interface MachinePort {
     /** Whether this machine's command means the run of a copy that has begun. */
     boolean isOfRun(RunCopy copy);
 
-    /** Connects the workers to this term's leader, and tells the scripts whether they write the run's files. */
+    /** The progress line of this machine's term; empty before the run's first report. */
+    Optional<String> progress();
+
+    /** Prints the leader's progress line. */
+    void showProgress(String line);
+
+    /** Ends a sentence about this machine with where its user sees the run. */
+    String pageRemark();
+
+    /** Connects the workers to this term's leader, refuses the removed tokens, and tells the scripts whether they write the run's files. */
     void follow(Standing standing, RunCopy copy);
 }

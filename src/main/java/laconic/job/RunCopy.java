@@ -1,5 +1,8 @@
 package laconic.job;
 
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
 import laconic.job.election.ReplicatedEntry;
@@ -12,6 +15,7 @@ import laconic.store.RunRecord;
  * @param term of the leader that has the run directory
  * @param writer the machine whose trainer writes its files; empty for that of worker 0
  * @param server the hub's state, which only machines with the invitation can read; empty until the hub has stored a state
+ * @param removed the names whose tokens the owner has revoked
  */
 public record RunCopy(
         RunRecord.State state,
@@ -20,14 +24,35 @@ public record RunCopy(
         String address,
         String directory,
         String writer,
-        byte[] server) {
-    public static final RunCopy NONE = new RunCopy(RunRecord.State.BEGUN, 0, 0, "", "", "", new byte[0]);
+        byte[] server,
+        List<String> removed) {
+    public static final RunCopy NONE = new RunCopy(RunRecord.State.BEGUN, 0, 0, "", "", "", new byte[0], List.of());
+
+    /** The components of release c86f3c81. */
+    public record Earlier(
+            RunRecord.State state,
+            int exitCode,
+            long term,
+            String address,
+            String directory,
+            String writer,
+            byte[] server) {}
 
     public static RunCopy of(ReplicatedEntry entry) {
         try {
-            return entry.content().length == 0 ? NONE : Records.decode(RunCopy.class, entry.content());
+            return entry.content().length == 0 ? NONE : decode(entry.content());
         } catch (DecodeException e) {
             throw unreadable();
+        }
+    }
+
+    public static RunCopy decode(byte[] bytes) throws DecodeException {
+        try {
+            return Records.decode(RunCopy.class, bytes);
+        } catch (DecodeException e) {
+            Earlier old = Records.decode(Earlier.class, bytes);
+            return new RunCopy(
+                    old.state, old.exitCode, old.term, old.address, old.directory, old.writer, old.server, List.of());
         }
     }
 
@@ -50,7 +75,18 @@ public record RunCopy(
     }
 
     public RunCopy with(RunRecord.State next, int code, byte[] nextServer) {
-        return new RunCopy(next, code, term, address, directory, writer, nextServer);
+        return new RunCopy(next, code, term, address, directory, writer, nextServer, removed);
+    }
+
+    /** The same run in another leader's directory, or with another writer. */
+    public RunCopy at(long nextTerm, String nextAddress, String nextDirectory, String nextWriter) {
+        return new RunCopy(state, exitCode, nextTerm, nextAddress, nextDirectory, nextWriter, server, removed);
+    }
+
+    public RunCopy removing(Collection<String> names) {
+        List<String> all =
+                Stream.concat(removed.stream(), names.stream()).distinct().toList();
+        return new RunCopy(state, exitCode, term, address, directory, writer, server, all);
     }
 
     public String where() {

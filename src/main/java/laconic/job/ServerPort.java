@@ -61,6 +61,9 @@ public interface ServerPort {
     /** Submits or resumes the run, and records it until its end. */
     CompletableFuture<Ending> train();
 
+    /** Ends the connections of the token for this name. A fixed leader also stores the removal. */
+    CompletableFuture<Void> revoke(String name);
+
     /** Writes a few bytes into the run directory. */
     CompletableFuture<Void> probeDisk();
 

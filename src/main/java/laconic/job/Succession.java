@@ -64,8 +64,8 @@ final class Succession {
         hasAskedKeeper = true;
         CompletableFuture<Optional<RunCopy>> newest =
                 steps.ask(backup.orElseThrow(), answer -> new Backup.Restore(copy, answer));
-        return newest.thenAccept(
-                answer -> answer.ifPresentOrElse(kept -> copy = kept, () -> warnings.add(KEEPER_UNASKED)));
+        return newest.thenAccept(answer -> answer.ifPresentOrElse(
+                kept -> copy = kept.removing(copy.removed()), () -> warnings.add(KEEPER_UNASKED)));
     }
 
     private CompletableFuture<Boolean> awaitFormerMembers() {

@@ -42,6 +42,9 @@ public final class Term implements StateMachine<Term.Event> {
     /** {@code laconic stop}. */
     public record StopRequested(CompletableFuture<Stopped> answer) implements Event {}
 
+    /** {@code laconic remove}. The answer is whether every later leader will refuse that name's token. */
+    public record RemovalRequested(String name, CompletableFuture<Boolean> isStored) implements Event {}
+
     /** A signal has come, and no standby stays. */
     record Stop() implements Event {}
 
@@ -182,6 +185,8 @@ public final class Term implements StateMachine<Term.Event> {
             keepWriter();
         } else if (event instanceof StopRequested request) {
             onStopRequested(request.answer());
+        } else if (event instanceof RemovalRequested request) {
+            remove(request.name()).thenAccept(request.isStored()::complete);
         } else if (event instanceof Stop) {
             stop();
         } else if (event instanceof Yield) {
@@ -234,7 +239,7 @@ public final class Term implements StateMachine<Term.Event> {
     /** Tells all machines where the run's files are, and which machine writes the trainer's files. */
     private CompletableFuture<Boolean> announce(String directory) {
         String writer = FileDuty.writer(standing, copy.writer(), lacksFirstWorker);
-        return commit(new RunCopy(copy.state(), copy.exitCode(), number, address, directory, writer, copy.server()));
+        return commit(copy.at(number, address, directory, writer));
     }
 
     private void keepWriter() {
@@ -243,6 +248,21 @@ public final class Term implements StateMachine<Term.Event> {
                 && !FileDuty.writer(standing, copy.writer(), lacksFirstWorker).equals(copy.writer())) {
             announce(copy.directory());
         }
+    }
+
+    private CompletableFuture<Boolean> remove(String name) {
+        if (!phases.is(Phase.STARTING) && !phases.is(Phase.SERVING)) {
+            return Steps.done(false);
+        }
+        terminal.notice("laconic remove revokes the token of " + name);
+        CompletableFuture<Void> revoked =
+                lasting.call("store a removal", job.timeouts().disk(), server.revoke(name));
+        return commit(copy.removing(List.of(name)))
+                .thenCombine(revoked, (isCommitted, done) -> isCommitted)
+                .exceptionally(failure -> {
+                    terminal.notice("warning: " + Failure.of(failure).getMessage());
+                    return false;
+                });
     }
 
     /** Bad input would fail on every standby, too. After any other failure a standby takes over. */

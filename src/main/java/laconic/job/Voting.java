@@ -41,6 +41,8 @@ public final class Voting implements StateMachine<Voting.Event> {
     /** The leader of a term ends all commands, also those without a member in the cluster. */
     record DismissAll(long term, Ending why) implements Event {}
 
+    record ShareProgress(long term, String line) implements Event {}
+
     /** An unfit machine votes, but does not lead. */
     record SetFit(boolean isFit) implements Event {}
 
@@ -120,6 +122,8 @@ public final class Voting implements StateMachine<Voting.Event> {
         } else if (event instanceof DismissAll all) {
             Ending why = all.why();
             port.broadcast(new ElectionMessage.Dismissal(all.term(), why.exitCode(), why.reason(), why.cause()));
+        } else if (event instanceof ShareProgress progress) {
+            port.broadcast(new ElectionMessage.Progress(progress.term(), progress.line()));
         } else if (event instanceof SetFit fit) {
             election.setFit(fit.isFit(), now);
         } else if (event instanceof Leave) {
@@ -134,6 +138,9 @@ public final class Voting implements StateMachine<Voting.Event> {
     private void onReceived(Received received) {
         if (received.message() instanceof ElectionMessage.Dismissal end && end.term() == standing.term()) {
             machine.accept(new Machine.Dismissed(new Ending(end.exitCode(), end.cause(), end.reason())));
+        }
+        if (received.message() instanceof ElectionMessage.Progress progress && progress.term() == standing.term()) {
+            machine.accept(new Machine.Progress(progress.line()));
         }
         election.onMessage(received.from(), received.message(), host.now());
     }

@@ -102,8 +102,7 @@ final class ScriptRecord {
         } else if (event instanceof RunEvent.Untrained counted) {
             untrained = counted;
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
-            String name = RunDirectory.SCRIPT_OUTPUT;
-            append(report.worker() == 0 ? name : name.replace(".", "-" + report.worker() + "."), event.text());
+            append(RunDirectory.scriptOutputOf(report.worker()), event.text());
         } else if (event instanceof RunEvent.Refused) {
             refusal = names.in(event);
         } else if (event instanceof Limit now) {

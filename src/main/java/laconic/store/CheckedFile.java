@@ -76,6 +76,11 @@ public final class CheckedFile {
         return content;
     }
 
+    /** Whether a file begins as one of these, and not as a text of another kind. */
+    public static boolean isChecked(Path file) throws IOException {
+        return !isOfEarlierRelease(Files.readAllBytes(file));
+    }
+
     /** After a power cut a file may have only zeros. */
     private static boolean isOfEarlierRelease(byte[] all) {
         int compared = Math.min(all.length, WORDS.length());

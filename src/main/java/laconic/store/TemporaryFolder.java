@@ -7,6 +7,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
@@ -51,6 +52,24 @@ public final class TemporaryFolder {
         }
         Path memory = in(MEMORY);
         return Files.getFileStore(memory).getUsableSpace() >= ROOM ? memory : disk;
+    }
+
+    /** The folders on the disk of this user's live JVMs. */
+    public static List<Path> ofLiveProcesses() throws IOException {
+        Path own = onDisk();
+        List<Path> found = new ArrayList<>();
+        try (DirectoryStream<Path> folders = Files.newDirectoryStream(own.getParent(), PREFIX + "*")) {
+            for (Path folder : folders) {
+                try {
+                    if (Files.getOwner(folder, LinkOption.NOFOLLOW_LINKS).equals(Files.getOwner(own))) {
+                        found.add(folder);
+                    }
+                } catch (NoSuchFileException e) {
+                    // Its JVM has just ended.
+                }
+            }
+        }
+        return found;
     }
 
     static synchronized Path in(Path parent) throws IOException {

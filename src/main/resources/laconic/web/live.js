@@ -1,5 +1,5 @@
 'use strict';
-// The live page: asks /live.json once a second and draws what it says. Texts go in as text, never as HTML.
+// The live page: asks /live.json once a second, and in a run by token also /job.json. Texts go in as text, never as HTML.
 
 const byId = id => document.getElementById(id);
 const state = { y: null, chosen: false, x: 'round', picked: null, layout: null, layoutOf: '', logarithmic: new Set(),
@@ -61,6 +61,7 @@ function loopTiles(run) {
     ['time spent training', over('train_share', mean), percent],
     ['fullest link, busy', over('link_busy_share', values => Math.max(...values)), percent],
     ['time', over('time_s', least), duration],
+    ...Object.entries(run.logged).filter(([name]) => name !== 'loss').map(([name, { value }]) => [name, value.at(-1), number]),
   ].filter(([, value]) => known(value)).map(([label, value, text]) => [label, text(value)]);
 }
 
@@ -132,12 +133,16 @@ function ticks(lo, hi, log) {
 function chart(run) {
   // The training loss comes more often than evaluations do, and so has its own axes.
   const ofLoops = run.loops && run.loops.curves.step.length ? run.loops.curves : {};
-  const ys = [ofLoops, run.curves].flatMap(curves =>
-      Object.keys(curves).filter(key => !NOT_PLOTTED.includes(key) && curves[key].some(known)));
+  // So has each logged number. A column of the evaluations with the same name has fewer points.
+  const logged = Object.entries(run.logged).filter(([name]) => name !== 'loss').map(([name, { step, time_s, value }]) =>
+      ({ step, time_s, [NOT_PLOTTED.includes(name) ? `logged_${name}` : name]: value }));
+  const sources = [ofLoops, ...logged, run.curves];
+  const ys = [...new Set(sources.flatMap(curves =>
+      Object.keys(curves).filter(key => !NOT_PLOTTED.includes(key) && curves[key].some(known))))];
   byId('progress').hidden = !ys.length;
   if (!ys.length) return;
   if (!state.chosen || !ys.includes(state.y)) state.y = ['gap', 'train_loss', 'loss'].find(key => ys.includes(key)) || ys[0];
-  const curves = state.y in ofLoops ? ofLoops : run.curves, xs = X_AXES.filter(key => key in curves);
+  const curves = sources.find(each => Object.hasOwn(each, state.y)), xs = X_AXES.filter(key => key in curves);
   if (!xs.includes(state.x)) state.x = xs[0];
   byId('controls').replaceChildren(choice(ys, state.y, 'plot', key => { state.y = key; state.chosen = true; }),
       choice(xs, state.x, 'against', key => { state.x = key; }));
@@ -235,9 +240,31 @@ function members(list, run) {
   }));
 }
 
+function job({ status, log }) {
+  const cell = text => element('td', {}, known(text) ? text : '–');
+  byId('machines').replaceChildren(...status.machines.map(machine => element('tr', {},
+      cell(machine.name + (machine.site ? ` (${machine.site})` : '')), cell(machine.address), cell(machine.role),
+      element('td', machine.state === 'lost' ? { class: 'bad' } : {}, machine.state), cell(machine.workers.join(', ') || null),
+      cell(percent(machine.step_share)), cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')))));
+  byId('limit').hidden = !status.limit;
+  byId('limit').textContent = status.limit || '';
+  byId('log-section').hidden = !log.length;
+  byId('log').textContent = log.join('\n');
+  byId('title').textContent = status.name;
+  byId('status').textContent = status.waits_for ? `The run waits for ${status.waits_for}.` : `The run is ${status.state}.`;
+  byId('status').className = status.waits_for ? 'meta bad' : 'meta';
+}
+
 function draw() {
+  drawRun();
+  byId('machines-section').hidden = !state.job;
+  byId('members-section').hidden = Boolean(state.job);
+  if (state.job) job(state.job);
+}
+
+function drawRun() {
   // A server of an earlier release sends no names and no vacant places. A server that keeps its run to itself sends null.
-  const { node } = state.all, run = { names: [], vacant: [], ...state.all.run };
+  const { node } = state.all, run = { names: [], vacant: [], logged: {}, ...(state.job ? state.job.run : state.all.run) };
   const self = state.all.members.find(member => member.self);
   byId('member').textContent = `Laconic ${node.role}${self ? ` · ${memberName(self, run)}` : ''} · version ${node.version} · up ${duration(node.uptime)}`;
   members(state.all.members, run);
@@ -271,7 +298,9 @@ function draw() {
 }
 
 async function ask() {
-  const answer = await fetch('live.json', { cache: 'no-store' }).then(response => response.json()).catch(() => null);
+  const get = path => fetch(path, { cache: 'no-store' }).then(response => response.json()).catch(() => null);
+  const answer = await get('live.json');
+  state.job = answer && answer.node.has_job ? await get('job.json') ?? state.job : null;
   setTimeout(ask, 1000);
   if (!answer) {
     byId('status').textContent = 'This member does not answer. What stands here is old.';

@@ -53,8 +53,7 @@ class BackupTest extends KeeperFixture {
     void aWorkerSendsPeriodicBackupsOnlyForALeaderThatTrainsNothing(String writer, long round) throws Exception {
         KeeperClient keeper = install("a");
         RunCopy run = train(keeper, "worker", SESSION, 20);
-        RunCopy announced =
-                new RunCopy(run.state(), 0, run.term(), run.address(), run.directory(), writer, run.server());
+        RunCopy announced = run.at(run.term(), run.address(), run.directory(), writer);
         follow(keeper, "worker", announced, Duration.ofMinutes(1));
         assertThat(keptRound()).isEqualTo(round);
     }

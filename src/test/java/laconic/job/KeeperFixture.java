@@ -79,7 +79,8 @@ public abstract class KeeperFixture {
                 List.of(),
                 new StoredServer.Head(session, new byte[1], "", 3, Map.of()),
                 new StoredServer.Hub(new byte[1], 1, round, round, 0, 0));
-        return new RunCopy(state, 0, 5, "a:1", root.resolve("run").toString(), "", server.sealed(keeper.invitation()));
+        return new RunCopy(
+                state, 0, 5, "a:1", root.resolve("run").toString(), "", server.sealed(keeper.invitation()), List.of());
     }
 
     protected Path folder(String machine) {

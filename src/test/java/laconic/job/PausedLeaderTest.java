@@ -86,6 +86,7 @@ class PausedLeaderTest {
                     Optional.of(new SharedInvitation(List.of(address), "s".repeat(32), "")),
                     Optional.empty(),
                     new Console(nowhere, nowhere, new ShowOptions()),
+                    Optional.empty(),
                     workers::join);
             lead(system, seat, address, members);
             system.await(CompletableFuture.anyOf(trains, end));
@@ -123,7 +124,7 @@ class PausedLeaderTest {
                         noteTraining(event, seat.invitation().orElseThrow());
                         host.tell(event);
                     },
-                    service -> new Loopback(members),
+                    new Loopback(members),
                     system));
             return new Term(host, job, elected, server.join(), siblings, Jobs.terminal(line -> {}));
         });

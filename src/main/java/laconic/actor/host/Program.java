@@ -5,6 +5,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeSet;
@@ -107,6 +108,11 @@ public record Program(
         /** For a server: the client in its own process. By default no client is registered there. */
         default LocalClient localClient() {
             return new LocalClient();
+        }
+
+        /** For a machine of a run by token: gives its live page the whole run, as JSON. */
+        default Optional<Supplier<String>> jobPage() {
+            return Optional.empty();
         }
 
         /** For a server: what it asks the members that host workers; null for nothing. */

@@ -31,8 +31,10 @@ import laconic.actor.wire.ReleaseChecker;
 import laconic.network.ClusterException;
 import laconic.network.tls.LoggingTrust;
 import laconic.network.tls.TlsCredentials;
+import laconic.report.metrics.LiveRun;
 import laconic.report.metrics.NodeMetrics;
 import laconic.store.RunLogs;
+import laconic.store.ThisHost;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -135,7 +137,12 @@ public final class ClusterMember {
         return new MemberPages(
                 () -> scrapes.serve(metrics::scrape),
                 () -> membership != null && membership.isReady(),
-                page.contents());
+                page.contents(assembler.jobPage()));
+    }
+
+    /** For a server: the run that it has started last. */
+    public LiveRun liveRun() {
+        return page.run();
     }
 
     /** As {@link Scrapes#next}. */
@@ -215,7 +222,8 @@ public final class ClusterMember {
     /** Ends a sentence about this member with the address of its page; empty if it serves none. */
     public String pageRemark() {
         String bound = config.metrics().host();
-        String host = bound.equals("0.0.0.0") ? config.host() : bound;
+        String own = config.endpoint() == null ? config.host() : ThisHost.name();
+        String host = bound.equals("0.0.0.0") ? own : bound;
         return server == null ? "" : "; its page is at http://" + host + ":" + server.port();
     }
 

@@ -15,6 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import laconic.actor.protocol.Addresses;
 import laconic.network.routing.MemberNames;
@@ -38,6 +40,7 @@ public final class LivePage {
     private record Absence(String role, Away why, long since) {}
 
     private static final int ABSENCES_MAX = 20;
+    private static final String JSON = "application/json";
 
     private final String role;
     private final String version;
@@ -56,6 +59,11 @@ public final class LivePage {
     /** Shows a run of this process. */
     public void show(LiveRun run) {
         own = run;
+    }
+
+    /** The run of this process that is shown. */
+    public LiveRun run() {
+        return own;
     }
 
     /** Shows the status of a run, as JSON from the server. */
@@ -96,14 +104,19 @@ public final class LivePage {
         }
     }
 
-    /** The page's resources, by URL path. */
-    public Map<String, MemberPages.Content> contents() {
+    /**
+     * The page's resources, by URL path.
+     *
+     * @param job gives {@code /job.json}, on a machine of a run by token
+     */
+    public Map<String, MemberPages.Content> contents(Optional<Supplier<String>> job) {
         Map<String, MemberPages.Content> contents = new LinkedHashMap<>();
         addStatic(contents, "/", "live.html", "text/html; charset=utf-8");
         addStatic(contents, "/live.css", "live.css", "text/css; charset=utf-8");
         addStatic(contents, "/live.js", "live.js", "text/javascript; charset=utf-8");
         addStatic(contents, "/graph.js", "graph.js", "text/javascript; charset=utf-8");
-        contents.put("/live.json", new MemberPages.Content("application/json", this::json));
+        contents.put("/live.json", new MemberPages.Content(JSON, () -> json(job.isPresent())));
+        job.ifPresent(each -> contents.put("/job.json", new MemberPages.Content(JSON, each)));
         return contents;
     }
 
@@ -116,12 +129,13 @@ public final class LivePage {
         }
     }
 
-    private String json() {
+    private String json(boolean hasJob) {
         Map<String, Object> all = new LinkedHashMap<>();
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("role", role);
         node.put("version", version);
         node.put("uptime", (System.nanoTime() - started) / 1e9);
+        node.put("has_job", hasJob);
         all.put("node", node);
         all.put("members", members(node));
         all.put("run", runStatus == null ? own.view() : new RawValue(runStatus));

@@ -31,7 +31,8 @@ final class InvitationOptions {
             names = "--invitation",
             paramLabel = "FILE",
             description =
-                    "A file of laconic invite. All machines then have the same command, and a standby replaces a lost leader.")
+                    "A file of laconic invite. All machines then have the same command, and a standby replaces a lost leader."
+                            + " Commands other than join also take a first machine's run directory, or its checkpoint/invitation.")
     private Path file;
 
     @Option(
@@ -79,7 +80,11 @@ final class InvitationOptions {
                 .orElseGet(() -> String.join(",", launcher().orElseThrow().leaders(run())));
     }
 
-    private String run() {
+    Optional<Path> file() {
+        return Optional.ofNullable(file);
+    }
+
+    String run() {
         return Optional.ofNullable(run)
                 .or(() -> variables.find("LACONIC_RUN"))
                 .or(() -> launcher().map(Launcher::run))
@@ -104,9 +109,12 @@ final class InvitationOptions {
     }
 
     SharedInvitation read() throws ClusterException {
-        if (file == null) {
-            return of(leaders(), variables.find(SECRET_VARIABLE).orElseThrow(this::missingSecret));
-        }
+        return file == null
+                ? of(leaders(), variables.find(SECRET_VARIABLE).orElseThrow(this::missingSecret), run())
+                : read(file, run());
+    }
+
+    static SharedInvitation read(Path file, String run) throws ClusterException {
         Properties fields = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
             fields.load(in);
@@ -118,7 +126,7 @@ final class InvitationOptions {
                     + " lacks its leaders or its secret; give a file of laconic invite, or put a token into "
                     + JoinPlace.TOKEN_VARIABLE);
         }
-        return of(fields.getProperty("leaders"), fields.getProperty("secret"));
+        return of(fields.getProperty("leaders"), fields.getProperty("secret"), run);
     }
 
     private BadInputException missingSecret() {
@@ -129,7 +137,7 @@ final class InvitationOptions {
                 + launcher().map(Launcher::secretAdvice).orElse(advice));
     }
 
-    private SharedInvitation of(String addresses, String secret) throws ClusterException {
-        return new SharedInvitation(List.of(addresses.strip().split(" *, *", -1)), secret.strip(), run());
+    private static SharedInvitation of(String addresses, String secret, String run) throws ClusterException {
+        return new SharedInvitation(List.of(addresses.strip().split(" *, *", -1)), secret.strip(), run);
     }
 }

@@ -7,8 +7,11 @@ import java.security.Security;
 import java.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import laconic.actor.rules.Roster;
 import laconic.command.option.FaultsOption;
 import laconic.command.option.GossipOption;
@@ -22,25 +25,31 @@ import laconic.experiment.FaultsConfig;
 import laconic.experiment.Topologies;
 import laconic.job.Job;
 import laconic.job.MemberRange;
+import laconic.job.code.CodeSource;
+import laconic.job.code.SharedCode;
 import laconic.job.machine.Joining;
 import laconic.job.machine.Signals;
+import laconic.job.resume.FirstInvitation;
 import laconic.job.resume.JoinState;
 import laconic.job.resume.RunChoice;
 import laconic.job.setup.JoinFolders;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
 import laconic.job.setup.JoinTraining;
+import laconic.job.status.Contact;
 import laconic.job.training.Console;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
 import laconic.job.training.ShowOptions;
-import laconic.network.auth.Invitation;
 import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.Token;
+import laconic.network.call.Caller;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.HostPort;
+import laconic.process.ExitCodes;
 import laconic.report.terminal.ProgressLine;
+import laconic.script.process.doctor.PythonChecks;
 import laconic.store.WorkerFolders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -80,6 +89,9 @@ public final class JoinCommand extends Subcommand {
 
     @Mixin
     JoinPlace place;
+
+    @Mixin
+    private CodeOptions code;
 
     @Option(
             names = "--members",
@@ -137,6 +149,7 @@ public final class JoinCommand extends Subcommand {
     private HostPort metricsAddress;
 
     private Consumer<String> notices;
+    private Optional<SharedCode> shared = Optional.empty();
     private final Signals signals = new Signals();
 
     @Override
@@ -148,14 +161,19 @@ public final class JoinCommand extends Subcommand {
 
     private int join() throws Exception {
         place.check();
+        code.check(place, experiment.named());
         experiment = participation.applyTo(gossip.applyTo(method.applyTo(experiment)));
         Token token = place.token();
-        checkOptions(token != null);
         // Java would remember a name for 30 s, and a replaced pod has a new address.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
-        MemberRange members = typedMembers();
         notices = ProgressLine.notices(false, err());
+        OptionalInt ofChild = ChildJoin.followParent() ? OptionalInt.empty() : joinInChild(token);
+        if (ofChild.isPresent()) {
+            return ofChild.getAsInt();
+        }
+        checkOptions(token != null);
+        MemberRange members = typedMembers();
         JoinFolders.requireForCheckpoints(state());
         metricsAddress = metrics.freeAddress();
         if (metricsAddress != null) {
@@ -171,6 +189,66 @@ public final class JoinCommand extends Subcommand {
             return joinWith(place.invitation.read(), checked(withFaults(members)));
         }
         return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
+    }
+
+    /** Empty unless this command must first fetch its code, or build its environment. */
+    private OptionalInt joinInChild(Token token) throws Exception {
+        if (code.installs && state().root() == null) {
+            throw new BadInputException(
+                    "--install builds its environment in LACONIC_STATE, which is empty; name a folder");
+        }
+        ChildJoin child = new ChildJoin(
+                spec.commandLine().getParseResult(), Optional.of(state()).filter(any -> code.installs), notices);
+        // Without a script, a token may also mean the built-in experiment.
+        if (code.accepted != null || token != null && !experiment.named()) {
+            Caller caller = token != null ? Caller.of(token, Optional.empty()) : Caller.of(place.invitation.read());
+            OptionalInt exitCode = new ReceivingJoin(
+                            new CodeSource(caller, notices), new Consent(code.accepted, notices), child, notices)
+                    .run(code.accepted != null);
+            if (exitCode.isPresent()) {
+                return exitCode;
+            }
+        }
+        if (code.installs) {
+            checkOptions(token != null);
+            asked(Objects.requireNonNullElse(typedMembers(), new MemberRange(2, 2)))
+                    .read();
+            return OptionalInt.of(child.run(Optional.empty()));
+        }
+        return OptionalInt.empty();
+    }
+
+    /** Takes the code that this machine shares or has received, and names a missing package before anybody waits. */
+    private void prepareCode(JoinSetup setup, boolean mayLead) throws Exception {
+        List<Path> own = Stream.of(
+                        out,
+                        state().root() == null ? null : state().root().getParent(),
+                        place.invitation.file().orElse(null))
+                .filter(Objects::nonNull)
+                .toList();
+        shared = code.shares
+                ? Optional.of(SharedCode.share(setup, own, notices))
+                : ChildJoin.received().map(offer -> SharedCode.received(offer, mayLead));
+        Optional<String> lack =
+                shared.isPresent() && trains() && setup.experiment().hasScript()
+                        ? PythonChecks.missingImports(
+                                setup.experiment().scriptIn(setup.experiment().scripts()))
+                        : Optional.empty();
+        if (lack.isPresent()) {
+            throw new BadInputException(lack.get() + "; with --install, Laconic installs the project's requirements");
+        }
+    }
+
+    /** @param invitation the file with the owner's key; null for none */
+    private void publishContact(Token token, Path invitation, Integer port) {
+        new Contact(
+                        Path.of("").toAbsolutePath().toString(),
+                        (out == null ? RunFolder.RUNS : out).toAbsolutePath().toString(),
+                        token.text(),
+                        invitation == null ? null : invitation.toAbsolutePath().toString(),
+                        place.invitation.run(),
+                        port)
+                .publish();
     }
 
     private void checkOptions(boolean hasToken) {
@@ -269,21 +347,30 @@ public final class JoinCommand extends Subcommand {
         JoinSetup setup = checked(meant.asked());
         refuseOwnCrash(setup);
         setup.check().onToken();
+        prepareCode(setup, true);
         try (JoinState state = open(meant)) {
             if (!trains()) {
                 state.folder().record().markNoTraining();
             }
-            Invitation invitation = state.invitation();
-            Token token = invitation.token(place.invite);
+            Optional<Path> spare =
+                    FirstInvitation.spareIn(state(), place.invite).filter(any -> code.shares);
+            FirstInvitation stored = FirstInvitation.open(state, place.invite, spare, !anew && !continues);
+            Token token = stored.invitation().token(place.invite);
             int port = place.listen != null
                     ? place.listen
                     : HostPort.parse(place.invite).port();
-            return joining(setup, Optional.of(state))
+            publishContact(token, stored.file(), port);
+            int exitCode = joining(setup, Optional.of(state))
                     .withLinks(
                             token,
-                            Optional.of(invitation.identity()),
+                            Optional.of(stored.invitation().identity()),
                             port,
+                            Optional.of(stored),
                             () -> printCommandOfOthers(setup.asked(), token));
+            if (exitCode == ExitCodes.DONE) {
+                stored.expire();
+            }
+            return exitCode;
         }
     }
 
@@ -291,7 +378,8 @@ public final class JoinCommand extends Subcommand {
         if (asked.members().max() > 1 || !trains()) {
             asked.options(List.of()).changeOfChoice().ifPresent(notices);
             out().println("On each other machine, run:");
-            out().println("  " + asked.commandOfOthers(token));
+            String fetching = "laconic join --token " + token.text() + " " + CodeOptions.ACCEPT;
+            out().println("  " + (code.shares ? fetching : asked.commandOfOthers(token)));
             out().flush();
         }
     }
@@ -311,14 +399,24 @@ public final class JoinCommand extends Subcommand {
     private int joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
         setup.asked().options(List.of()).changeOfChoice().ifPresent(notices);
         Optional<SharedInvitation> usable = Optional.of(invitation).filter(any -> place.mayLead());
+        prepareCode(setup, usable.isPresent());
+        publishContact(invitation.token(), place.invitation.file().orElse(null), place.listen);
         return joining(setup, usable, Optional.empty())
-                .withLinks(invitation.token(), usable.map(SharedInvitation::identity), place.listen, () -> {});
+                .withLinks(
+                        invitation.token(),
+                        usable.map(SharedInvitation::identity),
+                        place.listen,
+                        Optional.empty(),
+                        () -> {});
     }
 
     /** @param guessed the command with any number of members, so that bad input is refused before a wait */
     private int joinWith(Token token, JoinTraining guessed) throws Exception {
-        return joining(JoinSetup.of(guessed, place.name(), false, notices), Optional.empty())
-                .withLinks(token, Optional.empty(), place.listen, () -> {});
+        JoinSetup setup = JoinSetup.of(guessed, place.name(), false, notices);
+        prepareCode(setup, false);
+        publishContact(token, null, null);
+        return joining(setup, Optional.empty())
+                .withLinks(token, Optional.empty(), place.listen, Optional.empty(), () -> {});
     }
 
     private Joining joining(JoinSetup setup, Optional<JoinState> first) {
@@ -328,7 +426,7 @@ public final class JoinCommand extends Subcommand {
     private Joining joining(JoinSetup setup, Optional<SharedInvitation> invitation, Optional<JoinState> first) {
         Console console = console(ShowOptions.of(strict).withTensorBoard(tensorBoard));
         return new Joining(
-                setup, this::agreed, trains(), invitation, choice(), first, metricsAddress, console, signals);
+                setup, this::agreed, trains(), invitation, choice(), first, shared, metricsAddress, console, signals);
     }
 
     private JoinSetup agreed(WorkerEndpoint endpoint) {

@@ -7,6 +7,7 @@ import laconic.experiment.BadInputException;
 import laconic.job.MemberRange;
 import laconic.job.setup.MachineName;
 import laconic.network.ClusterException;
+import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 import laconic.network.socket.HostPort;
 import picocli.CommandLine.Mixin;
@@ -95,9 +96,8 @@ final class JoinPlace {
                             + "; or on all machines --invitation FILE or --leaders HOST:PORT,..."
                             + "; or none of them under Slurm, Kubeflow Trainer or SkyPilot");
         }
-        if (name != null && !name.matches("\\w[\\w.-]{0," + (MachineName.LENGTH_MAX - 1) + "}")) {
-            throw new BadInputException("--name " + name + " is not allowed; it takes up to " + MachineName.LENGTH_MAX
-                    + " letters, digits, dots and hyphens");
+        if (name != null) {
+            checkName("--name", name);
         }
         if (trainsNothing && invite == null && !hasInvitation()) {
             throw new BadInputException(
@@ -118,6 +118,13 @@ final class JoinPlace {
         if (invite != null && HostPort.parse(invite).isWildcard()) {
             throw new BadInputException("--invite " + invite
                     + " is no address that others can dial; give this machine's public address or name");
+        }
+    }
+
+    static void checkName(String what, String name) {
+        if (!Pass.isName(name)) {
+            throw new BadInputException(what + " " + name + " is not allowed; it takes up to " + Pass.NAME_LENGTH_MAX
+                    + " letters, digits, dots and hyphens");
         }
     }
 
@@ -151,10 +158,18 @@ final class JoinPlace {
         return name != null ? name : launcher().map(Launcher::machine).orElseGet(MachineName::ofHost);
     }
 
-    /** Null unless this machine joins with a token. */
+    /** Null unless this machine joins with a token. A token for one name gives this machine that name. */
     Token token() throws ClusterException {
-        return invite != null || server != null || hasInvitation()
-                ? null
-                : Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
+        if (invite != null || server != null || hasInvitation()) {
+            return null;
+        }
+        Token parsed = Token.parse(token != null ? token : System.getenv(TOKEN_VARIABLE));
+        String given = parsed.name().orElse(name);
+        if (name != null && !name.equals(given)) {
+            throw new BadInputException(
+                    "--name " + name + " contradicts the token, which is for " + given + "; leave the option out");
+        }
+        name = given;
+        return parsed;
     }
 }

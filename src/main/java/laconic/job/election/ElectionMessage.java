@@ -36,6 +36,9 @@ public sealed interface ElectionMessage {
     /** The leader of this term has stopped leading, so nobody needs to wait for a time-out. */
     record Resignation(long term) implements Request {}
 
+    /** The progress line of this term's leader, for the other machines' terminals. */
+    record Progress(long term, String line) implements Request {}
+
     /** The leader of this term ends all commands. */
     record Dismissal(long term, int exitCode, String reason, DismissalCause cause) implements Request {}
 }

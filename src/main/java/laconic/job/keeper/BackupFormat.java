@@ -3,7 +3,6 @@ package laconic.job.keeper;
 import java.io.IOException;
 import java.nio.file.Path;
 import laconic.compress.coding.DecodeException;
-import laconic.compress.coding.Records;
 import laconic.job.BackupVersion;
 import laconic.job.Ending;
 import laconic.job.Failure;
@@ -29,8 +28,9 @@ final class BackupFormat {
     /** The content of the file {@link #COPY}. It is not sealed and has no term, because machines with a new invitation may continue the run. */
     static byte[] copyFile(RunCopy copy, SharedInvitation invitation) {
         byte[] server = StoredServer.unsealed(copy, invitation);
-        return CheckedFile.bytes(
-                new RunCopy(copy.state(), copy.exitCode(), 0, copy.address(), copy.directory(), "", server).bytes());
+        return CheckedFile.bytes(copy.at(0, copy.address(), copy.directory(), "")
+                .with(copy.state(), copy.exitCode(), server)
+                .bytes());
     }
 
     static RunCopy copyIn(Path folder, SharedInvitation invitation) throws IOException {
@@ -52,7 +52,7 @@ final class BackupFormat {
 
     private static RunCopy unsealedCopyIn(Path folder) throws IOException {
         try {
-            return Records.decode(RunCopy.class, CheckedFile.read(folder.resolve(COPY)));
+            return RunCopy.decode(CheckedFile.read(folder.resolve(COPY)));
         } catch (CheckpointException e) {
             throw new Failure(Ending.badInput("the keeper's file backup/copy is damaged"));
         } catch (DecodeException e) {

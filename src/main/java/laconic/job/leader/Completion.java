@@ -28,6 +28,7 @@ final class Completion {
     private static final List<String> COMMAND = List.of(
             "problem.type",
             "problem.script",
+            "problem.module",
             "problem.arguments",
             "problem.processes-per-worker",
             "workers",

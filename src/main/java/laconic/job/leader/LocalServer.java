@@ -11,7 +11,6 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.FormerMembers;
 import laconic.experiment.Experiment;
@@ -27,12 +26,15 @@ import laconic.job.resume.RunChoice;
 import laconic.job.resume.StoredServer;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.TermView;
 import laconic.job.training.Failures;
 import laconic.job.worker.JoinWorkers;
 import laconic.job.worker.LocalWorkers;
-import laconic.network.call.OwnerCall;
+import laconic.network.call.RunCall;
 import laconic.network.routing.ServerEndpoint;
 import laconic.report.Recorder;
+import laconic.report.directory.RunDirectory;
+import laconic.report.metrics.LiveRun;
 import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
@@ -60,6 +62,12 @@ public final class LocalServer implements ServerPort {
     private volatile Completion completion;
     private volatile Experiment complete;
     private volatile boolean isAbandoned;
+    private volatile boolean isEnding;
+
+    /** As in {@link TermView}. */
+    private volatile OptionalInt needed = OptionalInt.empty();
+
+    private volatile List<String> formerNames = List.of();
 
     /** This machine's member, or its host; empty if it trains nothing. */
     private volatile List<String> own = List.of();
@@ -70,14 +78,8 @@ public final class LocalServer implements ServerPort {
     /** The last write into the run directory, after a stop or a loss of the lead. */
     private volatile CompletableFuture<Void> recorded = CompletableFuture.completedFuture(null);
 
-    /** @param open opens the server's endpoint */
     public LocalServer(
-            Seat seat,
-            long number,
-            String address,
-            Consumer<Term.Event> term,
-            Function<OwnerCall.Service, ServerAccess> open,
-            JobSystem system) {
+            Seat seat, long number, String address, Consumer<Term.Event> term, ServerAccess access, JobSystem system) {
         this.seat = seat;
         this.number = number;
         this.address = address;
@@ -85,12 +87,32 @@ public final class LocalServer implements ServerPort {
         calls = system.calls();
         lastCalls = system.calls();
         line = new TermLine(seat, term);
-        access = open.apply(line);
+        this.access = access;
     }
 
     /** Empty unless the server runs. */
     public Optional<ClusterMember> member() {
         return run.flatMap(ServedRun::hub).filter(any -> !line.isClosed());
+    }
+
+    public RunCall.Service calls() {
+        return line;
+    }
+
+    /** Empty if another machine leads, or if this one is not admitted to its own server yet. */
+    public Optional<TermView> view() {
+        if (isAbandoned || !seat.setup().isDone()) {
+            return Optional.empty();
+        }
+        return Optional.of(new TermView(
+                number,
+                address,
+                state.map(each -> each.folder().path()),
+                needed.orElse(setup().asked().members().min()),
+                formerNames,
+                run.flatMap(ServedRun::hub).map(ClusterMember::liveRun).orElseGet(LiveRun::new),
+                run.flatMap(ServedRun::progress),
+                isEnding || line.isClosed()));
     }
 
     private JoinSetup setup() {
@@ -124,6 +146,7 @@ public final class LocalServer implements ServerPort {
             boolean mayGrow = setup().asked().members().grows()
                     && opened.folder().record().state() == RunRecord.State.BEGUN;
             former = server.isPresent() || seat.invitation().isEmpty() && mayGrow ? members.endpoints() : List.of();
+            formerNames = RunDirectory.workerNames(opened.folder().path());
             line.open(
                     opened,
                     server.map(StoredServer::command).orElseGet(() -> RunChoice.portable(setup().experiment())));
@@ -185,7 +208,9 @@ public final class LocalServer implements ServerPort {
             JoinState opened = state.orElseThrow();
             ServerScripts scripts = new ServerScripts(workers(), setup().notices());
             network = access.network(setup(), workers().isPresent());
-            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, remainingMembers);
+            needed = remainingMembers.isPresent() ? remainingMembers : withoutRemoved(opened);
+            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, needed);
+            seat.page().ifPresent(program::showJob);
             completion = new Completion(setup(), network, scripts.besideServer(), opened, calls);
             run = Optional.of(new ServedRun(seat, opened, network.members(), scripts, program));
             ClusterMember hub = run.get().startServer();
@@ -200,6 +225,14 @@ public final class LocalServer implements ServerPort {
             }
             own = program.firstMembers();
         });
+    }
+
+    /** A restarted run does not wait for the machines that cannot return. A run of sites needs all of them, or {@code --continue}. */
+    private OptionalInt withoutRemoved(JoinState opened) {
+        int removed = access.removed().size();
+        return removed > 0 && opened.isResumed() && !opened.experiment().hasOwnData()
+                ? OptionalInt.of(Math.max(1, setup().asked().members().min() - removed))
+                : OptionalInt.empty();
     }
 
     @Override
@@ -243,6 +276,11 @@ public final class LocalServer implements ServerPort {
     }
 
     @Override
+    public CompletableFuture<Void> revoke(String name) {
+        return calls.run(() -> access.revoke(name));
+    }
+
+    @Override
     public CompletableFuture<Void> probeDisk() {
         Path file = state.orElseThrow().folder().checkpoint().resolve("probe.tmp");
         return calls.run(() -> {
@@ -264,6 +302,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
+        isEnding = true;
         return lastCalls.get(() -> run.flatMap(ServedRun::checkpointAll));
     }
 
@@ -286,6 +325,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Outcome> stopRun(Ending end) {
+        isEnding = true;
         return lastCalls.get(() -> run.isEmpty() ? unserved() : run.get().stop(end));
     }
 
@@ -314,7 +354,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public void abandon() {
         isAbandoned = true;
-        line.close();
+        line.abandon();
         cutOff();
         seat.duty().ifPresent(duty -> lastCalls.run(() -> duty.standInForFirstRank(false)));
         run.ifPresent(each -> {
@@ -328,7 +368,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public CompletableFuture<Void> close() {
         line.close();
-        return CompletableFuture.allOf(recorded, line.stopAnswered())
+        return CompletableFuture.allOf(recorded, line.answered())
                 .exceptionally(failure -> null)
                 .thenCompose(written -> isAbandoned
                         ? calls.interrupt()

@@ -2,6 +2,7 @@ package laconic.job.leader;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import laconic.job.setup.JoinSetup;
 import laconic.job.training.Console;
 import laconic.job.worker.DutyFile;
@@ -16,6 +17,7 @@ import laconic.network.auth.SharedInvitation;
  * @param directories opens the run directory
  * @param invitation empty for a fixed leader, whose hub's states stay in its run directory
  * @param duty empty for a fixed leader, whose worker 0 writes the trainer's files
+ * @param page gives the live page its {@code job.json}; empty with {@code --server}
  * @param onListening is called when a term's server has started
  */
 public record Seat(
@@ -25,4 +27,5 @@ public record Seat(
         Optional<SharedInvitation> invitation,
         Optional<DutyFile> duty,
         Console console,
+        Optional<Supplier<String>> page,
         Runnable onListening) {}

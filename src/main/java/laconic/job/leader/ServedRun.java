@@ -26,6 +26,7 @@ import laconic.network.ClusterException;
 import laconic.node.Report;
 import laconic.process.ExitCodes;
 import laconic.report.Version;
+import laconic.report.terminal.ProgressLine;
 import laconic.script.message.KeptAtStop;
 import laconic.store.RunLogs;
 import laconic.store.RunRecord;
@@ -76,6 +77,10 @@ final class ServedRun {
 
     private Optional<Training> training() {
         return Optional.ofNullable(training.getNow(null));
+    }
+
+    Optional<ProgressLine.Reading> progress() {
+        return training().flatMap(Training::progress);
     }
 
     boolean isRecordingBlocked() {

@@ -5,7 +5,7 @@ import laconic.job.setup.JoinSetup;
 import laconic.network.routing.ServerEndpoint;
 
 /** How the other machines reach one term's server. */
-public interface ServerAccess {
+public interface ServerAccess extends Tokens {
 
     /** Empty with {@code --server}, where Akka has its own connections. */
     Optional<ServerEndpoint> endpoint();

@@ -1,12 +1,16 @@
 package laconic.job.leader;
 
+import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.actor.member.FormerMembers;
@@ -14,12 +18,17 @@ import laconic.job.Term;
 import laconic.job.mirror.RowCopies;
 import laconic.job.resume.JoinState;
 import laconic.job.resume.StoredServer;
-import laconic.network.call.OwnerCall;
+import laconic.job.status.LogSender;
+import laconic.network.auth.Pass;
+import laconic.network.call.RunCall;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 
 /** The way from the server's own threads to its {@link Term}. The hub and the owner's connections wait here for the term's answers. */
-final class TermLine implements JoinServer.Votes, OwnerCall.Service {
+final class TermLine implements JoinServer.Votes, RunCall.Service {
+    /** A command that reads nothing more delays the term's end no longer. */
+    private static final long LAST_BYTES_SECONDS = 5;
+
     private final Seat seat;
     private final Consumer<Term.Event> term;
 
@@ -28,7 +37,12 @@ final class TermLine implements JoinServer.Votes, OwnerCall.Service {
 
     private final Set<CompletableFuture<Boolean>> questions = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<JoinState> directory = new CompletableFuture<>();
-    private volatile CompletableFuture<Void> stopAnswered = CompletableFuture.completedFuture(null);
+    private final CountDownLatch closed = new CountDownLatch(1);
+
+    /** Each completes when a command has its last bytes. */
+    private final Set<CompletableFuture<Void>> answers = ConcurrentHashMap.newKeySet();
+
+    private volatile boolean hasSuccessor;
     private volatile String command;
 
     TermLine(Seat seat, Consumer<Term.Event> term) {
@@ -45,16 +59,24 @@ final class TermLine implements JoinServer.Votes, OwnerCall.Service {
     /** Refuses all questions from now on. */
     void close() {
         end.complete(false);
+        closed.countDown();
         questions.forEach(each -> each.complete(false));
+    }
+
+    /** As {@link #close}, but the run goes on under another leader. */
+    void abandon() {
+        hasSuccessor = true;
+        close();
     }
 
     boolean isClosed() {
         return end.isDone();
     }
 
-    /** Completes when {@code laconic stop} has its answer. */
-    CompletableFuture<Void> stopAnswered() {
-        return stopAnswered;
+    /** Completes when {@code laconic stop} has its answer, and {@code laconic logs} its last lines. */
+    CompletableFuture<Void> answered() {
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new))
+                .completeOnTimeout(null, LAST_BYTES_SECONDS, TimeUnit.SECONDS);
     }
 
     @Override
@@ -113,19 +135,37 @@ final class TermLine implements JoinServer.Votes, OwnerCall.Service {
     }
 
     @Override
-    public void answer(OwnerCall call, DataOutputStream out) throws IOException, InterruptedException {
-        if (!directory.isDone() || end.isDone()) {
-            throw new IOException("the leader is not ready");
-        }
-        switch (call) {
-            case MIRROR -> RowCopies.serve(directory.join().folder().path(), out, () -> !end.isDone());
-            case STOP -> stop(out);
+    public void answer(RunCall call, DataInputStream in, DataOutputStream out)
+            throws IOException, InterruptedException {
+        CompletableFuture<Void> answered = new CompletableFuture<>();
+        answers.add(answered);
+        try {
+            if (!directory.isDone() || end.isDone()) {
+                throw new IOException("the leader is not ready");
+            }
+            Path folder = directory.join().folder().path();
+            switch (call) {
+                case MIRROR -> RowCopies.serve(folder, out, () -> !end.isDone());
+                case STOP -> stop(out);
+                case REMOVE -> remove(in.readUTF(), out);
+                case LOG, OUTPUT -> LogSender.serve(call, in, out, folder, closed, () -> hasSuccessor);
+                case STATUS, PAGE, CODE -> throw new IllegalArgumentException("the machine answers " + call);
+            }
+            out.flush();
+        } finally {
+            answers.remove(answered);
+            answered.complete(null);
         }
     }
 
+    private void remove(String name, DataOutputStream out) throws IOException {
+        if (!Pass.isName(name) || !ask(isStored -> new Term.RemovalRequested(name, isStored))) {
+            throw new IOException("the leader cannot store a removal now");
+        }
+        out.writeBoolean(true);
+    }
+
     private void stop(DataOutputStream out) throws IOException, InterruptedException {
-        CompletableFuture<Void> answered = new CompletableFuture<>();
-        stopAnswered = CompletableFuture.allOf(stopAnswered, answered);
         CompletableFuture<Term.Stopped> stopped = new CompletableFuture<>();
         term.accept(new Term.StopRequested(stopped));
         try {
@@ -135,11 +175,8 @@ final class TermLine implements JoinServer.Votes, OwnerCall.Service {
             }
             out.writeUTF(stopped.get().sentence());
             out.writeBoolean(stopped.get().lacksBackup());
-            out.flush();
         } catch (ExecutionException e) {
             throw new IOException(e.getCause().getMessage(), e);
-        } finally {
-            answered.complete(null);
         }
     }
 }

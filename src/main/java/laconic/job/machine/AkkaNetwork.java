@@ -10,7 +10,6 @@ import laconic.job.leader.ServerAccess;
 import laconic.job.leader.ServerNetwork;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
-import laconic.network.call.OwnerCall;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
 
@@ -51,7 +50,7 @@ record AkkaNetwork(String server, JoinMembers members) implements MachineNetwork
     }
 
     @Override
-    public ServerAccess openServer(OwnerCall.Service service) {
+    public ServerAccess openServer() {
         return this;
     }
 

@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 import laconic.job.RunCopy;
+import laconic.job.code.SharedCode;
 import laconic.job.leader.TermDirectory;
+import laconic.job.resume.FirstInvitation;
 import laconic.job.resume.JoinState;
 import laconic.job.resume.RunChoice;
 import laconic.job.setup.JoinLog;
@@ -27,6 +29,7 @@ import laconic.store.WorkerFolders;
  * @param invitation empty on a machine that has only a token, or a fixed leader
  * @param choice the run that the command means, if no election knows one
  * @param first the run directory of a fixed leader; empty on every other machine
+ * @param code what this machine shares or has received
  * @param metrics as {@code --metrics} gives it; null if the environment decides
  */
 public record Joining(
@@ -36,6 +39,7 @@ public record Joining(
         Optional<SharedInvitation> invitation,
         RunChoice choice,
         Optional<JoinState> first,
+        Optional<SharedCode> code,
         HostPort metrics,
         Console console,
         Signals signals) {
@@ -53,9 +57,15 @@ public record Joining(
     /**
      * @param key the run's, on a machine that may lead
      * @param port null if the invitation decides
+     * @param stored present on the machine of {@code --invite}
      * @param onListening runs when the port is bound
      */
-    public int withLinks(Token token, Optional<TlsIdentity> key, Integer port, Runnable onListening)
+    public int withLinks(
+            Token token,
+            Optional<TlsIdentity> key,
+            Integer port,
+            Optional<FirstInvitation> stored,
+            Runnable onListening)
             throws IOException, ClusterException {
         WorkerFolders state = choice.folders();
         boolean mayRepeat = !token.hasElection() && key.isEmpty();
@@ -71,10 +81,11 @@ public record Joining(
             }
             String id = identity.stored().id();
             try (LinkNetwork network = new LinkNetwork(
-                    new LinkNetwork.Way(token, key, port, metrics),
+                    new LinkNetwork.Way(token.shownBy(setup.machine()), key, port, metrics, stored),
                     id,
-                    setup.terms(sessionOfSites()),
+                    setup.terms(sessionOfSites(), code.map(SharedCode::hash).orElse(null)),
                     setup.notices())) {
+                code.ifPresent(each -> network.checkTermsWith(each::objection));
                 onListening.run();
                 if (!isOver) {
                     introduce();

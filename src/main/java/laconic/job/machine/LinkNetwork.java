@@ -1,7 +1,7 @@
 package laconic.job.machine;
 
-import java.io.DataOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
 import laconic.job.Ending;
@@ -19,13 +20,17 @@ import laconic.job.election.Participant;
 import laconic.job.election.Standing;
 import laconic.job.leader.ServerAccess;
 import laconic.job.leader.ServerNetwork;
+import laconic.job.resume.FirstInvitation;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Attendee;
+import laconic.job.status.RunStatus;
 import laconic.network.ClusterException;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
+import laconic.network.call.Caller;
 import laconic.network.call.KeeperCall;
-import laconic.network.call.OwnerCall;
+import laconic.network.call.RunCall;
 import laconic.network.election.ElectionLinks;
 import laconic.network.election.ElectionNetwork;
 import laconic.network.routing.ServerEndpoint;
@@ -39,8 +44,14 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
      * @param key the run's, on a machine that may lead
      * @param listen as {@code --listen} gives it; null if the invitation decides
      * @param metrics as {@code --metrics} gives it; null if the environment decides
+     * @param stored present on the machine of {@code --invite}
      */
-    record Way(Token token, Optional<TlsIdentity> key, Integer listen, HostPort metrics) {
+    record Way(
+            Token token,
+            Optional<TlsIdentity> key,
+            Integer listen,
+            HostPort metrics,
+            Optional<FirstInvitation> stored) {
         /** Whether this is the machine of {@code --invite}. */
         boolean isFirst() {
             return key.isPresent() && !token.hasElection();
@@ -69,11 +80,66 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
         this.way = way;
         this.ownTerms = ownTerms;
         network = new ElectionNetwork(way.token, way.key, way.listen, machine, this, notices);
-        first = way.isFirst() ? Optional.of(network.openServer(ownTerms, LinkNetwork::refuse)) : Optional.empty();
+        way.stored.ifPresent(each -> network.remove(each.invitation().removed()));
+        first = way.isFirst() ? Optional.of(network.openServer(ownTerms)) : Optional.empty();
     }
 
-    private static void refuse(OwnerCall call, DataOutputStream out) throws IOException {
-        throw new IOException("a run of --invite has no owner's key");
+    void serveCalls(RunCall.Service answer) {
+        network.serveCalls(answer);
+    }
+
+    /** As {@link WorkerEndpoint#checkTermsWith}. */
+    void checkTermsWith(Function<String, Optional<String>> check) {
+        if (!way.isFirst()) {
+            network.workers().checkTermsWith(check);
+        }
+    }
+
+    /** Reaches the leader as this machine. */
+    Caller caller() {
+        return Caller.of(way.token, way.key);
+    }
+
+    /** This machine, and then those that have dialled it. */
+    List<Attendee> attendees(Standing standing) {
+        Participant self = standing.self();
+        boolean leads = standing.leadsIn(standing.term());
+        List<Attendee> all = new ArrayList<>();
+        all.add(new Attendee(
+                way.token.pass().machine(),
+                self.hasPlace() ? addresses().get(self.place()) : null,
+                leads ? RunStatus.Role.LEADER : roleOf(self),
+                way.token.name().isPresent(),
+                self.trains(),
+                network::isOwn));
+        for (ElectionLinks.Visitor visitor : network.links().visitors()) {
+            Optional<Participant> known = Optional.ofNullable(heard.get(visitor.id()));
+            all.add(new Attendee(
+                    visitor.pass().machine(),
+                    known.filter(Participant::hasPlace)
+                            .flatMap(each -> addresses().stream()
+                                    .skip(Math.max(0, each.place()))
+                                    .findFirst())
+                            .orElse(visitor.host()),
+                    known.map(LinkNetwork::roleOf).orElse(RunStatus.Role.WORKER),
+                    visitor.pass().provenName().isPresent(),
+                    known.map(Participant::trains).orElse(true),
+                    endpoint -> TlsIdentity.proves(visitor.fingerprint(), endpoint)));
+        }
+        return all;
+    }
+
+    private static RunStatus.Role roleOf(Participant machine) {
+        return machine.hasPlace() ? RunStatus.Role.STANDBY : RunStatus.Role.WORKER;
+    }
+
+    @Override
+    public void remove(List<String> names) {
+        network.remove(names);
+    }
+
+    List<String> removed() {
+        return network.removed();
     }
 
     @Override
@@ -166,6 +232,11 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     }
 
     @Override
+    public void onExcluded(String sentence) {
+        voting.accept(new Voting.Excluded(Ending.badInput(sentence)));
+    }
+
+    @Override
     public void onFailure(String sentence) {
         voting.accept(new Voting.Excluded(Ending.unfinished(sentence)));
     }
@@ -204,9 +275,9 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
 
     /** A successor passes on the terms by which it was admitted. */
     @Override
-    public ServerAccess openServer(OwnerCall.Service service) {
+    public ServerAccess openServer() {
         return new Served(first.orElseGet(() -> network.openServer(
-                network.workers().isAdmitted() ? network.workers().terms() : ownTerms, service)));
+                network.workers().isAdmitted() ? network.workers().terms() : ownTerms)));
     }
 
     @Override
@@ -252,6 +323,19 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
                     .map(Participant::id)
                     .forEach(live::remove);
             return live;
+        }
+
+        @Override
+        public void revoke(String name) throws IOException {
+            network.remove(List.of(name));
+            if (way.stored.isPresent()) {
+                way.stored.get().remove(name);
+            }
+        }
+
+        @Override
+        public List<String> removed() {
+            return network.removed();
         }
 
         /** A first machine's own workers still need the endpoint. */

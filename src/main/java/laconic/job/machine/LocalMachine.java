@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
 import laconic.actor.web.WebServer;
@@ -42,6 +43,7 @@ import laconic.job.mirror.RowCopies;
 import laconic.job.resume.StoredServer;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.TermView;
 import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
 import laconic.job.worker.DutyFile;
@@ -51,6 +53,8 @@ import laconic.network.auth.SharedInvitation;
 import laconic.process.ExitCodes;
 import laconic.process.Notice;
 import laconic.process.Timeouts;
+import laconic.report.terminal.ProgressLine;
+import laconic.report.terminal.RemoteProgress;
 import laconic.script.process.TrainingLoop;
 import laconic.store.WorkerFolders;
 
@@ -67,6 +71,11 @@ final class LocalMachine implements MachinePort, Terminal {
     private final Optional<KeeperFiles> keeper;
     private final Admission admission;
     private final Seat seat;
+    private final RemoteProgress leadersProgress;
+
+    /** Gives the live page its {@code job.json}; empty with {@code --server}. */
+    private final Optional<Supplier<String>> page;
+
     private final ReplicatedEntry newestOnDisk;
     private final CompletableFuture<Void> listening = new CompletableFuture<>();
     private final CompletableFuture<Consumer<Machine.Event>> machine = new CompletableFuture<>();
@@ -114,6 +123,8 @@ final class LocalMachine implements MachinePort, Terminal {
             keeper = Optional.empty();
             directories = (setup, term, before, stored) -> request.first().orElseThrow();
         }
+        leadersProgress = new RemoteProgress(request.console().err(), ProgressLine.onTerminal(), System::nanoTime);
+        page = network instanceof LinkNetwork links ? Optional.of(serveCalls(links)::page) : Optional.empty();
         seat = new Seat(
                 admission.setup,
                 admission.workers,
@@ -121,7 +132,14 @@ final class LocalMachine implements MachinePort, Terminal {
                 request.invitation(),
                 duty,
                 request.console(),
+                page,
                 () -> listening.complete(null));
+    }
+
+    private MachineCalls serveCalls(LinkNetwork links) {
+        MachineCalls answers = new MachineCalls(links, this::setup, request.code(), () -> standing, () -> server);
+        links.serveCalls(answers);
+        return answers;
     }
 
     private KeeperFiles keeperAt(KeeperClient client, RowCopies rows, FileCopies files) {
@@ -143,9 +161,16 @@ final class LocalMachine implements MachinePort, Terminal {
             LocalMachine local = new LocalMachine(request, identity, guard, network, system);
             Optional<WebServer> pages = network.hasFixedLeader()
                     ? Optional.empty()
-                    : MachinePages.serve(request.metrics(), () -> local.standing, local::takesPart, local::shownMember);
+                    : MachinePages.serve(
+                            request.metrics(),
+                            () -> local.standing,
+                            local::takesPart,
+                            local::shownMember,
+                            local.page,
+                            local::notice);
             try {
                 Ending end = local.run();
+                local.leadersProgress.clear();
                 return end.exitCode() == ExitCodes.DONE
                         ? ExitCodes.DONE
                         : Failures.print(new Failure(end), request.console().err());
@@ -266,6 +291,7 @@ final class LocalMachine implements MachinePort, Terminal {
     @Override
     public WorkersPort workers(Consumer<Machine.Event> events) {
         LocalWorkers own = ownWorkers().orElseThrow();
+        page.ifPresent(own.program()::showJob);
         admission.endpoint().ifPresent(endpoint -> {
             endpoint.beforeFault(() -> server.flatMap(LocalServer::member).ifPresent(leading -> RowCopies.awaitPass()));
             endpoint.onCrash(fault -> {
@@ -279,7 +305,7 @@ final class LocalMachine implements MachinePort, Terminal {
     @Override
     public ServerPort server(Standing elected, Consumer<Term.Event> term) {
         String address = network.addresses().get(elected.self().place());
-        server = Optional.of(new LocalServer(seat, elected.term(), address, term, network::openServer, system));
+        server = Optional.of(new LocalServer(seat, elected.term(), address, term, network.openServer(), system));
         return server.get();
     }
 
@@ -291,8 +317,27 @@ final class LocalMachine implements MachinePort, Terminal {
     }
 
     @Override
+    public Optional<String> progress() {
+        return server.flatMap(LocalServer::view).flatMap(TermView::progress).map(ProgressLine.Reading::text);
+    }
+
+    @Override
+    public void showProgress(String line) {
+        leadersProgress.show(line);
+    }
+
+    /** In a run with an election the machine has named its page at its start. */
+    @Override
+    public String pageRemark() {
+        return page.isEmpty()
+                ? "; the first machine shows the progress"
+                : shownMember().map(ClusterMember::pageRemark).orElse("");
+    }
+
+    @Override
     public void follow(Standing next, RunCopy copy) {
         standing = next;
+        network.remove(copy.removed());
         network.follow(next);
         if (!copy.writer().equals(writer)) {
             writer = copy.writer();

@@ -11,7 +11,6 @@ import laconic.job.leader.ServerAccess;
 import laconic.job.setup.JoinMembers;
 import laconic.network.ClusterException;
 import laconic.network.call.KeeperCall;
-import laconic.network.call.OwnerCall;
 import laconic.network.routing.WorkerEndpoint;
 
 /** How a machine reaches the others: by the links of a token, or with {@code --server} by Akka's own connections. */
@@ -36,6 +35,9 @@ interface MachineNetwork extends AutoCloseable {
     /** Connects the workers to this term's leader. */
     void follow(Standing standing);
 
+    /** Ends the connections of the tokens for these names, and refuses them from now on. */
+    default void remove(List<String> names) {}
+
     /** Blocks until a leader has admitted this machine. Returns the workers' endpoint; empty with {@code --server}. */
     Optional<WorkerEndpoint> awaitAdmission() throws ClusterException, InterruptedException;
 
@@ -55,7 +57,7 @@ interface MachineNetwork extends AutoCloseable {
     /** Answers the other machines' requests for saved files. */
     default void serveFiles(KeeperCall answer) {}
 
-    ServerAccess openServer(OwnerCall.Service service);
+    ServerAccess openServer();
 
     @Override
     void close();

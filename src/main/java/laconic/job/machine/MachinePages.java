@@ -6,9 +6,11 @@ import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.MemberConfig;
+import laconic.actor.web.LivePage;
 import laconic.actor.web.MemberPages;
 import laconic.actor.web.WebServer;
 import laconic.actor.wire.ActorSystems;
@@ -17,10 +19,16 @@ import laconic.job.election.Standing;
 import laconic.job.setup.JoinMembers;
 import laconic.network.ClusterException;
 import laconic.network.socket.HostPort;
+import laconic.report.Version;
 import laconic.report.metrics.LeadMetrics;
+import laconic.store.ThisHost;
 
-/** Serves the metrics and health of a machine in a run with an election. They are its server's while it leads, and else its workers'. */
-record MachinePages(LeadMetrics lead, BooleanSupplier isReady, Supplier<Optional<ClusterMember>> member)
+/** Serves the live page, the metrics and the health of a machine in a run with an election. They are its server's while it leads, and else its workers'. */
+record MachinePages(
+        LeadMetrics lead,
+        BooleanSupplier isReady,
+        Supplier<Optional<ClusterMember>> member,
+        Map<String, MemberPages.Content> beforeMember)
         implements WebServer.Pages {
 
     /** @param typed as {@code --metrics} gives it; null if the environment decides */
@@ -28,11 +36,13 @@ record MachinePages(LeadMetrics lead, BooleanSupplier isReady, Supplier<Optional
             HostPort typed,
             Supplier<Standing> standing,
             BooleanSupplier isReady,
-            Supplier<Optional<ClusterMember>> member)
+            Supplier<Optional<ClusterMember>> member,
+            Optional<Supplier<String>> job,
+            Consumer<String> notices)
             throws ClusterException {
         MemberConfig.Metrics configured = JoinMembers.ofEnvironment().metrics();
         HostPort at = typed != null ? typed : new HostPort(configured.host(), configured.port());
-        if (at.port() <= 0) {
+        if (at.port() < 0) {
             return Optional.empty();
         }
         LeadMetrics lead = new LeadMetrics(
@@ -42,8 +52,12 @@ record MachinePages(LeadMetrics lead, BooleanSupplier isReady, Supplier<Optional
                         ? standing.get().standbys().size()
                         : 0);
         try {
-            return Optional.of(new WebServer(
-                    new InetSocketAddress(at.host(), at.port()), null, new MachinePages(lead, isReady, member)));
+            MachinePages pages =
+                    new MachinePages(lead, isReady, member, new LivePage("machine", Version.text()).contents(job));
+            WebServer server = new WebServer(new InetSocketAddress(at.host(), at.port()), null, pages);
+            String host = at.isWildcard() ? ThisHost.name() : at.host();
+            notices.accept("this machine's page is at http://" + new HostPort(host, server.port()));
+            return Optional.of(server);
         } catch (IOException e) {
             throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);
         }
@@ -51,9 +65,9 @@ record MachinePages(LeadMetrics lead, BooleanSupplier isReady, Supplier<Optional
 
     @Override
     public WebServer.Answer answer(HttpExchange request) {
-
-        MemberPages own =
-                member.get().map(ClusterMember::pages).orElseGet(() -> new MemberPages(() -> "", isReady, Map.of()));
+        MemberPages own = member.get()
+                .map(ClusterMember::pages)
+                .orElseGet(() -> new MemberPages(() -> "", isReady, beforeMember));
         return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents()).answer(request);
     }
 }

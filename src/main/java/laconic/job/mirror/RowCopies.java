@@ -10,7 +10,8 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import laconic.network.auth.SharedInvitation;
-import laconic.network.call.OwnerCall;
+import laconic.network.call.Caller;
+import laconic.network.call.RunCall;
 import laconic.process.Timeouts;
 import laconic.store.FolderMirror;
 import laconic.store.TemporaryFolder;
@@ -56,7 +57,7 @@ public final class RowCopies {
     /** Copies from the leader of this term until the connection ends, or until a later term is followed. */
     void follow(SharedInvitation invitation, long term, String address) throws IOException {
         Object stream = begin(term);
-        OwnerCall.MIRROR.make(invitation, address, Timeouts.current().reply(), in -> {
+        Caller.of(invitation).call(RunCall.MIRROR, address, Timeouts.current().reply(), (in, out) -> {
             while (isCurrent(stream)) {
                 apply(stream, new FolderMirror.Pass(in, copy));
             }

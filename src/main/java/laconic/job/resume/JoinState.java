@@ -60,7 +60,7 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
         try {
             folder.record().describe(meant.asked().command(choice.continues()), RunChoice.portable(experiment));
             if (unused != null) {
-                unused.write(folder.checkpoint().resolve(INVITATION));
+                unused.write(state.invitationFile());
             }
             if (choice.continues()) {
                 meant.continuation().store(experiment, meant.asked().members(), state);
@@ -75,18 +75,17 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
         }
     }
 
-    /** The run's invitation, which ends with its state. */
-    public Invitation invitation() throws IOException {
-        Invitation invitation = storedInvitation();
-        if (invitation == null) {
-            invitation = Invitation.create();
-            invitation.write(folder.checkpoint().resolve(INVITATION));
-        }
-        return invitation;
+    /** The file of the run's invitation, which ends with its state. */
+    public static Path invitationFile(RunFolder folder) {
+        return folder.checkpoint().resolve(INVITATION);
+    }
+
+    Path invitationFile() {
+        return invitationFile(folder);
     }
 
     private Invitation storedInvitation() throws IOException {
-        Path file = folder.checkpoint().resolve(INVITATION);
+        Path file = invitationFile();
         return Files.exists(file) ? Invitation.read(file) : null;
     }
 

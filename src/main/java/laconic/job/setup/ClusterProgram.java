@@ -48,6 +48,7 @@ public class ClusterProgram implements Program.Assembler {
     private final Optional<Endpoint> endpoint;
     private final LocalClient localClient = new LocalClient();
     private final EarlyScript early = new EarlyScript(this::trial);
+    private volatile Optional<Supplier<String>> jobPage = Optional.empty();
 
     /**
      * @param hosts whether this member hosts workers or peers
@@ -64,6 +65,16 @@ public class ClusterProgram implements Program.Assembler {
         this.persistent = persistent;
         this.scripts = scripts;
         this.endpoint = endpoint;
+    }
+
+    /** Call it before the member starts. */
+    public void showJob(Supplier<String> page) {
+        jobPage = Optional.of(page);
+    }
+
+    @Override
+    public Optional<Supplier<String>> jobPage() {
+        return jobPage;
     }
 
     private void checkAnnounced(String text) {

@@ -103,8 +103,8 @@ public record JoinSetup(
         return asked.command(continues);
     }
 
-    /** What a server endpoint tells each machine that connects. */
-    public String terms(Long sessionOfSites) {
-        return check.terms(asked.experiment().overrides(), continues, sessionOfSites);
+    /** What a server endpoint tells each machine that connects. The parameters are those of {@link TrainingDescription}. */
+    public String terms(Long sessionOfSites, String code) {
+        return check.terms(asked.experiment().overrides(), continues, sessionOfSites, code);
     }
 }

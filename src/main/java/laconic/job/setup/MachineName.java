@@ -1,10 +1,10 @@
 package laconic.job.setup;
 
+import laconic.network.auth.Pass;
 import laconic.store.ThisHost;
 
 /** A machine's name in a run's messages. */
 public final class MachineName {
-    public static final int LENGTH_MAX = 100;
 
     private MachineName() {}
 
@@ -12,6 +12,6 @@ public final class MachineName {
     public static String ofHost() {
         String devices = System.getenv().getOrDefault("CUDA_VISIBLE_DEVICES", "");
         String name = (ThisHost.name() + (devices.isEmpty() ? "" : "-gpu-" + devices)).replaceAll("[^\\w.-]", "-");
-        return name.substring(0, Math.min(name.length(), LENGTH_MAX));
+        return name.substring(0, Math.min(name.length(), Pass.NAME_LENGTH_MAX));
     }
 }

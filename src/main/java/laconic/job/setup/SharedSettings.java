@@ -21,7 +21,7 @@ public final class SharedSettings {
 
     private SharedSettings() {}
 
-    static boolean isShared(String override) {
+    public static boolean isShared(String override) {
         return ALLOWED.matcher(override).matches()
                 && !READS_FILE.matcher(override).find();
     }

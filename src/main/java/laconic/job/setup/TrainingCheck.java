@@ -56,8 +56,8 @@ public final class TrainingCheck implements Program.Survey {
     }
 
     /** What the first machine tells a machine with a token. */
-    String terms(List<String> overrides, boolean continues, Long sessionOfSites) {
-        return own.asTerms(SharedSettings.among(overrides), continues, sessionOfSites)
+    String terms(List<String> overrides, boolean continues, Long sessionOfSites, String code) {
+        return own.asTerms(SharedSettings.among(overrides), continues, sessionOfSites, code)
                 .text();
     }
 

@@ -28,6 +28,7 @@ import laconic.process.Script;
  * @param overrides the {@link SharedSettings}; only the first machine of a run with a token sends any
  * @param continues whether the leader has {@code --continue}
  * @param sessionOfSites of a run with {@code data="own"} that a fixed leader continues; else null
+ * @param code the hash of the code that the leader shares; null for none
  */
 public record TrainingDescription(
         MemberRange members,
@@ -36,7 +37,8 @@ public record TrainingDescription(
         Map<String, String> settings,
         List<String> overrides,
         boolean continues,
-        Long sessionOfSites) {
+        Long sessionOfSites,
+        String code) {
 
     /** The keys that are not compared. The experiment's name is among them, because it follows the file's name. */
     private static final Set<String> LEFT_OUT = Set.of("name", "problem.script", "problem.arguments");
@@ -60,7 +62,7 @@ public record TrainingDescription(
         settings.keySet().removeAll(LEFT_OUT);
         settings.replaceAll((key, value) -> PATHS.matcher(key).matches() ? value.replaceFirst(".*/", "") : value);
         return script == null
-                ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, null)
+                ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, null, null)
                 : new TrainingDescription(
                         members,
                         SourceFile.withImports(script.file(), script.module()),
@@ -68,6 +70,7 @@ public record TrainingDescription(
                         settings,
                         List.of(),
                         false,
+                        null,
                         null);
     }
 
@@ -93,11 +96,12 @@ public record TrainingDescription(
     TrainingDescription withGroupSize(int processes) {
         Map<String, String> changed = new LinkedHashMap<>(settings);
         changed.put(GROUP, Integer.toString(processes));
-        return new TrainingDescription(members, sources, arguments, changed, overrides, continues, sessionOfSites);
+        return new TrainingDescription(
+                members, sources, arguments, changed, overrides, continues, sessionOfSites, code);
     }
 
-    TrainingDescription asTerms(List<String> shared, boolean isContinued, Long session) {
-        return new TrainingDescription(members, sources, arguments, settings, shared, isContinued, session);
+    TrainingDescription asTerms(List<String> shared, boolean isContinued, Long session, String hash) {
+        return new TrainingDescription(members, sources, arguments, settings, shared, isContinued, session, hash);
     }
 
     /** Whether both have a script, with the same content. */

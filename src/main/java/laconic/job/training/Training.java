@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -258,6 +259,11 @@ public final class Training {
     public Cause cause() {
         Report.Finished end = recorder == null || wasRefused() ? null : recorder.finished();
         return end == null || causeOfRejection != Cause.OTHER ? causeOfRejection : end.cause();
+    }
+
+    /** Empty until the run has reported its progress. Any thread may call this. */
+    public Optional<ProgressLine.Reading> progress() {
+        return Optional.ofNullable(progress).flatMap(ProgressLine::reading);
     }
 
     /** A sentence with the names of the workers that it has by their numbers. Any thread may call this. */

@@ -15,6 +15,8 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECPrivateKey;
+import java.security.interfaces.EdECPrivateKey;
 import java.security.spec.ECGenParameterSpec;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
@@ -110,6 +112,13 @@ public final class TlsIdentity {
             out.writeShort(part.length);
             out.write(part);
         }
+    }
+
+    /** The key's own number. Its encoding could differ between JDKs. */
+    byte[] privateBytes() {
+        return key instanceof EdECPrivateKey edwards
+                ? edwards.getBytes().orElseThrow()
+                : ((ECPrivateKey) key).getS().toByteArray();
     }
 
     public byte[] fingerprint() {

@@ -20,7 +20,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
@@ -61,24 +60,20 @@ final class CallStreams implements AutoCloseable {
     }
 
     /** @param silence the longest wait for the other end to send or to take the next bytes */
-    static CallStreams dial(SharedInvitation invitation, String address, Hello.Purpose purpose, Duration silence)
-            throws IOException {
-        Dialer dialer = Access.of(invitation).dialer(address);
-        try {
-            return Failures.await(dialer.open(
-                    address,
-                    () -> dialer.call(purpose),
-                    (connection, welcome) -> new CallStreams(connection, silence)));
-        } catch (Connection.Refused e) {
-            throw new IOException("it has another secret, another --run, or another release", e);
-        }
+    static CallStreams dial(Access access, String address, Hello.Purpose purpose, Duration silence) throws IOException {
+        Dialer dialer = access.dialer(access.token().serverName());
+        return Failures.await(dialer.open(
+                address, () -> dialer.call(purpose), (connection, welcome) -> new CallStreams(connection, silence)));
     }
 
-    /** Answers a caller that has shown the invitation's key, on a thread of its own. Then closes the connection. */
-    static void serve(Connection connection, Token token, Duration silence, Exchange answer) throws IOException {
+    static void requireOwner(Connection connection, Token token) throws IOException {
         if (!Arrays.equals(connection.peerFingerprint(), token.fingerprint())) {
             throw new IOException("the caller lacks the invitation's key");
         }
+    }
+
+    /** Answers on a thread of its own. Then closes the connection. */
+    static void serve(Connection connection, Duration silence, Exchange answer) {
         CallStreams streams = new CallStreams(connection, silence);
         connection.welcome(new Connection.Welcome("", ""));
         EventLoops.BLOCKING.execute(() -> connection.run(() -> {

@@ -40,10 +40,12 @@ public interface KeeperCall {
 
     private static void make(SharedInvitation invitation, String address, Hello.Purpose purpose, KeeperCall request)
             throws IOException {
-        try (CallStreams streams = CallStreams.dial(invitation, address, purpose, silence())) {
+        try (CallStreams streams = CallStreams.dial(Access.of(invitation), address, purpose, silence())) {
             run(request, streams);
         } catch (EOFException e) {
             throw new IOException("it has closed the connection", e);
+        } catch (Connection.Refused e) {
+            throw new IOException("it has another secret, another --run, or another release", e);
         }
     }
 
@@ -62,7 +64,8 @@ public interface KeeperCall {
 
     /** See {@link CallStreams#serve}. */
     static void serve(Connection connection, Token token, KeeperCall answer) throws IOException {
-        CallStreams.serve(connection, token, silence(), streams -> run(answer, streams));
+        CallStreams.requireOwner(connection, token);
+        CallStreams.serve(connection, silence(), streams -> run(answer, streams));
     }
 
     /** The other end may be flushing a large file. */

@@ -7,6 +7,7 @@ import java.util.Arrays;
 import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import laconic.network.ClusterException;
+import laconic.network.auth.Pass;
 import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
@@ -14,17 +15,23 @@ import laconic.network.socket.ProxySettings;
 import laconic.network.socket.Throttle;
 
 /**
- * How one end gets into a run's network. The ends of one process share their throttle.
+ * How one end gets into a run's network. The ends of one process share their throttle and their removals.
  *
  * @param place of this machine in a {@link SharedInvitation}, as far as it is known
  */
-public record Access(TlsIdentity identity, Token token, ProxySettings proxies, Throttle throttle, IntSupplier place) {
+public record Access(
+        TlsIdentity identity,
+        Token token,
+        ProxySettings proxies,
+        Throttle throttle,
+        Removals removals,
+        IntSupplier place) {
 
     /** With this system property an endpoint listens only on the loopback, as the rehearsal for the archive of classes needs it. */
     public static final String LOOPBACK_ONLY = "laconic.loopback-only";
 
     public Access(TlsIdentity identity, Token token, ProxySettings proxies) {
-        this(identity, token, proxies, new Throttle(), () -> Token.NO_PLACE);
+        this(identity, token, proxies, new Throttle(), new Removals(), () -> Token.NO_PLACE);
     }
 
     /** For a process that shows the invitation's key. */
@@ -33,7 +40,14 @@ public record Access(TlsIdentity identity, Token token, ProxySettings proxies, T
     }
 
     public Access as(TlsIdentity other) {
-        return new Access(other, token, proxies, throttle, place);
+        return new Access(other, token, proxies, throttle, removals, place);
+    }
+
+    /** Whether a greeting has a pass of this run. The peers' pass is only for links. */
+    boolean admits(Hello hello) {
+        return token.accepts(hello.pass(), identity)
+                && hello.fits(token)
+                && (hello instanceof Hello.Link || hello.pass().kind() != Pass.Kind.PEER);
     }
 
     /** A machine that may lead shows the run's certificate on its port, whichever of its endpoints is meant. */

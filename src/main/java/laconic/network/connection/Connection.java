@@ -30,9 +30,16 @@ public final class Connection implements AutoCloseable {
     public record Welcome(String name, String terms) {}
 
     /** The other end will never accept this endpoint. The message is a sentence for the user. */
-    public static final class Refused extends IOException {
+    public static class Refused extends IOException {
         Refused(String sentence) {
             super(sentence);
+        }
+    }
+
+    /** The owner has revoked this end's token. The message is a whole sentence. */
+    public static final class Removed extends Refused {
+        Removed() {
+            super("the run's owner has removed this token's machine; a return needs a token for another name");
         }
     }
 
@@ -48,7 +55,8 @@ public final class Connection implements AutoCloseable {
         WELCOME,
         WRONG_SECRET,
         OTHER_RELEASE,
-        UNKNOWN_LINK
+        UNKNOWN_LINK,
+        REMOVED
     }
 
     private final TcpConnection tcp;
@@ -84,6 +92,7 @@ public final class Connection implements AutoCloseable {
             case OTHER_RELEASE ->
                 throw new Refused("runs another release of Laconic: install the same one on all machines");
             case UNKNOWN_LINK -> throw new UnknownLink();
+            case REMOVED -> throw new Removed();
         };
     }
 
@@ -117,6 +126,10 @@ public final class Connection implements AutoCloseable {
 
     public void refuseSecret() {
         refuse(Verdict.WRONG_SECRET);
+    }
+
+    void refuseRemoved() {
+        refuse(Verdict.REMOVED);
     }
 
     public void refuseUnknownLink() {

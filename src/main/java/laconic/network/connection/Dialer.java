@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLContext;
+import laconic.network.auth.Pass;
 import laconic.network.auth.TlsIdentity;
+import laconic.network.auth.Token;
 import laconic.network.socket.EventLoops;
 import laconic.network.socket.Failures;
 import laconic.network.socket.HostPort;
@@ -85,13 +87,15 @@ public record Dialer(String peer, SSLContext context, Access access) {
         });
     }
 
-    /** The parameters are those of {@link Hello.Link}. */
+    /** The parameters are those of {@link Hello.Link}. Only the server endpoint sees the token. */
     public Hello.Link hello(String name, Hello.Purpose purpose, long link, int port) {
-        return new Hello.Link(access.token().secret(), purpose, name, link, port, route());
+        Token token = access.token();
+        Pass pass = peer.equals(token.serverName()) ? token.pass() : token.peerPass();
+        return new Hello.Link(pass, purpose, name, link, port, route());
     }
 
     public Hello.Call call(Hello.Purpose purpose) {
-        return new Hello.Call(access.token().secret(), purpose, route());
+        return new Hello.Call(access.token().pass(), purpose, route());
     }
 
     private Hello.Route route() {

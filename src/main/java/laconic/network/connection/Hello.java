@@ -1,5 +1,6 @@
 package laconic.network.connection;
 
+import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 
 /** What the dialling end of a {@link Connection} says first. {@link HelloCodec} has the bytes. */
@@ -26,7 +27,14 @@ public sealed interface Hello {
         /** A machine asks who answers at its own address. The welcome has that machine's identity. */
         IDENTIFY,
         /** Replaces the control connection of a link that an outage has interrupted. */
-        RESUME
+        RESUME,
+        /** This and the following ones are a {@link laconic.network.call.RunCall} of the same name. */
+        REMOVE,
+        OUTPUT,
+        LOG,
+        STATUS,
+        PAGE,
+        CODE
     }
 
     /**
@@ -37,7 +45,7 @@ public sealed interface Hello {
      */
     record Route(String peer, int place) {}
 
-    byte[] secret();
+    Pass pass();
 
     Purpose purpose();
 
@@ -52,7 +60,7 @@ public sealed interface Hello {
      * @param port on which the dialling endpoint listens; 0 for none
      * @param route null without an election
      */
-    record Link(byte[] secret, Purpose purpose, String name, long link, int port, Route route) implements Hello {
+    record Link(Pass pass, Purpose purpose, String name, long link, int port, Route route) implements Hello {
 
         @Override
         public boolean fits(Token token) {
@@ -67,7 +75,7 @@ public sealed interface Hello {
      * @param addresses those of the invitation, with commas between them
      * @param place the one that was dialled
      */
-    record Election(byte[] secret, String machine, long ageNanos, String addresses, int place) implements Hello {
+    record Election(Pass pass, String machine, long ageNanos, String addresses, int place) implements Hello {
 
         @Override
         public Purpose purpose() {
@@ -85,7 +93,7 @@ public sealed interface Hello {
      *
      * @param route null without an election
      */
-    record Call(byte[] secret, Purpose purpose, Route route) implements Hello {
+    record Call(Pass pass, Purpose purpose, Route route) implements Hello {
 
         @Override
         public boolean fits(Token token) {

@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Optional;
+import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 import laconic.network.connection.Hello.Purpose;
 import laconic.network.connection.Hello.Route;
@@ -12,7 +13,7 @@ import laconic.network.connection.Hello.Route;
 final class HelloCodec {
 
     /** The last byte is the version. Releases whose links do not resume have 1 and 2. */
-    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 3;
+    private static final int GREETING = 'L' << 24 | 's' << 16 | 't' << 8 | 5;
 
     /** This version has a {@link Route}. Only runs with an election use it. */
     private static final int ROUTED_GREETING = GREETING + 1;
@@ -24,7 +25,9 @@ final class HelloCodec {
     static void write(Hello hello, DataOutputStream out) throws IOException {
         Fields fields = fields(hello);
         out.writeInt(fields.route == null ? GREETING : ROUTED_GREETING);
-        out.write(hello.secret());
+        out.write(hello.pass().secret());
+        out.write(hello.pass().kind().ordinal());
+        out.writeUTF(hello.pass().machine());
         out.writeUTF(fields.name);
         out.write(hello.purpose().ordinal());
         out.writeLong(fields.number);
@@ -53,6 +56,7 @@ final class HelloCodec {
             return Optional.empty();
         }
         byte[] secret = in.readNBytes(Token.SECRET_BYTES);
+        Pass pass = new Pass(Connection.readKind(in, Pass.Kind.values()), in.readUTF(), secret);
         String name = in.readUTF();
         Purpose purpose = Connection.readKind(in, Purpose.values());
         long number = in.readLong();
@@ -63,9 +67,10 @@ final class HelloCodec {
         }
         return Optional.of(
                 switch (purpose) {
-                    case CONTROL, BULK, PROBE, RESUME -> new Hello.Link(secret, purpose, name, number, port, route);
-                    case ELECTION -> new Hello.Election(secret, name, number, route.peer(), route.place());
-                    case MIRROR, STOP, KEEPER, FILES, IDENTIFY -> new Hello.Call(secret, purpose, route);
+                    case CONTROL, BULK, PROBE, RESUME -> new Hello.Link(pass, purpose, name, number, port, route);
+                    case ELECTION -> new Hello.Election(pass, name, number, route.peer(), route.place());
+                    case MIRROR, STOP, KEEPER, FILES, IDENTIFY, REMOVE, OUTPUT, LOG, STATUS, PAGE, CODE ->
+                        new Hello.Call(pass, purpose, route);
                 });
     }
 }

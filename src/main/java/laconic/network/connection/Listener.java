@@ -60,11 +60,16 @@ public final class Listener {
             return;
         }
         Hello hello = greeting.get();
-        if (!access.token().hasSecret(hello.secret()) || !hello.fits(access.token())) {
+        if (!access.admits(hello)) {
             LoggingTrust.refused("from " + connection.host(), "its token is not this run's");
             connection.tcp().loop().schedule(() -> refuseSecret(connection), REFUSAL_MILLIS, TimeUnit.MILLISECONDS);
         } else if (port.release(connection.tcp())) {
-            admitted.accept(connection, hello);
+            Optional<String> name = hello.pass().provenName();
+            if (name.isEmpty() || access.removals().admit(name.get(), connection.tcp())) {
+                admitted.accept(connection, hello);
+            } else {
+                connection.refuseRemoved();
+            }
         }
     }
 

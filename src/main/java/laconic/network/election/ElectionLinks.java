@@ -1,6 +1,7 @@
 package laconic.network.election;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -9,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.compress.coding.DecodeException;
+import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
@@ -55,6 +56,9 @@ public final class ElectionLinks {
         /** This machine can never take part. */
         void onRefused(String sentence);
 
+        /** The owner has removed this machine, or the leader has other code. */
+        void onExcluded(String sentence);
+
         /** The port or a dialler has ended, so the command must end. */
         void onFailure(String sentence);
     }
@@ -70,11 +74,18 @@ public final class ElectionLinks {
     private static final long SIGN_OF_LIFE_NANOS = 2_000_000L * ElectionChannel.HEARTBEAT_MILLIS;
 
     /**
+     * A live machine that has dialled this one.
+     *
+     * @param fingerprint of its process
+     */
+    public record Visitor(String id, Pass pass, String host, byte[] fingerprint) {}
+
+    /**
      * A process that has dialled this machine.
      *
      * @param started by this machine's clock
      */
-    private record Caller(ElectionChannel channel, byte[] fingerprint, String host, long started) {}
+    private record Caller(ElectionChannel channel, Pass pass, byte[] fingerprint, String host, long started) {}
 
     private final Access access;
     private final Lifetime lifetime;
@@ -141,12 +152,15 @@ public final class ElectionLinks {
         Optional.ofNullable(dialled.get(machine)).ifPresent(each -> each.send(answer));
     }
 
-    /** The machines that have dialled this one and are alive, each with the fingerprint of its process. */
-    Map<String, byte[]> liveCallers() {
+    public List<Visitor> visitors() {
         long since = System.nanoTime() - SIGN_OF_LIFE_NANOS;
-        return callers.entrySet().stream()
-                .filter(each -> each.getValue().channel.wasHeardSince(since))
-                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().fingerprint));
+        List<Visitor> live = new ArrayList<>();
+        callers.forEach((machine, caller) -> {
+            if (caller.channel.wasHeardSince(since)) {
+                live.add(new Visitor(machine, caller.pass, caller.host, caller.fingerprint));
+            }
+        });
+        return live;
     }
 
     private void stayConnected(int place, Dialer dialer) {
@@ -165,6 +179,8 @@ public final class ElectionLinks {
         String address = addresses().get(place);
         if (failure instanceof Proxy.Denied) {
             onRefusal(place, failure.getMessage());
+        } else if (failure instanceof Connection.Removed) {
+            receiver.onExcluded(failure.getMessage());
         } else if (failure instanceof Connection.Refused) {
             onRefusal(
                     place,
@@ -199,8 +215,7 @@ public final class ElectionLinks {
         Token token = access.token();
         return dialer.open(
                         addresses().get(place),
-                        () -> new Hello.Election(
-                                token.secret(), id, System.nanoTime() - started, token.address(), place),
+                        () -> new Hello.Election(token.pass(), id, System.nanoTime() - started, token.address(), place),
                         (connection, welcome) -> onWelcome(place, connection, welcome))
                 .thenCompose(ended -> ended);
     }
@@ -237,6 +252,7 @@ public final class ElectionLinks {
         String machine = hello.machine();
         int place = hello.place();
         if (!hasFixedLeader() && !hello.addresses().equals(access.token().address())
+                || !mayHave(hello.pass(), machine)
                 || place < 0
                 || place >= addresses().size()) {
             connection.refuseSecret();
@@ -245,6 +261,7 @@ public final class ElectionLinks {
         takePlace(place);
         Caller caller = new Caller(
                 new ElectionChannel(connection),
+                hello.pass(),
                 connection.peerFingerprint(),
                 connection.host(),
                 System.nanoTime() - hello.ageNanos());
@@ -260,6 +277,14 @@ public final class ElectionLinks {
                 admit(machine, caller, place);
             }
         });
+    }
+
+    /** A voter's identity begins with its name. Under a fixed leader an identity outlives its name, and has no vote. */
+    private boolean mayHave(Pass pass, String identity) {
+        return hasFixedLeader()
+                || pass.provenName()
+                        .map(name -> identity.startsWith(name + "/"))
+                        .orElse(true);
     }
 
     private synchronized void admit(String machine, Caller caller, int place) throws IOException {

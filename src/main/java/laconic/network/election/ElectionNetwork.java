@@ -2,20 +2,23 @@ package laconic.network.election;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import laconic.network.ClusterException;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
 import laconic.network.call.KeeperCall;
-import laconic.network.call.OwnerCall;
+import laconic.network.call.RunCall;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
+import laconic.network.connection.Removals;
 import laconic.network.routing.Endpoint;
 import laconic.network.routing.ServerEndpoint;
 import laconic.network.routing.WorkerEndpoint;
@@ -34,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * <p>The token of {@code --invite} has one address, whose machine leads for good. That machine has only the server's endpoint.
  */
 public final class ElectionNetwork implements AutoCloseable {
-
-    private record Serving(ServerEndpoint endpoint, OwnerCall.Service service) {}
 
     /** A machine that has just started gets this time to learn its place, which it tells the server endpoint. */
     private static final long PLACE_NANOS = 2_000_000_000L;
@@ -58,7 +59,8 @@ public final class ElectionNetwork implements AutoCloseable {
     private final int port;
 
     private final int announcedPort;
-    private volatile Optional<Serving> serving = Optional.empty();
+    private volatile Optional<ServerEndpoint> serving = Optional.empty();
+    private volatile Optional<RunCall.Service> service = Optional.empty();
     private volatile Optional<KeeperCall> files = Optional.empty();
     private String followed = "";
 
@@ -86,6 +88,7 @@ public final class ElectionNetwork implements AutoCloseable {
                 token,
                 new ProxySettings(System.getenv()),
                 new Throttle(),
+                new Removals(),
                 place::get);
         links = new ElectionLinks(access, lifetime, place, id, receiver, notices);
         workers = isFirst ? Optional.empty() : Optional.of(new WorkerEndpoint(access, notices));
@@ -103,6 +106,7 @@ public final class ElectionNetwork implements AutoCloseable {
                 receiver.onFailure("this machine can no longer reach the election: " + reason);
             }
         });
+        workers.ifPresent(each -> each.exclusion().thenAccept(receiver::onExcluded));
         listener.ifPresent(each -> each.start(lifetime));
         if (access.token().hasElection() || workers.isEmpty()) {
             links.start();
@@ -143,32 +147,45 @@ public final class ElectionNetwork implements AutoCloseable {
         switch (hello.purpose()) {
             case ELECTION -> links.accept(connection, (Hello.Election) hello);
             case IDENTIFY -> links.identify(connection);
-            case MIRROR -> OwnerCall.MIRROR.serve(connection, access.token(), serving().service);
-            case STOP -> OwnerCall.STOP.serve(connection, access.token(), serving().service);
-            case FILES ->
-                KeeperCall.serve(
-                        connection,
-                        access.token(),
-                        files.orElseThrow(() -> new IOException("this machine is starting")));
+            case MIRROR, STOP, REMOVE, OUTPUT, LOG, STATUS, PAGE, CODE ->
+                RunCall.of(hello.purpose()).serve(connection, access.token(), started(service));
+            case FILES -> KeeperCall.serve(connection, access.token(), started(files));
             case KEEPER -> throw new IOException("this machine is no keeper");
             case CONTROL, BULK, PROBE, RESUME -> endpointFor((Hello.Link) hello).accept(connection, hello);
         }
     }
 
     private Endpoint endpointFor(Hello.Link hello) throws IOException {
-        return workers.isEmpty() || hello.route().peer().equals(access.token().serverName())
-                ? serving().endpoint
-                : workers();
+        return workers.isEmpty() || hello.route().peer().equals(access.token().serverName()) ? serving() : workers();
     }
 
-    private Serving serving() throws IOException {
-        return serving.filter(each -> !each.endpoint.lifetime().hasEnded())
+    private static <T> T started(Optional<T> part) throws IOException {
+        return part.orElseThrow(() -> new IOException("this machine is starting"));
+    }
+
+    private ServerEndpoint serving() throws IOException {
+        return serving.filter(each -> !each.lifetime().hasEnded())
                 .orElseThrow(() -> new IOException("this machine does not lead"));
     }
 
     /** @param answer for the requests of {@link KeeperCall#makeToMachine} */
     public void serveFiles(KeeperCall answer) {
         files = Optional.of(answer);
+    }
+
+    public void serveCalls(RunCall.Service answer) {
+        service = Optional.of(answer);
+    }
+
+    /** Ends the connections of the tokens for these names, and refuses them from now on. */
+    public void remove(Collection<String> names) {
+        if (access.removals().add(names)) {
+            serving.ifPresent(ServerEndpoint::onRemoval);
+        }
+    }
+
+    public List<String> removed() {
+        return access.removals().names();
     }
 
     int port() {
@@ -213,26 +230,29 @@ public final class ElectionNetwork implements AutoCloseable {
                         : access.token().addresses().get(place));
     }
 
-    /** For the leader. The service answers until the endpoint is closed. */
-    public ServerEndpoint openServer(String terms, OwnerCall.Service service) {
-        byte[] own = access.identity().fingerprint();
-        ServerEndpoint endpoint =
-                new ServerEndpoint(access.as(key.orElseThrow()), port, terms, name -> TlsIdentity.proves(own, name));
-        serving = Optional.of(new Serving(endpoint, service));
+    /** For the leader. */
+    public ServerEndpoint openServer(String terms) {
+        ServerEndpoint endpoint = new ServerEndpoint(access.as(key.orElseThrow()), port, terms, this::isOwn);
+        serving = Optional.of(endpoint);
         return endpoint;
+    }
+
+    /** Whether an endpoint is of this machine. */
+    public boolean isOwn(String endpoint) {
+        return TlsIdentity.proves(access.identity().fingerprint(), endpoint);
     }
 
     /** The other machines that have dialled this one and are alive. */
     public Set<String> liveMachines() {
-        return links.liveCallers().keySet();
+        return links.visitors().stream().map(ElectionLinks.Visitor::id).collect(Collectors.toSet());
     }
 
     /** Whether each of these other machines has reached the server endpoint, or is no longer alive. */
     public boolean haveReached(ServerEndpoint server, Set<String> machines) {
         Set<String> endpoints = server.endpoints();
-        return links.liveCallers().entrySet().stream()
-                .filter(each -> machines.contains(each.getKey()))
-                .allMatch(each -> endpoints.stream().anyMatch(name -> TlsIdentity.proves(each.getValue(), name)));
+        return links.visitors().stream()
+                .filter(each -> machines.contains(each.id()))
+                .allMatch(each -> endpoints.stream().anyMatch(name -> TlsIdentity.proves(each.fingerprint(), name)));
     }
 
     @Override

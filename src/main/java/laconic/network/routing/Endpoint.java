@@ -21,6 +21,7 @@ import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
+import laconic.network.connection.Removals;
 import laconic.network.frame.CompositeBuffer;
 import laconic.network.link.Link;
 import laconic.network.link.LinkBudget;
@@ -83,8 +84,8 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
     /** Handles a packet that is about the endpoints themselves. */
     abstract void onOwnPacket(Packet packet);
 
-    /** Completes when the endpoint has its name. */
-    abstract CompletableFuture<?> named();
+    /** Completes when this endpoint has its name, and may serve the greeting. */
+    abstract CompletableFuture<?> admission(Hello.Link hello);
 
     /** Handles a new link, whose packets are queued until the welcome has been sent. */
     abstract Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello);
@@ -98,6 +99,10 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
 
     final Throttle throttle() {
         return access.throttle();
+    }
+
+    final Removals removals() {
+        return access.removals();
     }
 
     public final Lifetime lifetime() {
@@ -293,7 +298,7 @@ public abstract sealed class Endpoint implements AutoCloseable permits ServerEnd
         }
         CompletableFuture<String> host = hostOf(connection, hello);
         connection.after(
-                CompletableFuture.allOf(host, named()),
+                CompletableFuture.allOf(host, admission(hello)),
                 () -> serve(connection, hello, peerOf(connection, hello, host.join())));
     }
 

@@ -1,5 +1,6 @@
 package laconic.network.routing;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 import laconic.compress.coding.Records;
 import laconic.network.ClusterException;
 import laconic.network.auth.Invitation;
+import laconic.network.auth.Pass;
 import laconic.network.auth.Token;
 import laconic.network.connection.Access;
 import laconic.network.connection.Connection;
@@ -62,6 +64,9 @@ public final class ServerEndpoint extends Endpoint {
 
     /** For each endpoint with a port, the host:port that is being probed, or has answered. */
     private final Map<String, String> ports = new ConcurrentHashMap<>();
+
+    /** For each endpoint with a token for one name, that name. */
+    private final Map<String, String> tokens = new TreeMap<>();
 
     private final Set<String> experiments = new HashSet<>();
     private volatile EndpointDirectory directory = EndpointDirectory.EMPTY;
@@ -221,11 +226,26 @@ public final class ServerEndpoint extends Endpoint {
         return link != null;
     }
 
+    /** Ends the links of the revoked tokens, without waiting for their silence. The other endpoints do the same. */
+    public synchronized void onRemoval() {
+        List<String> removed = removals().names();
+        links().values().stream()
+                .filter(link -> removed.contains(tokens.getOrDefault(link.peer(), "")))
+                .toList()
+                .forEach(link -> link.lifetime().end("the owner has removed the machine"));
+        publish();
+    }
+
     private synchronized void publish() {
         addresses.keySet().retainAll(links().keySet());
         Map<String, String> endpoints = new TreeMap<>();
         addresses.forEach((endpoint, address) -> endpoints.put(endpoint, address.getNow("")));
-        directory = new EndpointDirectory(endpoints, Set.copyOf(experiments));
+        tokens.keySet().retainAll(links().keySet());
+        directory = new EndpointDirectory(
+                endpoints,
+                Set.copyOf(experiments),
+                Map.copyOf(tokens),
+                Set.copyOf(removals().names()));
         sendAll(Packet.Kind.DIRECTORY, directory.bytes());
         publishRates();
         if (hasEnded) {
@@ -242,12 +262,15 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     @Override
-    CompletableFuture<?> named() {
-        return CompletableFuture.completedFuture(null);
+    CompletableFuture<?> admission(Hello.Link hello) {
+        return hello.pass().kind() == Pass.Kind.PEER
+                ? CompletableFuture.failedFuture(new IOException("the server endpoint needs a token"))
+                : CompletableFuture.completedFuture(null);
     }
 
     @Override
     synchronized Welcome onLinkAccepted(Link link, Connection control, Hello.Link hello) {
+        hello.pass().provenName().ifPresent(name -> tokens.put(link.peer(), name));
         locate(link, control, hello);
         if (!limits.isEmpty()) {
             sendLimit(link);

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
@@ -25,6 +26,7 @@ import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
+import laconic.network.connection.Silence;
 import laconic.network.link.Link;
 import laconic.network.link.LinkDialer;
 import laconic.network.link.Packet;
@@ -57,9 +59,12 @@ public final class WorkerEndpoint extends Endpoint {
     private final Consumer<String> notices;
     private final CompletableFuture<Welcome> welcome = new CompletableFuture<>();
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final CompletableFuture<String> exclusion = new CompletableFuture<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private final CompletableFuture<Link> firstLink = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
+    private final PeerGate gate = new PeerGate();
+    private volatile Function<String, Optional<String>> objection = terms -> Optional.empty();
     private volatile MeasuredLinks measured = MeasuredLinks.UNKNOWN;
     private volatile Consumer<Fault> crash = fault -> {};
     private volatile EndpointDirectory directory = EndpointDirectory.EMPTY;
@@ -121,7 +126,7 @@ public final class WorkerEndpoint extends Endpoint {
             }
         } catch (TimeoutException | ExecutionException e) {
             throw ClusterException.notFinished(
-                    silence() + " within " + timeout.orElseThrow().toSeconds() + " s" + causes());
+                    silence(" within " + timeout.orElseThrow().toSeconds() + " s"));
         } finally {
             if (!isAdmitted()) {
                 close();
@@ -137,21 +142,18 @@ public final class WorkerEndpoint extends Endpoint {
         welcome.thenRun(action);
     }
 
-    private String silence() {
-        return "no run has answered at " + token().address();
+    private String silence(String duration) {
+        return Silence.sentence(token(), duration, obstacle, proxy != null);
     }
 
-    private String causes() {
-        Throwable last = obstacle;
-        if (last instanceof Proxy.Unusable) {
-            return ": " + last.getMessage();
-        }
-        return " (" + (last == null ? "no answer" : Failures.reason(last))
-                + "): the token's run has ended or is not started, or "
-                + (proxy == null
-                        ? "a firewall blocks that port"
-                        : "the proxy cannot reach that port (NO_PROXY names the hosts that need no proxy)")
-                + ", or the port is mapped to another and the first machine lacks --listen";
+    /** @param check gives a sentence if this endpoint must not take part in a run with these terms. A restarted server may have other terms */
+    public void checkTermsWith(Function<String, Optional<String>> check) {
+        objection = check;
+    }
+
+    /** Completes with a sentence if the owner has removed this machine, or if this machine has objected to the terms. */
+    public CompletableFuture<String> exclusion() {
+        return exclusion.copy();
     }
 
     /**
@@ -191,8 +193,10 @@ public final class WorkerEndpoint extends Endpoint {
     private void stayConnected(Dialer dialer, String address, int port, Lifetime own) {
         LinkDialer.Request request = new LinkDialer.Request(dialer, () -> address, isAdmitted() ? name() : "", port);
         LinkDialer.open(request, budget(), this::onPacket, (link, answer) -> {
-                    onAdmitted(link, own);
-                    welcome.complete(answer);
+                    objection.apply(answer.terms()).ifPresentOrElse(why -> decline(link, why), () -> {
+                        onAdmitted(link, own);
+                        welcome.complete(answer);
+                    });
                 })
                 .thenCompose(link -> link.lifetime().ended())
                 .whenComplete((reason, failure) -> own.execute(() -> {
@@ -200,6 +204,12 @@ public final class WorkerEndpoint extends Endpoint {
                             failure == null ? onServerLost(reason) : onObstacle(Failures.cause(failure), address);
                     pause.ifPresent(millis -> own.after(millis, () -> stayConnected(dialer, address, port, own)));
                 }));
+    }
+
+    private void decline(Link link, String why) {
+        stopDialling();
+        link.close(why);
+        exclusion.complete(why);
     }
 
     private OptionalLong onServerLost(String reason) {
@@ -210,6 +220,10 @@ public final class WorkerEndpoint extends Endpoint {
 
     /** Returns the pause before the next attempt; empty for no further attempt. */
     private OptionalLong onObstacle(Throwable failure, String address) {
+        if (failure instanceof Connection.Removed) {
+            exclusion.complete(failure.getMessage());
+            return OptionalLong.empty();
+        }
         if (failure instanceof Connection.Refused) {
             refuse("the machine at " + address + " " + failure.getMessage());
             return OptionalLong.empty();
@@ -229,7 +243,7 @@ public final class WorkerEndpoint extends Endpoint {
                 : !isAdmitted() && (obstacle == null || obstacle instanceof Proxy.Unusable);
         obstacle = failure;
         if (isNews && !hasElection()) { // An elected leader opens its endpoint a moment later.
-            notices.accept(silence() + " yet" + causes() + "; retrying");
+            notices.accept(silence(" yet") + "; retrying");
         }
         return OptionalLong.of(RETRY_MILLIS);
     }
@@ -272,8 +286,10 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     @Override
-    CompletableFuture<?> named() {
-        return welcome;
+    CompletableFuture<?> admission(Hello.Link hello) {
+        return hello.purpose() == Hello.Purpose.CONTROL
+                ? welcome.thenCompose(named -> gate.admission(hello.name()))
+                : welcome;
     }
 
     @Override
@@ -402,6 +418,10 @@ public final class WorkerEndpoint extends Endpoint {
     }
 
     private void onDirectory(EndpointDirectory next) {
+        for (String peer : gate.onDirectory(next)) {
+            Optional.ofNullable(links().get(peer))
+                    .ifPresent(link -> link.lifetime().end("the owner has removed the machine"));
+        }
         synchronized (dialled) {
             directory = next;
             for (String peer : next.endpoints().keySet()) {

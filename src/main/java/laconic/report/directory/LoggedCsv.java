@@ -84,7 +84,21 @@ public final class LoggedCsv {
 
     /** All whole lines; none if there is no file. */
     public List<Logged.Line> read() throws IOException {
-        String text = Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "";
+        return parse(Files.exists(file) ? new String(Files.readAllBytes(file), StandardCharsets.UTF_8) : "");
+    }
+
+    /** The beginning of a file's text, up to the end of its header. A quoted name may have a line break. */
+    public static String headerOf(String text) {
+        for (Matcher cell = HEADING.matcher(text); cell.find(); ) {
+            if (!cell.group(3).equals(",")) {
+                return text.substring(0, cell.end());
+            }
+        }
+        return text;
+    }
+
+    /** The whole lines of a file's text. */
+    public static List<Logged.Line> parse(String text) {
         List<String> columns = new ArrayList<>();
         int start = 0;
         for (Matcher cell = HEADING.matcher(text); start == 0 && cell.find(); ) {

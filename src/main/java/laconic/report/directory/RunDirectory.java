@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import laconic.node.Row;
 import laconic.node.event.LoopProgress;
 
@@ -62,5 +63,26 @@ public final class RunDirectory {
             throw new InvalidRunException(directory + " has no " + name + " (" + what + ")");
         }
         return file;
+    }
+
+    /** The file with the output of a worker on a cluster. */
+    public static String scriptOutputOf(int worker) {
+        return worker == 0 ? SCRIPT_OUTPUT : SCRIPT_OUTPUT.replace(".", "-" + worker + ".");
+    }
+
+    /** The names of the machines or sites, as a stop has recorded them; empty if it has not. */
+    public static List<String> workerNames(Path directory) {
+        try {
+            Object names = SummaryJson.read(directory.resolve("summary.json")).get("worker_names");
+            return names instanceof List<?> all
+                    ? all.stream()
+                            .filter(Objects::nonNull)
+                            .map(String::valueOf)
+                            .distinct()
+                            .toList()
+                    : List.of();
+        } catch (IOException e) {
+            return List.of();
+        }
     }
 }

@@ -32,6 +32,10 @@ final class LiveLoops {
         return recent.max(Field.TIME_S) > before;
     }
 
+    LoopProgress recent() {
+        return recent;
+    }
+
     /** The loops' state for a JSON writer; null for a run without training loops, and before their first report. */
     Map<String, Object> view(Row newest) {
         LoopProgress now = recent.current();

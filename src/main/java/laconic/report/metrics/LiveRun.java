@@ -9,6 +9,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Limit;
+import laconic.node.event.Logged;
+import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.node.event.Validation;
 import laconic.node.event.WorkerNames;
@@ -71,10 +75,31 @@ public final class LiveRun implements Consumer<Report> {
 
     private double validationLoss = Double.NaN;
     private final LiveLoops loops = new LiveLoops();
+    private final LiveNumbers numbers = new LiveNumbers();
+    private Optional<String> limit = Optional.empty();
     private Row newest;
     private long newestCame;
     private int stride = 1;
     private int skipped;
+
+    /**
+     * The run's present state.
+     *
+     * @param loops one line for each worker
+     * @param hosts the first and the last node of each member, by host:port
+     * @param lost the nodes that have come, and are gone
+     * @param wanted a text on the answers that the open round has, if that round has waited for long
+     */
+    public record Snapshot(
+            LoopProgress loops,
+            double secondsLeft,
+            boolean hasRounds,
+            Map<String, int[]> hosts,
+            WorkerNames names,
+            List<Integer> lost,
+            Optional<String> wanted,
+            Optional<String> limit,
+            List<String> warnings) {}
 
     public LiveRun() {
         this(System::nanoTime);
@@ -172,6 +197,10 @@ public final class LiveRun implements Consumer<Report> {
             }
         } else if (report instanceof Report.Script script && script.event() instanceof Validation validation) {
             validationLoss = validation.loss();
+        } else if (report instanceof Report.Script script && script.event() instanceof Logged.Lines lines) {
+            numbers.accept(lines);
+        } else if (report instanceof Report.Script script && script.event() instanceof Limit now) {
+            limit = Optional.of(now.text());
         } else if (report instanceof Report.Finished finished) {
             active = false;
             end = finished.isDeserted()
@@ -250,6 +279,23 @@ public final class LiveRun implements Consumer<Report> {
         }
     }
 
+    public synchronized Snapshot snapshot() {
+        List<Integer> gone = IntStream.range(0, outline == null ? 0 : outline.n())
+                .filter(node -> !isVacant(node) && state(node).equals("dead"))
+                .boxed()
+                .toList();
+        return new Snapshot(
+                loops.recent().current(),
+                loops.recent().secondsLeft(),
+                newestRound >= 0,
+                hosts,
+                workerNames,
+                gone,
+                Optional.ofNullable(wanted),
+                limit,
+                List.copyOf(warnings));
+    }
+
     /** The whole state as maps, lists, texts, numbers and null, for a JSON writer; empty before the first run. */
     public synchronized Map<String, Object> view() {
         Map<String, Object> view = new LinkedHashMap<>();
@@ -290,6 +336,7 @@ public final class LiveRun implements Consumer<Report> {
         view.put("choice", choice);
         view.put("warnings", List.copyOf(warnings));
         view.put("loops", loops.view(newest));
+        view.put("logged", numbers.view());
         view.put("edges", outline.edges());
         view.put("events", new ArrayList<>(events));
         return view;

@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -33,6 +34,7 @@ import laconic.report.metrics.StopProgress;
 public final class ProgressLine implements Consumer<Report> {
 
     private static final long TERMINAL_NANOS = 100_000_000L;
+    private static final long READING_NANOS = 1_000_000_000L;
     private static final long PLAIN_LEAST_NANOS = 5_000_000_000L;
     private static final long PLAIN_MOST_NANOS = 60_000_000_000L;
     private static final double NANOS = 1e9;
@@ -44,7 +46,7 @@ public final class ProgressLine implements Consumer<Report> {
     /** The exchange waits if no round has ended in the time of so many usual windows. */
     private static final double LATE_WINDOWS = 2;
 
-    private static final String CLEAR = "\r\u001b[K";
+    static final String CLEAR = "\r\u001b[K";
 
     private final PrintWriter out;
     private final boolean terminal;
@@ -94,6 +96,19 @@ public final class ProgressLine implements Consumer<Report> {
     private Report.Incident declined;
     private boolean declinePrinted;
     private boolean finished;
+
+    /**
+     * The progress line at one moment.
+     *
+     * @param standsStill whether no worker takes a step, or no exchange ends
+     * @param awaited the sites or workers for which the others wait, as far as the hub names them
+     */
+    public record Reading(String text, boolean standsStill, List<String> awaited) {}
+
+    /** Readers of the line do not wait for a terminal that blocks. Null before the first line. */
+    private volatile Reading reading;
+
+    private long read;
 
     /** A run's progress at one time. {@code done} is the completed fraction. */
     private record Mark(double seconds, long round, double done) {}
@@ -189,6 +204,13 @@ public final class ProgressLine implements Consumer<Report> {
             newer = from;
             shown = now;
         }
+        boolean isDue = report instanceof Report.Script || now - read >= READING_NANOS;
+        if (isDue && (!loops.lines().isEmpty() || !onlyLoops)) {
+            read = now;
+            reading = loops.lines().isEmpty()
+                    ? new Reading(ofRounds(seconds(now)), false, List.of())
+                    : readLoops(seconds(now));
+        }
         boolean hasNews = !loops.lines().isEmpty() && (terminal || reported != shownLoops);
         if (now - shown >= interval(now) && (hasNews || !onlyLoops)) {
             shown = now;
@@ -217,9 +239,16 @@ public final class ProgressLine implements Consumer<Report> {
 
     /** The interval between permanent lines grows with the run's duration. */
     private long interval(long now) {
-        return terminal
-                ? TERMINAL_NANOS
-                : Math.min(PLAIN_MOST_NANOS, Math.max(PLAIN_LEAST_NANOS, (now - started) / 10));
+        return terminal ? TERMINAL_NANOS : plainInterval(now - started);
+    }
+
+    static long plainInterval(long runNanos) {
+        return Math.min(PLAIN_MOST_NANOS, Math.max(PLAIN_LEAST_NANOS, runNanos / 10));
+    }
+
+    /** Empty before the run's first progress. */
+    public Optional<Reading> reading() {
+        return Optional.ofNullable(reading);
     }
 
     private void show(double seconds) {
@@ -235,10 +264,14 @@ public final class ProgressLine implements Consumer<Report> {
     }
 
     String ofLoops(double seconds) {
-        LoopProgress now = loops.current();
-        Map<LoopProgress.Finding, String> news = now.findings();
+        Map<LoopProgress.Finding, String> news = loops.current().findings();
         news.keySet().removeIf(finding -> !printed.add(finding));
         LoopText.few(List.copyOf(news.values())).forEach(text -> out.println((line ? CLEAR : "") + names.in(text)));
+        return readLoops(seconds).text;
+    }
+
+    private Reading readLoops(double seconds) {
+        LoopProgress now = loops.current();
         double ofAll =
                 reported.lines().stream().mapToDouble(this::stillSeconds).min().orElse(0);
         Map<Integer, Double> stillFor = reported.lines().stream()
@@ -252,10 +285,11 @@ public final class ProgressLine implements Consumer<Report> {
         if (reported.lines().stream().allMatch(each -> each.isStillAfter(ofAll))) {
             parts.add(reported.position(Field.DONE) >= 1 ? "last exchange or evaluation for " : "no step for ");
             String whom = awaited.isEmpty() ? "" : names.in(", waiting for " + LoopText.listed(awaited));
-            return String.join("  ", parts) + Units.seconds(ofAll) + whom + still;
+            return new Reading(String.join("  ", parts) + Units.seconds(ofAll) + whom + still, true, awaited);
         }
         if (now.isDealt() && reported.max(Field.STEP) > now.max(Field.STEP) && isRoundLate()) {
-            return parts.get(0) + "  the exchange waits" + still; // Losses and speeds come with the exchanges.
+            // Losses and speeds come with the exchanges.
+            return new Reading(parts.get(0) + "  the exchange waits" + still, true, awaited);
         }
         parts.addAll(LoopText.speeds(now, now.shares(), names));
         double left = DoubleStream.of(
@@ -263,7 +297,8 @@ public final class ProgressLine implements Consumer<Report> {
                 .filter(Double::isFinite)
                 .min()
                 .orElse(Double.NaN);
-        return String.join("  ", parts) + (Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left)) + still;
+        String eta = Double.isNaN(left) ? "" : "  ETA " + Units.seconds(left);
+        return new Reading(String.join("  ", parts) + eta + still, false, List.of());
     }
 
     private double evaluatedLoss() {

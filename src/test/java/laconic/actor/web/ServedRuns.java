@@ -6,6 +6,7 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import laconic.actor.protocol.Run;
 import laconic.compress.coding.Chunks;
 import laconic.network.ClusterException;
@@ -49,7 +50,7 @@ public final class ServedRuns implements AutoCloseable {
         live.accept(new Report.Evaluated(new Row()));
         LivePage page = new LivePage("server", "test");
         page.show(live);
-        contents = page.contents();
+        contents = page.contents(Optional.empty());
         metrics = new WebServer(any, null, new MemberPages(() -> "", () -> true, contents));
     }
 

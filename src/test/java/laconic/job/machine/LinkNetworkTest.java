@@ -26,7 +26,8 @@ import laconic.network.ClusterException;
 import laconic.network.auth.SharedInvitation;
 import laconic.network.auth.TlsIdentity;
 import laconic.network.auth.Token;
-import laconic.network.call.OwnerCall;
+import laconic.network.call.Caller;
+import laconic.network.call.RunCall;
 import laconic.network.connection.Access;
 import laconic.network.connection.Dialer;
 import laconic.network.connection.Hello;
@@ -47,7 +48,8 @@ class LinkNetworkTest {
         final HostedVoting voting;
 
         Voter(String id, Token token, Optional<TlsIdentity> key) throws ClusterException {
-            network = new LinkNetwork(new LinkNetwork.Way(token, key, null, null), id, "", notices::add);
+            network = new LinkNetwork(
+                    new LinkNetwork.Way(token, key, null, null, Optional.empty()), id, "", notices::add);
             voting = new HostedVoting(Jobs.elected(id, 2, token.addresses()), this);
         }
 
@@ -104,7 +106,7 @@ class LinkNetworkTest {
         try (Voter leader = new Voter("north", token, Optional.of(invitation.identity()));
                 Voter worker = new Voter("south", token, Optional.empty())) {
             await().atMost(PATIENCE).until(() -> leader.voting.standing().leadsIn(1));
-            leader.network.openServer((call, out) -> out.writeUTF("stopped"));
+            leader.network.serveCalls((call, in, out) -> out.writeUTF("stopped"));
             try (Voter copy = new Voter("south", token, Optional.empty())) {
                 Ending refusal = copy.voting.awaitExclusion();
                 assertThat(refusal.reason()).startsWith("the machine south is in the run already, at 127.0.0.1");
@@ -119,7 +121,7 @@ class LinkNetworkTest {
             Dialer holder = new Access(TlsIdentity.create(), token, new ProxySettings(Map.of())).dialer(address);
             assertThatThrownBy(() -> Failures.await(holder.ask(address, holder.call(Hello.Purpose.STOP))))
                     .isInstanceOf(IOException.class);
-            OwnerCall.STOP.make(invitation, address, PATIENCE, in -> assertThat(in.readUTF())
+            Caller.of(invitation).call(RunCall.STOP, address, PATIENCE, (in, out) -> assertThat(in.readUTF())
                     .isEqualTo("stopped"));
 
             assertThat(leader.voting.commit(1, new byte[] {7})).isTrue();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import laconic.Damages;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.member.FormerMembers;
@@ -45,7 +46,7 @@ class DamagedRunDirectoryTest {
         first.join(first);
         run = first.state.folder();
         server = first.state.server();
-        first.state.invitation();
+        FirstInvitation.open(first.state, "a:1", Optional.empty(), false);
         String experiment = first.kept.record().experiment();
         ClusterMember.storeContinued(SESSION, experiment, 2, server, null, new ClusterProgram(false, true, null));
         Files.createFile(first.kept.folder().resolve("worker-0.model"));

@@ -60,7 +60,7 @@ class TrainingCheckTest {
 
     private void assertRefused(String difference, String... overrides) {
         assertThatThrownBy(() -> member("second/train.py", false, overrides)
-                        .require(TrainingDescription.parse(server.terms(List.of(), false, null))))
+                        .require(TrainingDescription.parse(server.terms(List.of(), false, null, null))))
                 .isInstanceOf(BadInputException.class)
                 .hasMessage(difference
                         + "; all machines must run the same training, unless this one has --allow-different");
@@ -153,7 +153,7 @@ class TrainingCheckTest {
         write("second/other.py", "pass\n");
         TrainingCheck member = member("second/other.py", true, "problem.arguments=[mine]");
 
-        member.require(TrainingDescription.parse(server.terms(List.of(), false, null)));
+        member.require(TrainingDescription.parse(server.terms(List.of(), false, null, null)));
 
         assertThat(member.answer(server.question())).contains("in line 1; with --allow-different");
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/other.py"));

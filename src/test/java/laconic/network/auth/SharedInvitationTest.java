@@ -20,7 +20,7 @@ class SharedInvitationTest {
         Token token =
                 Token.parse(new SharedInvitation(LEADERS, SECRET, "").token().text());
 
-        assertThat(HexFormat.of().formatHex(token.secret())).isEqualTo("cc299e4ee930c7521fa10147e69eaf42");
+        assertThat(HexFormat.of().formatHex(token.pass().secret())).isEqualTo("cc299e4ee930c7521fa10147e69eaf42");
         assertThat(token.serverName()).isEqualTo("server-ba25be67b2b335a2");
         assertThat(token.addresses()).isEqualTo(LEADERS);
         assertThat(token.hasElection()).isTrue();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.util.HexFormat;
 import java.util.Optional;
 import laconic.network.Garbage;
+import laconic.network.auth.Pass;
 import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.TcpConnection;
 import org.junit.jupiter.api.Test;
@@ -17,18 +18,15 @@ import org.junit.jupiter.api.Test;
 class HelloCodecTest {
 
     private static final String SECRET = "00112233445566778899aabbccddeeff";
+    private static final Pass PASS = new Pass(Pass.Kind.OWN, "m", HexFormat.of().parseHex(SECRET));
 
     @Test
     void greetingsHaveTheirDocumentedBytes() throws IOException {
-        byte[] secret = HexFormat.of().parseHex(SECRET);
-
+        assertBytes(new Hello.Link(PASS, Purpose.BULK, "a", 7, 9, null), "4c737405", "000161 01 0000000000000007 0009");
+        assertBytes(new Hello.Election(PASS, "a", 7, "b", 2), "4c737406", "000161 03 0000000000000007 0000 000162 02");
         assertBytes(
-                new Hello.Link(secret, Purpose.BULK, "a", 7, 9, null), "4c737403", "000161 01 0000000000000007 0009");
-        assertBytes(
-                new Hello.Election(secret, "a", 7, "b", 2), "4c737404", "000161 03 0000000000000007 0000 000162 02");
-        assertBytes(
-                new Hello.Call(secret, Purpose.STOP, new Hello.Route("b", -1)),
-                "4c737404",
+                new Hello.Call(PASS, Purpose.STOP, new Hello.Route("b", -1)),
+                "4c737406",
                 "0000 05 0000000000000000 0000 000162 ff");
     }
 
@@ -39,7 +37,7 @@ class HelloCodecTest {
 
     @Test
     void damagedGreetingsTakeLittleMemory() throws Exception {
-        Hello hello = new Hello.Election(HexFormat.of().parseHex(SECRET), "north", 7, "a:1,b:2", 1);
+        Hello hello = new Hello.Election(PASS, "north", 7, "a:1,b:2", 1);
         Garbage.feed(TcpConnection.bytesOf(out -> HelloCodec.write(hello, out)), HelloCodecTest::read);
     }
 
@@ -48,7 +46,7 @@ class HelloCodecTest {
     }
 
     private static void assertBytes(Hello hello, String version, String fields) throws IOException {
-        byte[] expected = HexFormat.of().parseHex(version + SECRET + fields.replace(" ", ""));
+        byte[] expected = HexFormat.of().parseHex(version + SECRET + "0100016d" + fields.replace(" ", ""));
         ByteArrayOutputStream written = new ByteArrayOutputStream();
         HelloCodec.write(hello, new DataOutputStream(written));
 

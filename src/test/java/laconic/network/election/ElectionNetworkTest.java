@@ -159,6 +159,11 @@ class ElectionNetworkTest {
         }
 
         @Override
+        public void onExcluded(String sentence) {
+            events.add(sentence);
+        }
+
+        @Override
         public void onFailure(String sentence) {
             events.add(sentence);
         }

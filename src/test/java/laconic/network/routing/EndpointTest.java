@@ -172,7 +172,10 @@ class EndpointTest {
     @Test
     void aServerWithAnotherCertificateIsRefused() {
         assertRefused(
-                new Token(relay.address(), TlsIdentity.create().fingerprint(), token().secret()),
+                new Token(
+                        relay.address(),
+                        TlsIdentity.create().fingerprint(),
+                        token().pass().secret()),
                 "has another certificate");
     }
 
@@ -286,7 +289,7 @@ class EndpointTest {
                         "the terms",
                         endpoint.name(),
                         token().text(),
-                        new String(token().secret(), ISO_8859_1));
+                        new String(token().pass().secret(), ISO_8859_1));
     }
 
     @Test

@@ -64,7 +64,8 @@ class GarbageTest {
         machine = new ElectionNetwork(
                 token, Optional.of(invitation.identity()), port, "north", new Voter(), notice -> {});
         machine.start();
-        first = machine.openServer("", (call, out) -> out.write(1));
+        machine.serveCalls((call, in, out) -> out.write(1));
+        first = machine.openServer("");
         worker = WorkerEndpoint.open(token, null, TIMEOUT, notice -> {});
         dialer = new Access(identity, token, new ProxySettings(Map.of())).dialer(token.serverName());
         sound = first.links().get(worker.name());
@@ -163,7 +164,7 @@ class GarbageTest {
                 .putInt(message.length)
                 .put(message)
                 .array();
-        Hello hello = new Hello.Election(invitation.token().secret(), "south", 0, address, 0);
+        Hello hello = new Hello.Election(invitation.token().pass(), "south", 0, address, 0);
         for (int seed = 0; seed < SEEDS; seed++) {
             assertClosedBy(Garbage.of(bytes, seed), open(hello));
         }
@@ -196,6 +197,9 @@ class GarbageTest {
 
         @Override
         public void onRefused(String sentence) {}
+
+        @Override
+        public void onExcluded(String sentence) {}
 
         @Override
         public void onFailure(String sentence) {}

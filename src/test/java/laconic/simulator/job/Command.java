@@ -121,6 +121,21 @@ final class Command implements MachinePort, Terminal {
     }
 
     @Override
+    public Optional<String> progress() {
+        return Optional.empty();
+    }
+
+    @Override
+    public void showProgress(String line) {
+        notice(line);
+    }
+
+    @Override
+    public String pageRemark() {
+        return "";
+    }
+
+    @Override
     public void follow(Standing standing, RunCopy copy) {
         if (!world.shape.hasFixedLeader() && (standing.term() != term || standing.leaderPlace() != leaderPlace)) {
             term = standing.term();

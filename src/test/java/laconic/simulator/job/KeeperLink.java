@@ -107,8 +107,7 @@ final class KeeperLink implements KeeperPort {
 
     @Override
     public CompletableFuture<Void> sendBackup(RunCopy copy, boolean leads, boolean withModel) {
-        RunCopy sent =
-                new RunCopy(copy.state(), copy.exitCode(), 0, copy.address(), copy.directory(), "", copy.server());
+        RunCopy sent = copy.at(0, copy.address(), copy.directory(), "");
         return disk.read(
                         own.mailbox,
                         () -> withModel ? own.files.checkpoint(versionOf(copy).session()) : WorkerCheckpoint.NONE)

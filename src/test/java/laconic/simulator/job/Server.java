@@ -346,6 +346,11 @@ final class Server implements ServerPort {
     }
 
     @Override
+    public CompletableFuture<Void> revoke(String name) {
+        return write(() -> {});
+    }
+
+    @Override
     public CompletableFuture<Void> probeDisk() {
         return write(() -> {});
     }

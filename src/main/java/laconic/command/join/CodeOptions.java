@@ -1,0 +1,60 @@
+package laconic.command.join;
+
+import laconic.experiment.BadInputException;
+import picocli.CommandLine.Option;
+
+/** The options of {@code laconic join} with which a project travels. */
+final class CodeOptions {
+
+    static final String ACCEPT = "--accept-code";
+    static final String INSTALL = "--install";
+
+    /** The value of {@link #ACCEPT} without a hash. */
+    static final String ANY = "any";
+
+    @Option(
+            names = "--share-code",
+            description =
+                    "With --invite or an invitation: offers the files of this folder, and this command, to the other machines.")
+    boolean shares;
+
+    @Option(
+            names = ACCEPT,
+            arity = "0..1",
+            fallbackValue = ANY,
+            paramLabel = "HASH",
+            description =
+                    "Fetches the shared code into this folder, and runs it. With HASH only that code. After a stop or an error, the machine waits for corrected code.")
+    String accepted;
+
+    @Option(
+            names = INSTALL,
+            description =
+                    "Runs the script in an environment of its own, which uv or pip builds from the requirements.txt or pyproject.toml of this folder.")
+    boolean installs;
+
+    /** @param hasScript whether the command names a script or an experiment */
+    void check(JoinPlace place, boolean hasScript) {
+        boolean mayLead = place.invite != null || place.hasInvitation();
+        if (shares && !mayLead) {
+            throw new BadInputException(
+                    "--share-code is for a machine that may lead, and needs --invite HOST:PORT, or an invitation");
+        }
+        if (accepted != null && (place.invite != null || place.server != null || shares)) {
+            throw new BadInputException(
+                    ACCEPT
+                            + " is for a machine that fetches the code: it needs a token or an invitation, and no --share-code");
+        }
+        if (accepted != null && !accepted.equals(ANY) && !accepted.matches("[0-9a-f]{40}")) {
+            throw new BadInputException(ACCEPT + " " + accepted
+                    + " is no hash; give all 40 digits that laconic fetch prints, or nothing, and name no script");
+        }
+        if (accepted != null && hasScript) {
+            throw new BadInputException(
+                    ACCEPT + " takes the script and its arguments from the sharing machine; leave them out here");
+        }
+        if (installs && place.trainsNothing) {
+            throw new BadInputException(INSTALL + " contradicts --no-training, which needs no Python");
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package laconic.command.join;
+
+import java.io.IOException;
+import java.time.Duration;
+import laconic.command.option.Subcommand;
+import laconic.experiment.BadInputException;
+import laconic.job.setup.JoinMembers;
+import laconic.job.status.LeaderSearch;
+import laconic.job.status.LogReceiver;
+import laconic.network.ClusterException;
+import laconic.network.call.Caller;
+import laconic.network.call.RunCall;
+import laconic.process.ExitCodes;
+import laconic.process.Timeouts;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code laconic logs}: prints a file of a running job's directory, from whichever machine leads. */
+@Command(name = "logs", description = "Prints a run's log, its logged numbers, or a worker's output.")
+public final class LogsCommand extends Subcommand {
+
+    @Mixin
+    private RunOptions options;
+
+    @Option(
+            names = {"--follow", "-f"},
+            description = "Goes on until the run ends or is stopped, also through a takeover.")
+    private boolean follows;
+
+    @Option(
+            names = "--numbers",
+            description = "Prints the numbers of laconic.log in place of the log, as one JSON object per line.")
+    private boolean numbers;
+
+    @Option(
+            names = "--worker",
+            paramLabel = "N",
+            description =
+                    "Prints the output of this worker's script in place of the log. Only the owner may. With data=\"own\" that output stays at its site.")
+    private Integer worker;
+
+    @Override
+    public Integer call() throws ClusterException, IOException, InterruptedException {
+        if (worker != null && (numbers || worker < 0)) {
+            throw new BadInputException(
+                    numbers
+                            ? "--worker contradicts --numbers; give one of them"
+                            : "--worker " + worker + " is not allowed; laconic status has the workers' numbers");
+        }
+        Caller caller = worker == null ? options.caller() : options.owner("read a script's output");
+        LogReceiver receiver = new LogReceiver(numbers, this::print);
+        RunCall call = worker == null ? RunCall.LOG : RunCall.OUTPUT;
+        RunCall.Exchange exchange = (in, out) -> {
+            out.writeBoolean(follows);
+            if (worker == null) {
+                out.writeBoolean(numbers);
+            } else {
+                out.writeInt(worker);
+            }
+            out.flush();
+            receiver.read(in);
+        };
+        Duration reply = Timeouts.current().reply();
+        Duration timeout = follows ? JoinMembers.ofEnvironment().recovery().serverTimeout() : reply;
+        try {
+            new LeaderSearch(caller).request(address -> caller.call(call, address, reply, exchange), timeout, "");
+        } catch (ReaderGone e) {
+            // As in laconic logs | head.
+        }
+        return ExitCodes.DONE;
+    }
+
+    private static final class ReaderGone extends RuntimeException {}
+
+    private void print(String line) {
+        out().println(line);
+        if (out().checkError()) {
+            throw new ReaderGone();
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package laconic.job.machine;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.function.Supplier;
+import laconic.job.ElectionNews;
+import laconic.job.code.SharedCode;
+import laconic.job.election.Standing;
+import laconic.job.leader.LocalServer;
+import laconic.job.setup.JoinSetup;
+import laconic.job.status.JobPage;
+import laconic.job.status.RunStatus;
+import laconic.job.status.StatusMaker;
+import laconic.job.status.TermView;
+import laconic.network.call.RunCall;
+
+/** Answers the calls to a machine. The machine itself has the status and the code, also before any election. Its term has all else. */
+final class MachineCalls implements RunCall.Service {
+    private final LinkNetwork network;
+    private final Supplier<JoinSetup> setup;
+    private final Optional<SharedCode> code;
+    private final Supplier<Standing> standing;
+    private final Supplier<Optional<LocalServer>> server;
+    private final JobPage leadersPage;
+
+    MachineCalls(
+            LinkNetwork network,
+            Supplier<JoinSetup> setup,
+            Optional<SharedCode> code,
+            Supplier<Standing> standing,
+            Supplier<Optional<LocalServer>> server) {
+        this.network = network;
+        this.setup = setup;
+        this.code = code;
+        this.standing = standing;
+        this.server = server;
+        leadersPage = new JobPage(network::caller);
+    }
+
+    private Optional<TermView> term() {
+        return server.get().flatMap(LocalServer::view);
+    }
+
+    @Override
+    public void answer(RunCall call, DataInputStream in, DataOutputStream out)
+            throws IOException, InterruptedException {
+        Optional<TermView> term = term();
+        switch (call) {
+            case STATUS -> out.write(status(term).json().getBytes(StandardCharsets.UTF_8));
+            case CODE -> shareCode(term, in, out);
+            case PAGE -> JobPage.send(JobPage.json(status(term), Optional.of(leading(term))), out);
+            case MIRROR, STOP, REMOVE, OUTPUT, LOG ->
+                leading(server.get()).calls().answer(call, in, out);
+        }
+    }
+
+    private static <T> T leading(Optional<T> part) throws IOException {
+        return part.orElseThrow(() -> new IOException("this machine does not lead"));
+    }
+
+    /** A machine that waits for corrected code must not take the code of a run that is ending. */
+    private void shareCode(Optional<TermView> term, DataInputStream in, DataOutputStream out) throws IOException {
+        if (standing.get().self().isLeaving() || term.filter(TermView::isEnding).isPresent()) {
+            throw new IOException("this machine is ending");
+        }
+        SharedCode.serve(code, term.isPresent() || network.hasFixedLeader(), in, out);
+    }
+
+    private RunStatus status(Optional<TermView> term) {
+        JoinSetup own = setup.get();
+        Standing now = standing.get();
+        StatusMaker maker = new StatusMaker(own.experiment().name(), network.attendees(now), network.removed());
+        return term.map(maker::of)
+                .orElseGet(() -> maker.withoutTerm(Optional.of(now)
+                        .filter(each -> !each.hearsLeader() && !network.hasFixedLeader())
+                        .map(each -> ElectionNews.awaited(
+                                network.addresses(), own.asked().members().min(), each))));
+    }
+
+    /** What this machine's live page shows. */
+    String page() {
+        Optional<TermView> term = term();
+        return (term.isPresent() ? Optional.<String>empty() : leadersPage.ofLeader())
+                .orElseGet(() -> JobPage.json(status(term), term));
+    }
+}

@@ -1,0 +1,54 @@
+package laconic.job.status;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import laconic.store.CheckedFile;
+import laconic.store.TemporaryFolder;
+
+/**
+ * Tells the user's other commands on this computer how to reach the run of a live {@code laconic join}. It is a file in that process's
+ * private temporary folder, so it goes when the process does.
+ *
+ * @param folder where the command was typed
+ * @param runs the run directory, or the parent of the run directories
+ * @param token the token's text
+ * @param invitation the file with the owner's key; null for none
+ * @param run as {@code --run} gives it
+ * @param port on which the process answers calls; null if it is not known
+ */
+public record Contact(String folder, String runs, String token, String invitation, String run, Integer port) {
+
+    private static final String FILE = "contact";
+
+    /** A run needs no contact, so a failure costs only the short form of the commands. */
+    public void publish() {
+        try {
+            Path file = TemporaryFolder.onDisk().resolve(FILE);
+            CheckedFile.write(file, RunStatus.JSON.writeValueAsBytes(this));
+            file.toFile().deleteOnExit();
+        } catch (IOException e) {
+            // The commands then ask for a token.
+        }
+    }
+
+    /** The contacts of the processes that were started in this folder, or whose run directory it is. */
+    public static List<Contact> of(Path folder) throws IOException {
+        List<Contact> found = new ArrayList<>();
+        for (Path each : TemporaryFolder.ofLiveProcesses()) {
+            try {
+                Contact contact = RunStatus.JSON.readValue(CheckedFile.read(each.resolve(FILE)), Contact.class);
+                Path runs = Path.of(contact.runs);
+                if (Files.isSameFile(folder, Path.of(contact.folder))
+                        || Files.exists(runs) && folder.toRealPath().startsWith(runs.toRealPath())) {
+                    found.add(contact);
+                }
+            } catch (IOException e) {
+                // That process is no join, or is ending.
+            }
+        }
+        return found;
+    }
+}

@@ -1,0 +1,99 @@
+package laconic.job.status;
+
+import com.fasterxml.jackson.annotation.JsonValue;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.PropertyNamingStrategies;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * One machine's view of its run. The components are the fields of {@code laconic status --json}. An unknown value is null.
+ *
+ * @param waitsFor completes "the run waits for"; null unless it waits
+ * @param progress the leader's progress line
+ * @param limit what keeps the exchange from being faster
+ * @param leader null if another machine answers, or if the run has no leader
+ * @param removed the names whose tokens are revoked
+ */
+public record RunStatus(
+        String name,
+        State state,
+        String waitsFor,
+        String progress,
+        Long step,
+        Double epoch,
+        Double loss,
+        Double secondsLeft,
+        String limit,
+        Leader leader,
+        List<Machine> machines,
+        List<String> removed,
+        List<String> warnings) {
+
+    static final ObjectMapper JSON = new ObjectMapper()
+            .setPropertyNamingStrategy(PropertyNamingStrategies.SNAKE_CASE)
+            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+    /** An enum whose constants are words for the user. */
+    public interface Word {
+        String name();
+
+        @JsonValue
+        default String word() {
+            return name().toLowerCase(Locale.ROOT);
+        }
+    }
+
+    public enum State implements Word {
+        WAITING,
+        /** All machines are there, and their scripts start. */
+        STARTING,
+        TRAINING,
+        ENDING
+    }
+
+    public enum Role implements Word {
+        LEADER,
+        STANDBY,
+        WORKER
+    }
+
+    public enum Presence implements Word {
+        /** It trains nothing, or its script has reported no step yet. */
+        CONNECTED,
+        TRAINING,
+        LOST
+    }
+
+    /** @param directory the run directory, on that machine */
+    public record Leader(String name, String address, long term, String directory) {}
+
+    /**
+     * @param site null without {@code site=}
+     * @param hasOwnToken whether {@code laconic remove} can revoke its token
+     * @param stepShare its share of all machines' recent steps
+     */
+    public record Machine(
+            String name,
+            String site,
+            String address,
+            Role role,
+            Presence state,
+            boolean hasOwnToken,
+            List<Integer> workers,
+            Long step,
+            Double stepShare,
+            Double loss,
+            Long memoryBytes) {}
+
+    public static RunStatus read(InputStream in) throws IOException {
+        return JSON.readValue(in, RunStatus.class);
+    }
+
+    public String json() {
+        return JSON.valueToTree(this).toString();
+    }
+}

@@ -1,0 +1,185 @@
+package laconic.job.status;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import laconic.job.status.RunStatus.Presence;
+import laconic.job.status.RunStatus.State;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.LoopProgress.Field;
+import laconic.node.event.WorkerNames;
+import laconic.report.metrics.LiveRun;
+import laconic.report.terminal.ProgressLine;
+
+/**
+ * Makes a {@link RunStatus} from what is in memory, so a disk that hangs delays no answer.
+ *
+ * @param name the experiment's
+ * @param here the connected machines, this one first
+ */
+public record StatusMaker(String name, List<Attendee> here, List<String> removed) {
+
+    /** @param election what the election lacks; empty if another machine leads */
+    public RunStatus withoutTerm(Optional<String> election) {
+        LiveRun.Snapshot none = new LiveRun().snapshot();
+        return new RunStatus(
+                name,
+                State.WAITING,
+                election.map(lack -> "a leader: " + lack).orElse("an answer of its leader"),
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                null,
+                machines(none),
+                removed,
+                List.of());
+    }
+
+    public RunStatus of(TermView term) {
+        LiveRun.Snapshot run = term.run().snapshot();
+        List<RunStatus.Machine> machines = machines(run);
+        Optional<String> awaited = term.isEnding()
+                ? Optional.empty()
+                : term.progress().isPresent()
+                        ? awaitedInRun(term.progress().get(), run, machines)
+                        : awaitedAtStart(term);
+        State busy = term.isEnding() ? State.ENDING : term.progress().isPresent() ? State.TRAINING : State.STARTING;
+        String directory =
+                term.directory().map(each -> each.toAbsolutePath().toString()).orElse(null);
+        return new RunStatus(
+                name,
+                awaited.isPresent() ? State.WAITING : busy,
+                awaited.orElse(null),
+                term.progress().map(ProgressLine.Reading::text).orElse(null),
+                whole(run.loops().position(Field.STEP)),
+                known(run.loops().position(Field.EPOCH)),
+                known(run.loops().trainLoss()),
+                known(run.secondsLeft()),
+                limit(run),
+                new RunStatus.Leader(here.get(0).name(), term.address(), term.term(), directory),
+                machines,
+                removed,
+                run.warnings());
+    }
+
+    /** The hub names a limit only for the automatic settings. */
+    private static String limit(LiveRun.Snapshot run) {
+        return Stream.concat(run.limit().stream(), run.loops().findings().values().stream())
+                .findFirst()
+                .map(run.names()::in)
+                .orElse(null);
+    }
+
+    private Optional<String> awaitedAtStart(TermView term) {
+        long missing = term.needed() - here.stream().filter(Attendee::trains).count();
+        if (missing <= 0) {
+            return Optional.empty();
+        }
+        List<String> absent = new ArrayList<>(term.former());
+        absent.removeAll(removed);
+        here.forEach(each -> absent.remove(each.name()));
+        return Optional.of(missing + " more of its " + term.needed() + " machines"
+                + (absent.isEmpty() ? "" : ": " + String.join(", ", absent)));
+    }
+
+    private static Optional<String> awaitedInRun(
+            ProgressLine.Reading progress, LiveRun.Snapshot run, List<RunStatus.Machine> machines) {
+        List<String> lost = machines.stream()
+                .filter(each -> each.state() == Presence.LOST)
+                .map(RunStatus.Machine::name)
+                .toList();
+        boolean lacksQuorum = 2 * lost.size() > machines.size();
+        if (!progress.standsStill() && run.wanted().isEmpty() && !lacksQuorum) {
+            return Optional.empty();
+        }
+        return Stream.of(progress.awaited(), lost, run.wanted().stream().toList())
+                .filter(names -> !names.isEmpty())
+                .findFirst()
+                .map(names -> run.names().in(String.join(", ", names)));
+    }
+
+    private List<RunStatus.Machine> machines(LiveRun.Snapshot run) {
+        List<RunStatus.Machine> all =
+                new ArrayList<>(here.stream().map(each -> connected(each, run)).toList());
+        Set<Integer> hosted =
+                all.stream().flatMap(each -> each.workers().stream()).collect(Collectors.toSet());
+        Map<String, List<Integer>> lost = run.lost().stream()
+                .filter(worker -> !hosted.contains(worker))
+                .collect(Collectors.groupingBy(worker ->
+                        nameOf(worker, run).map(WorkerNames.Name::machine).orElse("worker " + worker)));
+        lost.keySet().removeAll(removed);
+        all.stream().filter(each -> each.workers().isEmpty()).forEach(returning -> lost.remove(returning.name()));
+        lost.forEach((machine, workers) -> all.add(new RunStatus.Machine(
+                machine,
+                siteOf(workers, run),
+                null,
+                RunStatus.Role.WORKER,
+                Presence.LOST,
+                false,
+                workers,
+                null,
+                null,
+                null,
+                null)));
+        all.sort(Comparator.comparing(RunStatus.Machine::role).thenComparing(RunStatus.Machine::name));
+        return all;
+    }
+
+    private static RunStatus.Machine connected(Attendee machine, LiveRun.Snapshot run) {
+        List<Integer> workers = run.hosts().entrySet().stream()
+                .filter(member -> machine.hasEndpoint().test(member.getKey().replaceFirst(":\\d+$", "")))
+                .flatMap(member -> IntStream.rangeClosed(member.getValue()[0], member.getValue()[1])
+                        .boxed())
+                .sorted()
+                .toList();
+        LoopProgress own = new LoopProgress(run.loops().lines().stream()
+                .filter(line -> workers.contains(line.worker()))
+                .toList());
+        boolean trains = !workers.isEmpty()
+                && !run.lost().containsAll(workers)
+                && (run.loops().lines().isEmpty() ? run.hasRounds() : own.max(Field.STEP) > 0);
+        return new RunStatus.Machine(
+                machine.name(),
+                siteOf(workers, run),
+                machine.address(),
+                machine.role(),
+                trains ? Presence.TRAINING : Presence.CONNECTED,
+                machine.hasOwnToken(),
+                workers,
+                whole(own.max(Field.STEP)),
+                known(own.sum(Field.STEP_SHARE)),
+                known(own.trainLoss()),
+                whole(own.max(Field.MEMORY_BYTES)));
+    }
+
+    private static Optional<WorkerNames.Name> nameOf(int worker, LiveRun.Snapshot run) {
+        return Optional.ofNullable(run.names().byWorker().get(worker));
+    }
+
+    private static String siteOf(List<Integer> workers, LiveRun.Snapshot run) {
+        return workers.stream()
+                .flatMap(worker -> nameOf(worker, run).stream())
+                .map(WorkerNames.Name::site)
+                .filter(Objects::nonNull)
+                .findFirst()
+                .orElse(null);
+    }
+
+    private static Double known(double value) {
+        return Double.isFinite(value) ? (Double) value : null;
+    }
+
+    private static Long whole(double value) {
+        return Double.isFinite(value) ? (Long) Math.round(value) : null;
+    }
+}

@@ -1,0 +1,85 @@
+package laconic.job.status;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import laconic.report.terminal.RemoteProgress;
+
+/** A {@link RunStatus} for a terminal. */
+public final class StatusText {
+
+    private static final List<String> HEADER =
+            List.of("machine", "address", "role", "state", "token", "worker", "step", "share", "loss", "memory");
+
+    private static final int WARNINGS_MAX = 3;
+
+    private StatusText() {}
+
+    public static List<String> lines(RunStatus status) {
+        List<String> lines = new ArrayList<>();
+        String state = status.waitsFor() != null
+                ? "waits for " + status.waitsFor()
+                : "is " + status.state().word();
+        lines.add("the run " + status.name() + " " + state);
+        add(lines, "progress", status.progress(), text -> text);
+        add(
+                lines,
+                "leader",
+                status.leader(),
+                leader -> leader.name() + " at " + leader.address() + ", in term " + leader.term());
+        add(lines, "results", status.leader() == null ? null : status.leader().directory(), text -> text);
+        add(lines, "limit", status.limit(), text -> text);
+        add(lines, "removed", status.removed().isEmpty() ? null : status.removed(), names -> String.join(", ", names));
+        status.warnings().stream()
+                .skip(Math.max(0, status.warnings().size() - WARNINGS_MAX))
+                .forEach(warning -> add(lines, "warning", warning, text -> text));
+        lines.add("");
+        lines.addAll(table(status.machines()));
+        return lines.stream().map(RemoteProgress::printable).toList();
+    }
+
+    private static <T> void add(List<String> lines, String label, T value, Function<T, String> text) {
+        if (value != null) {
+            lines.add(String.format("  %-9s %s", label, text.apply(value)));
+        }
+    }
+
+    private static List<String> table(List<RunStatus.Machine> machines) {
+        List<List<String>> rows = new ArrayList<>(List.of(HEADER));
+        machines.forEach(each -> rows.add(row(each)));
+        String format = IntStream.range(0, HEADER.size())
+                .map(column -> rows.stream()
+                        .mapToInt(row -> row.get(column).length())
+                        .max()
+                        .orElseThrow())
+                .mapToObj(width -> "  %-" + width + "s")
+                .collect(Collectors.joining());
+        return rows.stream()
+                .map(row -> format.formatted(row.toArray()).stripTrailing())
+                .toList();
+    }
+
+    private static List<String> row(RunStatus.Machine machine) {
+        boolean isLost = machine.state() == RunStatus.Presence.LOST;
+        return List.of(
+                machine.name() + (machine.site() == null ? "" : " (" + machine.site() + ")"),
+                cell("%s", machine.address()),
+                machine.role().word(),
+                machine.state().word(),
+                isLost ? "-" : machine.hasOwnToken() ? "own" : "common",
+                machine.workers().isEmpty()
+                        ? "-"
+                        : machine.workers().stream().map(String::valueOf).collect(Collectors.joining(",")),
+                cell("%d", machine.step()),
+                cell("%.0f %%", machine.stepShare() == null ? null : 100 * machine.stepShare()),
+                cell("%.4g", machine.loss()),
+                cell("%.2f GB", machine.memoryBytes() == null ? null : machine.memoryBytes() / 1e9));
+    }
+
+    private static String cell(String format, Object value) {
+        return value == null ? "-" : String.format(Locale.ROOT, format, value);
+    }
+}

@@ -1,0 +1,73 @@
+package laconic.network.call;
+
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Arrays;
+import laconic.network.auth.Token;
+import laconic.network.connection.Connection;
+import laconic.network.connection.Hello;
+import laconic.process.Timeouts;
+
+/** A single request to a machine that may lead. A {@link Caller} makes it. */
+public enum RunCall {
+    /** The answer is the stream of a {@link laconic.store.FolderMirror}. */
+    MIRROR(Hello.Purpose.MIRROR, true),
+    /** The answer is a sentence, when the run has stopped, and whether a keeper lacks its checkpoint. */
+    STOP(Hello.Purpose.STOP, true),
+    /** The request is a name. One byte comes back when that name's token is revoked. */
+    REMOVE(Hello.Purpose.REMOVE, true),
+    /** The answer is a worker's output, which may have the secrets of that worker's machine. */
+    OUTPUT(Hello.Purpose.OUTPUT, true),
+    /** The answer is the run's log, or its logged numbers. */
+    LOG(Hello.Purpose.LOG, false),
+    /** The answer is the run's status. A standby answers, too. */
+    STATUS(Hello.Purpose.STATUS, false),
+    /** The answer is what a live page shows. */
+    PAGE(Hello.Purpose.PAGE, false),
+    /** The answer is the list of the shared files, or their contents. */
+    CODE(Hello.Purpose.CODE, false);
+
+    /** One end's part of a call. */
+    @FunctionalInterface
+    public interface Exchange {
+        void run(DataInputStream in, DataOutputStream out) throws IOException;
+    }
+
+    @FunctionalInterface
+    public interface Service {
+        void answer(RunCall call, DataInputStream in, DataOutputStream out) throws IOException, InterruptedException;
+    }
+
+    private final Hello.Purpose purpose;
+
+    /** Whether the caller must show the run's key. Otherwise any token of the run is enough. */
+    private final boolean isForOwner;
+
+    RunCall(Hello.Purpose purpose, boolean isForOwner) {
+        this.purpose = purpose;
+        this.isForOwner = isForOwner;
+    }
+
+    public static RunCall of(Hello.Purpose purpose) {
+        return Arrays.stream(values())
+                .filter(each -> each.purpose == purpose)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    Hello.Purpose purpose() {
+        return purpose;
+    }
+
+    /** See {@link CallStreams#serve}. */
+    public void serve(Connection connection, Token token, Service service) throws IOException {
+        if (isForOwner) {
+            CallStreams.requireOwner(connection, token);
+        }
+        CallStreams.serve(
+                connection,
+                Timeouts.current().checkpoint(),
+                streams -> service.answer(this, streams.in(), streams.out()));
+    }
+}
