@@ -8,6 +8,7 @@
 /\.ci\/bench /d                       # They take from minutes to hours, and a machine to themselves.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 /^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
+/^laconic (status|logs|stop|token|remove)\b/d # They need a run that is under way. test_tokens.py and test_trackers.py run them.
 /^(kubectl|helm|docker|pip wheel) /d  # They need a cluster or a registry. test_kubernetes.py runs them, with buildah for docker.
 /^laconic kept --remove /d            # Its run is only an example. RunChoiceTest runs it.
 / # zsh$/d                            # It is for another shell.
@@ -20,6 +21,7 @@ s/stop.rounds = 1000/stop.rounds = 20/
 s/(laconic_example\.py) 0\.35/\1/
 s/at = ([27])0s, back = ([49])0s/at = \100s, back = \200s/
 s/run\.epochs\(10\)/run.epochs(2)/
+s/ --install / /
 s/workers=8/workers=2/
 s/sweep mine\.conf/& --set stop.rounds=100/
 s/run .*lossy-link\.conf/& --set stop.rounds=20/

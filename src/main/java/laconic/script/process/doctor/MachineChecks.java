@@ -41,7 +41,7 @@ public final class MachineChecks {
                     found + ", but no vector kernels on " + architecture + ": Linux on amd64 compresses faster");
         }
         return hasVectorApi
-                ? new Check("Java", Verdict.OK, found)
+                ? new Check("Java", Verdict.OK, found + ", with the vector kernels")
                 : new Check("Java", Verdict.NOTE, found + ", but no Vector API: a full JDK compresses faster");
     }
 
