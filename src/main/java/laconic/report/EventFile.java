@@ -47,6 +47,8 @@ final class EventFile implements Closeable {
     /** The wall-clock time of the rows' time 0, in seconds; NaN before the first row. */
     private double started = Double.NaN;
 
+    private boolean hasSession;
+
     /**
      * Starts {@code events.out.tfevents.SECONDS.laconic} in a run directory; TensorBoard reads all such files of a directory
      * as one run.
@@ -67,6 +69,17 @@ final class EventFile implements Closeable {
         try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
             return files.iterator().hasNext();
         }
+    }
+
+    /** A reader drops the earlier points of all curves from this step on. Without this call, the first row begins the session. */
+    void beginSession(long step) throws IOException {
+        Fields session = event(now());
+        session.varint(2, step);
+        Fields start = new Fields();
+        start.varint(1, SESSION_START);
+        session.bytes(7, start.toByteArray());
+        write(session);
+        hasSession = true;
     }
 
     /** Appends logged numbers. Each worker has a curve of its own, because TensorBoard drops the points after a step that goes back. */
@@ -94,12 +107,9 @@ final class EventFile implements Closeable {
     void append(Row row) throws IOException {
         if (Double.isNaN(started)) {
             started = now() - row.get(Column.TIME_S);
-            Fields session = event(now());
-            session.varint(2, row.round());
-            Fields start = new Fields();
-            start.varint(1, SESSION_START);
-            session.bytes(7, start.toByteArray());
-            write(session);
+        }
+        if (!hasSession) {
+            beginSession(row.round());
         }
         Fields event = event(started + row.get(Column.TIME_S));
         event.varint(2, row.round());

@@ -182,6 +182,7 @@ public final class Recorder implements Consumer<Report> {
         boolean isFirst = !EventFile.isIn(directory); // as on the machine that has taken over the lead
         events = new EventFile(directory, Clock.systemUTC());
         if (isFirst) {
+            events.beginSession(0); // A session that began with a later row would drop logged numbers.
             events.append(logged.read());
         }
     }
