@@ -1,5 +1,6 @@
 package laconic.job.status;
 
+import java.io.Closeable;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -17,7 +18,7 @@ import laconic.report.directory.LoggedCsv;
 import laconic.report.directory.RunDirectory;
 
 /** The leader's end of {@code laconic logs}: sends one file of the run directory, and then what is added to that file. */
-public final class LogSender {
+public final class LogSender implements Closeable {
 
     /** Each message begins with one of these. The order is the format. */
     enum Tag {
@@ -38,6 +39,10 @@ public final class LogSender {
 
     private final Path file;
     private final DataOutputStream out;
+
+    /** Null until the file exists. It stays open, because a file system may give a closed file's key to a later file. */
+    private InputStream bytes;
+
     private Object fileKey;
     private long sent;
 
@@ -64,17 +69,19 @@ public final class LogSender {
         String name = call == RunCall.OUTPUT
                 ? RunDirectory.scriptOutputOf(in.readInt())
                 : in.readBoolean() ? LoggedCsv.NAME : LOG;
-        LogSender sender = new LogSender(directory.resolve(name), out);
-        if (call == RunCall.OUTPUT && !Files.exists(sender.file)) {
+        Path file = directory.resolve(name);
+        if (call == RunCall.OUTPUT && !Files.exists(file)) {
             out.write(Tag.REFUSAL.ordinal());
             out.writeUTF("the leader has no output of that worker: the worker has printed nothing yet, or has"
                     + " data=\"own\", and then its output stays at its site");
             return;
         }
-        sender.sendNews();
-        for (boolean isLast = !follows; !isLast; ) {
-            isLast = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        try (LogSender sender = new LogSender(file, out)) {
             sender.sendNews();
+            for (boolean isLast = !follows; !isLast; ) {
+                isLast = closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+                sender.sendNews();
+            }
         }
         if (!follows || !hasSuccessor.getAsBoolean()) {
             out.write(Tag.END.ordinal());
@@ -84,14 +91,10 @@ public final class LogSender {
 
     private void sendNews() throws IOException {
         try {
-            BasicFileAttributes before = attributes();
-            try (InputStream bytes = Files.newInputStream(file)) {
-                if (Objects.equals(before.fileKey(), attributes().fileKey())) {
-                    sendRest(bytes, before);
-                } else {
-                    sendNews();
-                }
+            while (!isCurrent()) {
+                begin();
             }
+            sendRest();
         } catch (NoSuchFileException e) {
             // The run has not begun, or has logged nothing yet.
         }
@@ -103,19 +106,22 @@ public final class LogSender {
         return Files.readAttributes(file, BasicFileAttributes.class);
     }
 
-    private void sendRest(InputStream bytes, BasicFileAttributes opened) throws IOException {
-        if (!Objects.equals(opened.fileKey(), fileKey) || opened.size() < sent) {
-            begin(opened);
-        }
-        bytes.skipNBytes(sent);
+    /** A new logged name replaces the file. */
+    private boolean isCurrent() throws IOException {
+        BasicFileAttributes now = attributes();
+        return bytes != null && Objects.equals(now.fileKey(), fileKey) && now.size() >= sent;
+    }
+
+    private void sendRest() throws IOException {
         for (byte[] piece = bytes.readNBytes(PIECE_BYTES); piece.length > 0; piece = bytes.readNBytes(PIECE_BYTES)) {
             send(piece);
         }
     }
 
-    /** A new logged name replaces the file. */
-    private void begin(BasicFileAttributes replaced) throws IOException {
-        fileKey = replaced.fileKey();
+    private void begin() throws IOException {
+        close();
+        fileKey = attributes().fileKey();
+        bytes = Files.newInputStream(file);
         sent = 0;
         out.write(Tag.BEGIN.ordinal());
     }
@@ -125,5 +131,13 @@ public final class LogSender {
         out.writeInt(piece.length);
         out.write(piece);
         sent += piece.length;
+    }
+
+    @Override
+    public void close() throws IOException {
+        if (bytes != null) {
+            bytes.close();
+            bytes = null;
+        }
     }
 }
