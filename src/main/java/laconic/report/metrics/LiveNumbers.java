@@ -14,7 +14,28 @@ final class LiveNumbers {
 
     private record Point(double step, double seconds, double value) {}
 
-    private final Map<String, List<Point>> curves = new TreeMap<>();
+    /** Has every point until there are too many, then every second one, and so on. The newest point is always there. */
+    private static final class Curve {
+        private final List<Point> points = new ArrayList<>();
+        private long stride = 1;
+        private long count;
+
+        void add(Point point) {
+            if (count > 0 && (count - 1) % stride != 0) {
+                points.remove(points.size() - 1);
+            }
+            points.add(point);
+            count++;
+            if (points.size() > POINTS_MAX && (count - 1) % stride == 0) {
+                stride *= 2;
+                for (int k = POINTS_MAX / 2; k > 0; k--) {
+                    points.remove(2 * k - 1);
+                }
+            }
+        }
+    }
+
+    private final Map<String, Curve> curves = new TreeMap<>();
 
     void accept(Logged.Lines report) {
         Map<String, List<Point>> news = new TreeMap<>();
@@ -29,14 +50,11 @@ final class LiveNumbers {
         if (!curves.containsKey(name) && curves.size() == NAMES_MAX) {
             return;
         }
-        List<Point> curve = curves.computeIfAbsent(name, absent -> new ArrayList<>());
+        Curve curve = curves.computeIfAbsent(name, absent -> new Curve());
         curve.add(new Point(
                 points.stream().mapToDouble(Point::step).max().orElseThrow(),
                 points.get(0).seconds,
                 points.stream().mapToDouble(Point::value).average().orElseThrow()));
-        for (int k = curve.size() > POINTS_MAX ? POINTS_MAX / 2 : 0; k > 0; k--) {
-            curve.remove(2 * k - 1);
-        }
     }
 
     /** By name, the lists {@code step}, {@code time_s} and {@code value}, for a JSON writer. */
@@ -45,10 +63,10 @@ final class LiveNumbers {
         curves.forEach((name, curve) -> view.put(
                 name,
                 Map.of(
-                        "step", curve.stream().map(Point::step).toList(),
-                        "time_s", curve.stream().map(Point::seconds).toList(),
+                        "step", curve.points.stream().map(Point::step).toList(),
+                        "time_s", curve.points.stream().map(Point::seconds).toList(),
                         "value",
-                                curve.stream()
+                                curve.points.stream()
                                         .map(each -> LiveRun.known(each.value))
                                         .toList())));
         return view;
