@@ -1,6 +1,7 @@
 package laconic.simulator.job;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
@@ -55,6 +56,9 @@ final class Command implements MachinePort, Terminal {
 
     /** What the user has read last about the command's end. */
     String lastError = "";
+
+    /** The names whose tokens this machine refuses. */
+    List<String> removed = List.of();
 
     private final World world;
     private final Host<Machine.Event> host;
@@ -137,6 +141,7 @@ final class Command implements MachinePort, Terminal {
 
     @Override
     public void follow(Standing standing, RunCopy copy) {
+        removed = copy.removed();
         if (!world.shape.hasFixedLeader() && (standing.term() != term || standing.leaderPlace() != leaderPlace)) {
             term = standing.term();
             leads = standing.leaderPlace() == standing.self().place();
