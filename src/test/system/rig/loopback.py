@@ -64,13 +64,15 @@ class Loopback:
     def disk(self, number: int) -> Path:
         return self.folder / f"machine-{number}"
 
-    def start(self, *arguments: str) -> None:
+    def start(self, *arguments: str, options: Sequence[str] = ()) -> None:
+        """The arguments are the script's, and the options those of `laconic join`."""
         for number, port in enumerate(self._ports):
             self.disk(number).mkdir(exist_ok=True)
             shutil.copyfile(self._script, self.disk(number) / "train.py")
             place = "--name", f"m{number}", "--listen", str(port), *["--no-training"] * (number in self._idle)
             members = "--members", str(len(self._ports) - len(self._idle))
-            self._type(number, self.disk(number), "join", *self._invitation, *members, *place, "train.py", *arguments)
+            words = *self._invitation, *members, *place, *options, "train.py", *arguments
+            self._type(number, self.disk(number), "join", *words)
 
     def stop(self) -> int:
         """Returns the exit code of `laconic stop`, when all machines have ended."""
