@@ -38,6 +38,12 @@ function stops({ criterion, at }) {
   return value ? value() : quantity(at, 'bit') + { 'up-bits': ' up', 'down-bits': ' down', 'total-bits': '' }[criterion];
 }
 
+// The numbers of laconic.log, each with a name that is not taken. The logged loss is the training loss, which has its own place.
+function loggedNumbers(run, taken) {
+  return Object.entries(run.logged).filter(([name]) => name !== 'loss')
+      .map(([name, curve]) => [taken.includes(name) ? `logged ${name}` : name, curve]);
+}
+
 // The tiles of training loops. `over` combines what the workers know of a number.
 function loopTiles(run) {
   const over = (key, combine) => {
@@ -61,7 +67,6 @@ function loopTiles(run) {
     ['time spent training', over('train_share', mean), percent],
     ['fullest link, busy', over('link_busy_share', values => Math.max(...values)), percent],
     ['time', over('time_s', least), duration],
-    ...Object.entries(run.logged).filter(([name]) => name !== 'loss').map(([name, { value }]) => [name, value.at(-1), number]),
   ].filter(([, value]) => known(value)).map(([label, value, text]) => [label, text(value)]);
 }
 
@@ -75,7 +80,8 @@ function workers({ findings, workers }, names) {
     return bar;
   };
   byId('workers').replaceChildren(...workers.map(worker => element('tr', {},
-      cell(worker.worker + (names[worker.worker] ? ` (${names[worker.worker]})` : '')), cell(number(worker.step, 9) + (known(worker.step_share) ? `, takes ${percent(worker.step_share)}` : '')),
+      cell(worker.worker + (names[worker.worker] ? ` (${names[worker.worker]})` : '')),
+      cell(number(worker.step, 9) + (known(worker.step_share) && !state.job ? `, takes ${percent(worker.step_share)}` : '')),
       cell(`${number(worker.step_s, 3)} s`, worker.slow),
       cell(element('div', { class: 'bar' },
           part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
@@ -106,6 +112,7 @@ function tiles(run) {
   rows.push(run.gossip || run.loops ? [run.gossip ? 'live peers' : 'live workers', `${came - dead} of ${came}`]
       : ['answered', `${run.responders} of ${run.participants}`]);
   if (run.epoch) rows.push(['topology epoch', number(run.epoch)]);
+  rows.push(...loggedNumbers(run, rows.map(([label]) => label)).map(([name, { value }]) => [name, number(value.at(-1))]));
   byId('tiles').replaceChildren(...rows.map(([label, text]) =>
       element('div', {}, element('dt', {}, label), element('dd', {}, text))));
 }
@@ -130,13 +137,18 @@ function ticks(lo, hi, log) {
   return found;
 }
 
+// The evaluations repeat the training loss as the batch loss, and as the loss if nothing else is evaluated.
+function withoutTrainingLoss({ batch_loss, loss, ...others }) {
+  return String(loss) === String(batch_loss) ? others : { loss, ...others };
+}
+
 function chart(run) {
   // The training loss comes more often than evaluations do, and so has its own axes.
   const ofLoops = run.loops && run.loops.curves.step.length ? run.loops.curves : {};
   // So has each logged number. A column of the evaluations with the same name has fewer points.
-  const logged = Object.entries(run.logged).filter(([name]) => name !== 'loss').map(([name, { step, time_s, value }]) =>
-      ({ step, time_s, [NOT_PLOTTED.includes(name) ? `logged_${name}` : name]: value }));
-  const sources = [ofLoops, ...logged, run.curves];
+  const logged = loggedNumbers(run, [...NOT_PLOTTED, 'time', ...Object.keys(ofLoops)])
+      .map(([name, { step, time_s, value }]) => ({ step, time_s, [name]: value }));
+  const sources = [ofLoops, ...logged, state.job && ofLoops.train_loss?.some(known) ? withoutTrainingLoss(run.curves) : run.curves];
   const ys = [...new Set(sources.flatMap(curves =>
       Object.keys(curves).filter(key => !NOT_PLOTTED.includes(key) && curves[key].some(known))))];
   byId('progress').hidden = !ys.length;
@@ -240,26 +252,42 @@ function members(list, run) {
   }));
 }
 
-function job({ status, log }) {
-  const cell = text => element('td', {}, known(text) ? text : '–');
-  byId('machines').replaceChildren(...status.machines.map(machine => element('tr', {},
-      cell(machine.name + (machine.site ? ` (${machine.site})` : '')), cell(machine.address), cell(machine.role),
-      element('td', machine.state === 'lost' ? { class: 'bad' } : {}, machine.state), cell(machine.workers.join(', ') || null),
-      cell(percent(machine.step_share)), cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')))));
-  byId('limit').hidden = !status.limit;
-  byId('limit').textContent = status.limit || '';
-  byId('log-section').hidden = !log.length;
-  byId('log').textContent = log.join('\n');
+// The name of the machine that serves this page. Another machine than the leader is known only by its workers.
+function ownName({ status, run }) {
+  const { role, address } = state.all.node, [worker] = run?.hosts?.[address] ?? [];
+  return role === 'server' ? status.leader?.name : status.machines.find(machine => machine.workers.includes(worker))?.name;
+}
+
+function machines(list) {
+  const cell = text => element('td', {}, text || '–');
+  byId('machines').replaceChildren(...list.map(machine => element('tr', {},
+      cell(machine.name + (machine.site && machine.site !== machine.name ? ` (${machine.site})` : '')),
+      element('td', machine.state === 'lost' ? { class: 'bad' } : {}, machine.state),
+      cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), cell(percent(machine.step_share)),
+      cell(machine.role), cell(machine.workers.join(', ')), cell(machine.address))));
+}
+
+function drawJob({ status, run, log }) {
+  const { version, uptime } = state.all.node, own = ownName(state.job);
+  byId('member').textContent = `Laconic ${version} ${own ? `· this machine is ${own} ` : ''}· up ${duration(uptime)}`;
+  byId('asked').textContent = 'machine';
   byId('title').textContent = status.name;
   byId('status').textContent = status.waits_for ? `The run waits for ${status.waits_for}.` : `The run is ${status.state}.`;
   byId('status').className = status.waits_for ? 'meta bad' : 'meta';
+  document.title = `${status.state === 'training' ? '▶' : '■'} ${status.name} – Laconic`;
+  byId('tiles').hidden = !known(run?.n);
+  machines(status.machines);
+  byId('limit').hidden = !status.limit || Boolean(run?.loops?.findings.includes(status.limit));
+  byId('limit').textContent = status.limit || '';
+  byId('log-section').hidden = !log.length;
+  byId('log').textContent = log.join('\n');
 }
 
 function draw() {
   drawRun();
   byId('machines-section').hidden = !state.job;
   byId('members-section').hidden = Boolean(state.job);
-  if (state.job) job(state.job);
+  if (state.job) drawJob(state.job);
 }
 
 function drawRun() {
@@ -300,10 +328,10 @@ function drawRun() {
 async function ask() {
   const get = path => fetch(path, { cache: 'no-store' }).then(response => response.json()).catch(() => null);
   const answer = await get('live.json');
-  state.job = answer && answer.node.has_job ? await get('job.json') ?? state.job : null;
+  if (answer?.node.has_job) state.job = await get('job.json') ?? state.job;
   setTimeout(ask, 1000);
   if (!answer) {
-    byId('status').textContent = 'This member does not answer. What stands here is old.';
+    byId('status').textContent = `This ${state.job ? 'machine' : 'member'} does not answer. What stands here is old.`;
     byId('status').className = 'meta bad';
     return;
   }
