@@ -15,10 +15,27 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Tests the live status pages of a server and a worker in a real browser during a gossip run. Screenshots go to target/pictures. */
+/** Tests the live status pages in a real browser, during a gossip run and during a run by token. Screenshots go to target/pictures. */
 class LivePageTest {
 
     private static final Path PICTURES = Path.of("target", "pictures");
+
+    /** A machine's own name cannot have HTML, but its site's name can. So can the script's name, which the log has. */
+    private static final String SCRIPT = """
+            import os, time, torch, laconic
+
+            machine = os.path.basename(os.getcwd())
+            model = torch.nn.Linear(1, 1)
+            optimizer = torch.optim.SGD(model.parameters(), lr=0.01)
+            loader = torch.utils.data.DataLoader(torch.ones(100, 1), 2)
+            with laconic.sync(model, optimizer, data="own", site=f"<img src=x>{machine}") as run:
+                for epoch in run.epochs(1000):
+                    for rows in run.shard(loader):
+                        model(rows).sum().backward()
+                        optimizer.step()
+                        time.sleep(0.05)
+                        laconic.log(loss={"north": 0.25, "south": 0.75}[machine], time=7.5, **{"<img src=y>": 1.5})
+            """;
 
     private final Members members = new Members(new ClusterProgram(true, false, null));
     private Thread submission;
@@ -89,19 +106,49 @@ class LivePageTest {
 
     @Test
     @Tag("long")
-    void thePageOfAJoinedMachineHasNamesAndSaysWhereTheRunIs() throws Exception {
-        try (Browser browser = new Browser(profile)) {
-            browser.open("http://127.0.0.1:" + members.server().metricsPort() + "/");
-            browser.until("document.getElementById('title').textContent === 'No run yet'");
+    void thePageOfAJoinedMachineShowsTheRunAndKeepsHtmlAsText(@TempDir Path folders) throws Exception {
+        try (Browser browser = new Browser(profile);
+                SiteMachines machines = new SiteMachines(folders, "<img src=z>train.py", SCRIPT)) {
+            machines.invite("north", "--members 2");
+            browser.emulateScreen(1100, false);
+            browser.open(machines.page("north"));
+            browser.until(
+                    "document.getElementById('status').textContent === 'The run waits for 1 more of its 2 machines.'");
+            browser.screenshot(PICTURES.resolve("joined-waiting.png"));
 
-            String text = browser.value("""
-                    state.all.run = null;
-                    state.all.members[0].name = 'the first machine';
-                    draw();
-                    document.body.innerText""").asText();
+            machines.join("south");
+            browser.open(machines.page("south"));
+            browser.until("document.getElementById('member').textContent.includes('this machine is south')");
+            browser.until("document.getElementById('machines').textContent.match(/training0.[27]5/g).length === 2");
+            browser.until("document.getElementById('tiles').textContent.includes('logged time')");
+            browser.screenshot(PICTURES.resolve("joined-wide.png"));
 
-            assertThat(text).contains("This machine takes part in a run", "the first machine");
+            assertThat(text(browser, "#machines"))
+                    .containsPattern("north \\(<img src=x>north\\)\ttraining\t0.25\t[\\d.]+ [MG]B\t.*leader")
+                    .containsPattern("south \\(<img src=x>south\\)\ttraining\t0.75\t[\\d.]+ [MG]B\t.*worker");
+            assertThat(text(browser, "#tiles")).contains("training loss", "logged time\n7.5", "<img src=y>\n1.5");
+            assertThat(text(browser, "#log")).contains("<img src=z>train.py, 2 workers", "devices = ");
+            assertThat(text(browser, "body")).doesNotContain("at-127-", "server-", "undefined", "null");
+
+            browser.click("[data-key='<img src=y>']");
+            browser.until(
+                    "document.querySelector('#chart svg').getAttribute('aria-label') === '<img src=y> against step'");
+            browser.click(".graph .node:last-child circle");
+            browser.until("document.getElementById('picked').textContent.includes('<img src=x>')");
+            assertThat(browser.value("document.images.length").asInt()).isZero();
+
+            browser.emulateScreen(390, true);
+            browser.until("document.querySelector('#chart svg').viewBox.baseVal.width < 390");
+            browser.screenshot(PICTURES.resolve("joined-narrow-dark.png"));
+            assertThat(browser.value("document.documentElement.scrollWidth").asInt())
+                    .isEqualTo(390);
+            assertThat(browser.complaints()).isEmpty();
         }
+    }
+
+    private static String text(Browser browser, String selector) throws Exception {
+        return browser.value("document.querySelector('" + selector + "').innerText")
+                .asText();
     }
 
     private static Set<Integer> colours(Browser browser, String name) throws Exception {

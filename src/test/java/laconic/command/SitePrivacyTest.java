@@ -4,34 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
+import java.io.InputStream;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import laconic.ChildProcess;
-import laconic.script.process.PythonScripts;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Plants marks at two sites of a run by token, and searches each machine's files, its terminal, and all that its script receives. */
+/** Plants marks at two sites of a run by token, and searches each machine's files, its terminal, its page, and all that its script receives, and the output of status and logs. */
 @Tag("long")
 class SitePrivacyTest {
 
-    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final Pattern MARK = Pattern.compile("mark of (north|south) in [a-z]+;");
+    private static final String ERROR_LINE = "an error whose text stays at its site";
 
-    /** Each site fails once on a row, and returns with the other site's position. */
+    /** Each site fails once on a row, and returns with the other site's position. While the file "hold" exists, the run then crawls. */
     private static final String SCRIPT = """
             import os, time, torch, laconic
             from laconic._channel.channel import Channel
@@ -66,7 +65,9 @@ class SitePrivacyTest {
                             open("failed", "w").close()
                             raise ValueError(mark("error") + rows[0])
                         (model(torch.ones(1)) + 0 * model.own_head.sum()).backward()
-                        time.sleep(0.02)
+                        is_held = os.path.exists("../hold") and os.path.exists("../north/returned")
+                        time.sleep(1 if is_held else 0.02)
+                        laconic.log(loss=0.5, batch_rows=float(len(rows)))
                         optimizer.step()
             print(mark("end"))
             """;
@@ -74,32 +75,18 @@ class SitePrivacyTest {
     @TempDir
     private Path directory;
 
-    private final List<Process> machines = new ArrayList<>();
+    private SiteMachines machines;
+    private final ExecutorService followers = Executors.newCachedThreadPool();
+
+    @BeforeEach
+    void prepare() {
+        machines = new SiteMachines(directory, "train.py", SCRIPT);
+    }
 
     @AfterEach
     void endAll() {
-        machines.forEach(each -> each.destroyForcibly().onExit().join());
-    }
-
-    private void join(String site, String... words) throws IOException {
-        Path folder = Files.createDirectory(directory.resolve(site));
-        Files.writeString(folder.resolve("train.py"), SCRIPT);
-        List<String> command = new ArrayList<>(ChildProcess.laconic("join"));
-        command.addAll(List.of(words));
-        ProcessBuilder program = new ProcessBuilder(command)
-                .directory(folder.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(folder.resolve("terminal").toFile());
-        program.environment().put("LACONIC_STATE", folder.resolve("state").toString());
-        if (command.contains("--no-training")) {
-            program.environment()
-                    .put("LACONIC_PYTHON", folder.resolve("no-python").toString());
-        }
-        machines.add(program.start());
-    }
-
-    private String terminal(String site) throws IOException {
-        return Files.readString(directory.resolve(site).resolve("terminal"));
+        followers.shutdownNow();
+        machines.close();
     }
 
     private Set<String> marksIn(String path) throws IOException {
@@ -113,46 +100,93 @@ class SitePrivacyTest {
         return marks;
     }
 
-    /** Runs the first machine with these options, and the other sites with its token. */
-    private void train(String first, String options, String... others) throws Exception {
-        PythonScripts.assumePython("torch");
-        String address;
-        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            address = "127.0.0.1:" + free.getLocalPort();
-        }
-        join(first, ("--invite " + address + " " + options + " train.py").split(" "));
-        await().atMost(TIMEOUT).until(() -> terminal(first).matches("(?s).*--token \\S+ train.py.*"));
-        for (String site : others) {
-            join(site, "--token", terminal(first).split("--token ")[1].split(" ")[0], "train.py");
-        }
-        for (Process machine : machines) {
-            boolean hasEnded = machine.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-            assertThat(hasEnded).as(terminal(first) + terminal("south")).isTrue();
-        }
-    }
-
     @Test
     @Tag("slow")
     void aFirstMachineWithoutPythonGetsTheModelAndNoMark() throws Exception {
-        train("rented", "--no-training --members 2 --out run", "north", "south");
+        machines.invite("rented", "--no-training --members 2 --out run");
+        machines.join("north");
+        machines.join("south");
 
         // A run passes on the code of a script's first error, also after a restart.
-        assertThat(machines).as(terminal("rented")).allMatch(each -> each.exitValue() == 1);
+        assertThat(machines.exitCodes()).as(machines.terminal("rented")).containsOnly(1);
         assertThat(directory.resolve("rented/run/model.safetensors")).isNotEmptyFile();
-        assertThat(terminal("rented")).contains("finished after").doesNotContain("were lost when");
+        assertThat(machines.terminal("rented")).contains("finished after").doesNotContain("were lost when");
         assertThat(marksIn("rented")).isEmpty();
     }
 
     @Test
     void noMarkReachesAnotherMachineThroughRestarts() throws Exception {
-        train("north", "--members 2", "south");
+        Path hold = Files.createFile(directory.resolve("hold"));
+        machines.invite("north", "--members 2 --out run");
+        machines.join("south");
+        String token = machines.token();
+        Future<String> log = followers.submit(() -> output("logs", "--follow", "--token", token));
+        Future<String> numbers = followers.submit(() -> output("logs", "--follow", "--numbers", "--token", token));
 
+        await().atMost(SiteMachines.TIMEOUT).until(() -> Files.exists(directory.resolve("north/returned")));
+        assertPagesHaveNoMark();
+        assertStatusHasNoMark(token);
+        assertOwnerGetsNoOutput();
+        Files.delete(hold);
+        machines.exitCodes();
+
+        assertThat(log.get())
+                .contains(ERROR_LINE, "north starts its script again", "south starts its script again")
+                .doesNotContainPattern(MARK);
+        assertThat(numbers.get())
+                .contains("\"worker\":0", "\"worker\":1", "\"batch_rows\":2.0")
+                .doesNotContainPattern(MARK);
         for (String site : List.of("north", "south")) {
-            assertThat(terminal(site)).contains("in start;", "in output;", "in error;", "in rows;", "in end;");
+            assertThat(machines.terminal(site)).contains("in start;", "in output;", "in error;", "in rows;", "in end;");
             assertThat(marksIn(site)).hasSize(8).allMatch(mark -> mark.contains(site));
             assertThat(marksIn(site + "/site-models")).hasSize(2);
             assertThat(directory.resolve(site + "/received")).content().contains("param_groups");
         }
-        assertThat(marksIn("north/runs")).isEmpty();
+        assertThat(marksIn("north/run")).isEmpty();
+    }
+
+    private void assertPagesHaveNoMark() throws IOException {
+        for (String site : List.of("north", "south")) {
+            String page = machines.page(site);
+            String job = await().atMost(SiteMachines.TIMEOUT)
+                    .until(
+                            () -> fetch(page + "/job.json"),
+                            text -> text.contains("batch_rows") && text.contains("north starts its script again"));
+            assertThat(job)
+                    .contains("\"site\":\"north\"", "\"site\":\"south\"", ERROR_LINE)
+                    .doesNotContainPattern(MARK);
+            assertThat(fetch(page + "/live.json")).contains("the first machine").doesNotContainPattern(MARK);
+        }
+    }
+
+    private static void assertStatusHasNoMark(String token) {
+        assertThat(output("status", "--token", token))
+                .contains("north", "south", "leader")
+                .doesNotContainPattern(MARK);
+        assertThat(output("status", "--json", "--token", token))
+                .contains("\"site\":\"north\"", "\"site\":\"south\"")
+                .doesNotContainPattern(MARK);
+    }
+
+    private void assertOwnerGetsNoOutput() {
+        for (int worker = 0; worker < 2; worker++) {
+            Cli logs = Cli.run("logs", "--worker", worker, "--invitation", directory.resolve("north/run"));
+            assertThat(logs.out() + logs.err())
+                    .containsPattern("output stays (at its site|on its machine)")
+                    .doesNotContainPattern(MARK);
+        }
+    }
+
+    /** All that a successful command prints. */
+    private static String output(Object... words) {
+        Cli command = Cli.run(words);
+        assertThat(command.code()).as(command.err()).isZero();
+        return command.out() + command.err();
+    }
+
+    private static String fetch(String address) throws IOException {
+        try (InputStream in = URI.create(address).toURL().openStream()) {
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+        }
     }
 }
