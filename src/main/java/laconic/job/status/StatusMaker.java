@@ -26,13 +26,15 @@ import laconic.report.terminal.ProgressLine;
  */
 public record StatusMaker(String name, List<Attendee> here, List<String> removed) {
 
+    private static final String WAITING = "waiting for ";
+
     /** @param election what the election lacks; empty if another machine leads */
     public RunStatus withoutTerm(Optional<String> election) {
         LiveRun.Snapshot none = new LiveRun().snapshot();
         return new RunStatus(
                 name,
                 State.WAITING,
-                election.map(lack -> "a leader: " + lack).orElse("an answer of its leader"),
+                election.map(StatusMaker::awaitedInElection).orElse("an answer of its leader"),
                 null,
                 null,
                 null,
@@ -43,6 +45,10 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 machines(none),
                 removed,
                 List.of());
+    }
+
+    private static String awaitedInElection(String lack) {
+        return lack.startsWith(WAITING) ? lack.substring(WAITING.length()) : "a leader: " + lack;
     }
 
     public RunStatus of(TermView term) {
@@ -88,8 +94,10 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
         List<String> absent = new ArrayList<>(term.former());
         absent.removeAll(removed);
         here.forEach(each -> absent.remove(each.name()));
+        // The former names of sites are not those of their machines.
+        boolean areKnown = !absent.isEmpty() && (absent.size() == missing || absent.size() < term.former().size());
         return Optional.of(missing + " more of its " + term.needed() + " machines"
-                + (absent.isEmpty() ? "" : ": " + String.join(", ", absent)));
+                + (areKnown ? ": " + String.join(", ", absent) : ""));
     }
 
     private static Optional<String> awaitedInRun(
@@ -157,7 +165,7 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 machine.hasOwnToken(),
                 workers,
                 whole(own.max(Field.STEP)),
-                known(own.sum(Field.STEP_SHARE)),
+                known(own.sum(Field.STEP_SHARE) / run.loops().sum(Field.STEP_SHARE)),
                 known(own.trainLoss()),
                 whole(own.max(Field.MEMORY_BYTES)));
     }

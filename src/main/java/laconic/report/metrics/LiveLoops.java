@@ -16,7 +16,7 @@ final class LiveLoops {
 
     private LoopProgress recent = LoopProgress.NONE;
     /** The step, the seconds and the mean training loss. */
-    private final List<double[]> points = new ArrayList<>();
+    private final ThinnedCurve<double[]> points = new ThinnedCurve<>(POINTS_MAX);
 
     /** Returns whether the loops have finished a round since the last report. */
     boolean accept(Report report) {
@@ -25,9 +25,6 @@ final class LiveLoops {
         LoopProgress now = recent.current();
         if (Double.isFinite(now.trainLoss())) {
             points.add(new double[] {now.position(Field.STEP), now.max(Field.TIME_S), now.trainLoss()});
-        }
-        for (int k = points.size() > POINTS_MAX ? POINTS_MAX / 2 : 0; k > 0; k--) {
-            points.remove(2 * k - 1);
         }
         return recent.max(Field.TIME_S) > before;
     }

@@ -14,28 +14,7 @@ final class LiveNumbers {
 
     private record Point(double step, double seconds, double value) {}
 
-    /** Has every point until there are too many, then every second one, and so on. The newest point is always there. */
-    private static final class Curve {
-        private final List<Point> points = new ArrayList<>();
-        private long stride = 1;
-        private long count;
-
-        void add(Point point) {
-            if (count > 0 && (count - 1) % stride != 0) {
-                points.remove(points.size() - 1);
-            }
-            points.add(point);
-            count++;
-            if (points.size() > POINTS_MAX && (count - 1) % stride == 0) {
-                stride *= 2;
-                for (int k = POINTS_MAX / 2; k > 0; k--) {
-                    points.remove(2 * k - 1);
-                }
-            }
-        }
-    }
-
-    private final Map<String, Curve> curves = new TreeMap<>();
+    private final Map<String, ThinnedCurve<Point>> curves = new TreeMap<>();
 
     void accept(Logged.Lines report) {
         Map<String, List<Point>> news = new TreeMap<>();
@@ -50,7 +29,7 @@ final class LiveNumbers {
         if (!curves.containsKey(name) && curves.size() == NAMES_MAX) {
             return;
         }
-        Curve curve = curves.computeIfAbsent(name, absent -> new Curve());
+        ThinnedCurve<Point> curve = curves.computeIfAbsent(name, absent -> new ThinnedCurve<>(POINTS_MAX));
         curve.add(new Point(
                 points.stream().mapToDouble(Point::step).max().orElseThrow(),
                 points.get(0).seconds,
@@ -63,10 +42,10 @@ final class LiveNumbers {
         curves.forEach((name, curve) -> view.put(
                 name,
                 Map.of(
-                        "step", curve.points.stream().map(Point::step).toList(),
-                        "time_s", curve.points.stream().map(Point::seconds).toList(),
+                        "step", curve.stream().map(Point::step).toList(),
+                        "time_s", curve.stream().map(Point::seconds).toList(),
                         "value",
-                                curve.points.stream()
+                                curve.stream()
                                         .map(each -> LiveRun.known(each.value))
                                         .toList())));
         return view;
