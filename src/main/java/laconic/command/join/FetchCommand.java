@@ -29,8 +29,7 @@ public final class FetchCommand extends Subcommand {
         CodeSource source = new CodeSource(options.caller(), notices);
         CodeSource.Found found = source.await(
                 each -> each.offer().isPresent() || each.leads(),
-                Timeouts.current().reply(),
-                true);
+                Timeouts.current().reply());
         Offer offer = ReceivingJoin.offerOf(found);
         ProjectFolder folder = new ProjectFolder(Path.of("").toAbsolutePath());
         ProjectFolder.Plan plan = folder.plan(offer.project());

@@ -28,8 +28,8 @@ record ReceivingJoin(CodeSource source, Consent consent, ChildJoin child, Consum
      */
     OptionalInt run(boolean expectsCode) throws ClusterException, IOException, InterruptedException {
         MemberConfig waits = JoinMembers.ofEnvironment();
-        Found found = source.await(
-                each -> each.offer().isPresent() || each.leads() || !expectsCode, waits.joinTimeout(), true);
+        Found found =
+                source.await(each -> each.offer().isPresent() || each.leads() || !expectsCode, waits.joinTimeout());
         if (found.offer().isEmpty() && !expectsCode) {
             return OptionalInt.empty();
         }
@@ -74,26 +74,25 @@ record ReceivingJoin(CodeSource source, Consent consent, ChildJoin child, Consum
                 }
                 notices.accept(reason + "; retrying");
             }
-            found = source.await(each -> each.offer().isPresent() || each.leads(), timeout, true);
+            found = source.await(each -> each.offer().isPresent() || each.leads(), timeout);
         }
     }
 
     /** Empty if the run goes on without this machine, or if nobody types its command again. */
     private Optional<Found> awaitCorrection(Offer last, Duration timeout) throws InterruptedException {
-        notices.accept(
-                "waiting up to " + timeout.toSeconds()
-                        + " s (LACONIC_SERVER_TIMEOUT) until the command with --share-code is typed again; Ctrl-C ends the wait");
+        String waiting = "waiting up to " + timeout.toSeconds()
+                + " s (LACONIC_SERVER_TIMEOUT) until the command with --share-code is typed again; Ctrl-C ends the wait";
         try {
             Found next = source.await(
                     each -> each.leads() || each.isOrigin() || each.offer().isPresent() && !isSame(each, last),
                     timeout,
-                    false);
+                    obstacle -> waiting);
             if (!isSame(next, last)) {
                 return Optional.of(next);
             }
-            notices.accept("the run goes on without this machine, so the wait ends; this command joins it again");
+            notices.accept("the run goes on without this machine; this command joins it again");
         } catch (ClusterException e) {
-            notices.accept("the wait ends: " + e.getMessage());
+            notices.accept("no corrected code comes: " + e.getMessage());
         }
         return Optional.empty();
     }

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import laconic.experiment.BadInputException;
 import laconic.network.ClusterException;
 import laconic.network.call.Caller;
@@ -47,15 +48,19 @@ public record CodeSource(Caller caller, Consumer<String> notices) {
             Comparator.comparing(Answer::shares).thenComparing(Answer::leads).thenComparing(Answer::isOrigin);
 
     /**
-     * Asks until the best answer is a wanted one.
+     * Asks until the best answer is a wanted one, and tells the user what delays that answer.
      *
-     * @param explains whether a silence is news for the user
      * @throws ClusterException after the time-out, and if the run refuses this machine
      */
-    public Found await(Predicate<Found> isWanted, Duration timeout, boolean explains)
+    public Found await(Predicate<Found> isWanted, Duration timeout) throws ClusterException, InterruptedException {
+        return await(isWanted, timeout, obstacle -> obstacle + "; retrying");
+    }
+
+    /** @param explanation makes a notice from the obstacle, if the first answer is not a wanted one */
+    public Found await(Predicate<Found> isWanted, Duration timeout, UnaryOperator<String> explanation)
             throws ClusterException, InterruptedException {
         long began = System.nanoTime();
-        boolean isExplained = !explains;
+        boolean isExplained = false;
         while (true) {
             Poll<Answer> poll = Poll.of(caller, RunCall.CODE, CodeSource::ask, each -> each.leads && each.shares());
             poll.requireAdmission(caller.token());
@@ -71,7 +76,7 @@ public record CodeSource(Caller caller, Consumer<String> notices) {
             }
             if (!isExplained) {
                 isExplained = true;
-                notices.accept(obstacle(poll, " yet") + "; retrying");
+                notices.accept(explanation.apply(obstacle(poll, " yet")));
             }
             Thread.sleep(RETRY_MILLIS);
         }
