@@ -229,9 +229,14 @@ public final class LocalServer implements ServerPort {
 
     /** A restarted run does not wait for the machines that cannot return. A run of sites needs all of them, or {@code --continue}. */
     private OptionalInt withoutRemoved(JoinState opened) {
-        int removed = access.removed().size();
-        return removed > 0 && opened.isResumed() && !opened.experiment().hasOwnData()
-                ? OptionalInt.of(Math.max(1, setup().asked().members().min() - removed))
+        List<String> removed = access.removed();
+        int all = setup().asked().members().min();
+        // A removed name may never have joined, or another machine may have taken its place.
+        int known = (int)
+                formerNames.stream().filter(name -> !removed.contains(name)).count();
+        int remaining = Math.max(1, Math.max(known, all - removed.size()));
+        return remaining < all && opened.isResumed() && !opened.experiment().hasOwnData()
+                ? OptionalInt.of(remaining)
                 : OptionalInt.empty();
     }
 
