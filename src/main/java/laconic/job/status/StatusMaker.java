@@ -95,7 +95,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
         absent.removeAll(removed);
         here.forEach(each -> absent.remove(each.name()));
         // The former names of sites are not those of their machines.
-        boolean areKnown = !absent.isEmpty() && (absent.size() == missing || absent.size() < term.former().size());
+        boolean areKnown = !absent.isEmpty()
+                && (absent.size() == missing || absent.size() < term.former().size());
         return Optional.of(missing + " more of its " + term.needed() + " machines"
                 + (areKnown ? ": " + String.join(", ", absent) : ""));
     }
