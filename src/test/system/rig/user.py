@@ -84,7 +84,7 @@ class User:
     def __exit__(self, *_: object) -> None:
         for command in self._commands:
             command.kill()
-            print(f"--- {command.output.name}: {command.process.args}", command.printed(), sep="\n")
+            print(f"--- {command.output.name}: {command.process.args!r}", command.printed(), sep="\n")
 
     def folder(self, machine: str) -> Path:
         (self.root / machine).mkdir(exist_ok=True)
@@ -124,7 +124,8 @@ class User:
         return command.printed()
 
     def status(self, machine: str, *words: str) -> dict[str, Any]:
-        return json.loads(self.run(machine, "status", "--json", *words).splitlines()[-1])
+        fields: dict[str, Any] = json.loads(self.run(machine, "status", "--json", *words).splitlines()[-1])
+        return fields
 
     def token_for(self, name: str, machine: str, *words: str) -> str:
         return self.run(machine, "token", name, *words).split()[-1]
@@ -145,7 +146,7 @@ def wait(what: str, has_come: Callable[[], object], *living: Command, seconds: f
 def await_line(command: Command, pattern: str, times: int = 1) -> str:
     """Returns the last match, or its group."""
     wait(f"the line {pattern!r}", lambda: len(re.findall(pattern, command.printed())) >= times, command)
-    return re.findall(pattern, command.printed())[-1]
+    return str(re.findall(pattern, command.printed())[-1])
 
 
 def await_token(first: Command) -> str:

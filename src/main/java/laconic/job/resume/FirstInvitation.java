@@ -39,8 +39,8 @@ public final class FirstInvitation {
     public static FirstInvitation open(JoinState state, String address, Optional<Path> spare, boolean mayTakeSpare)
             throws IOException {
         Optional<Invitation> own = read(Optional.of(state.invitationFile()));
-        Optional<Invitation> spared = read(spare);
-        Invitation chosen = own.or(() -> spared.filter(any -> mayTakeSpare)).orElseGet(Invitation::create);
+        Optional<Invitation> spared = mayTakeSpare ? read(spare) : Optional.empty();
+        Invitation chosen = own.or(() -> spared).orElseGet(Invitation::create);
         List<String> removedMeanwhile = spared.filter(each -> Arrays.equals(
                         each.identity().fingerprint(), chosen.identity().fingerprint()))
                 .map(Invitation::removed)

@@ -127,7 +127,7 @@ class ProjectFolderTest {
 
     @Test
     void pythonRunsACorrectionOfEqualSize() throws Exception {
-        String python = System.getenv().getOrDefault("LACONIC_PYTHON", "python3");
+        String python = "python3"; // LACONIC_PYTHON may be a command that forks one interpreter.
         String elsewhere = "pycache_prefix=" + top.resolve("cache");
         for (String value : List.of("1", "2", "3")) {
             write(first, "lib/model.py", "print(" + value + ")");
