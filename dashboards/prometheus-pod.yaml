@@ -1,5 +1,5 @@
 # A small Prometheus for the namespace laconic, for a cluster that has none. It forgets its data with its pod, and sends no mail.
-# docs/guide/kubernetes.md has the commands.
+# docs/deploy/kubernetes.md has the commands.
 apiVersion: v1
 kind: ServiceAccount
 metadata: {name: prometheus}

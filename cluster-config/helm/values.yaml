@@ -1,4 +1,4 @@
-# docs/guide/kubernetes.md has the commands, and docs/reference/helm.md the rules.
+# docs/deploy/kubernetes.md has the commands and the rules.
 
 # An image of cluster-config/image/Dockerfile, or one that is built on it. Nodes keep an image, so give each build a new tag.
 image: ""

@@ -1,4 +1,4 @@
-"""The Kubernetes of kube.sh, as the user of docs/guide/kubernetes.md sees it."""
+"""The Kubernetes of kube.sh, as the user of docs/deploy/kubernetes.md sees it."""
 
 from __future__ import annotations
 
@@ -16,7 +16,7 @@ from typing import Any
 from rig.paths import ROOT
 
 HERE = Path(__file__).parent
-PAGE = ROOT / "docs/guide/kubernetes.md"
+PAGE = ROOT / "docs/deploy/kubernetes.md"
 NODES = "node1 node2 node3"
 POLL_SECONDS = 3
 

@@ -1,4 +1,4 @@
-"""The commands of docs/guide/kubernetes.md on a real Kubernetes. LACONIC_IMAGE may name a tar of image.sh."""
+"""The commands of docs/deploy/kubernetes.md on a real Kubernetes. LACONIC_IMAGE may name a tar of image.sh."""
 
 import base64
 import json

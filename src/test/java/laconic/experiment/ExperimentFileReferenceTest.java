@@ -110,7 +110,7 @@ class ExperimentFileReferenceTest {
 
     @Test
     void tableOfAMembersFileIsThatOfItsKeys() throws IOException {
-        Path page = Path.of("docs", "reference", "permanent-cluster.md");
+        Path page = Path.of("docs", "reference", "operations.md");
         String table = table(MemberConfig.KEYS)
                 .replace("| Key |", "| Key, variable |")
                 .replaceAll("(`(discovery)\\..* )required \\|", "$1required in `$2` |");
