@@ -143,7 +143,7 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
-            "five [sizes](screening.md#what-is-measured), each a single number: of the updates, of the layers' inputs,"
+            "five [sizes](failures.md#what-is-measured), each a single number: of the updates, of the layers' inputs,"
             " of Adam's second moments, of batch norm's variances, and of the logged loss",
             "in each round, unless `screen=False`",
             {"field sizes": one_of(NONE, record({"step": NUMBER, "largest": FIGURES, "peaks": FIGURES}))},
