@@ -115,7 +115,7 @@ def steps(
     evaluate: Callable[[], Mapping[str, Any]] | None = None,
     state: Mapping[str, Any] | None = None,
 ) -> Iterable[T]:
-    """The one-line form of `sync`: what a training loop iterates over::
+    """The one-line form of `sync`. A training loop iterates over it::
 
         for inputs, targets in laconic.steps(model, train_loader):     # was: in train_loader
 
@@ -181,8 +181,8 @@ def prepare(
     pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A
         script with an `Accelerator` needs `sync` for that.
     scale_lr, screen: as for `sync`.
-    data, and the further arguments: as for `sync`, only for a `Trainer`. An evaluation during the training gives the
-        mean of all sites' figures, weighted by their rows.
+    data, site, weights, local, share_moments, all_sites: as for `sync`, only for a `Trainer`. An evaluation during the
+        training gives the mean of all sites' figures, weighted by their rows.
     """
     _check_flags(scale_lr=scale_lr, screen=screen)
     options = SiteOptions(site, weights, local, share_moments, all_sites).checked(data)
