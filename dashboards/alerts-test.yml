@@ -355,7 +355,7 @@ tests:
               summary: Compressing takes longer than it saves.
               description: At w:9561 the bits that compression saves would take 50% of the time that it costs.
 
-  - name: a worker whose accidents recur, and a loss that stays bad
+  - name: a worker whose bad updates recur, and a loss that stays bad
     interval: 1m
     input_series:
       - { series: 'laconic_node_accidents_total{job="laconic", instance="s:9551", node="1", outcome="repaired"}', values: "0 0 2x20" }
@@ -369,7 +369,7 @@ tests:
         exp_alerts:
           - exp_labels: { severity: warning, job: laconic, instance: "s:9551", node: "1", name: Pune, outcome: repaired }
             exp_annotations:
-              summary: A worker has had an accident.
+              summary: A worker has had a bad update.
               description: An update of Pune in the run at s:9551 was not finite or far too large. The model is healthy.
       - { eval_time: 3m, alertname: LaconicWorkerSetAside }
       - eval_time: 20m
@@ -378,7 +378,7 @@ tests:
           - exp_labels: { severity: critical, job: laconic, instance: "s:9551", node: "1", name: Pune, outcome: set_aside }
             exp_annotations:
               summary: A worker is set aside.
-              description: The run at s:9551 goes on without Pune, whose accidents have recurred.
+              description: The run at s:9551 goes on without Pune, whose bad updates have recurred.
       - { eval_time: 3m, alertname: LaconicRunGoneBad }
       - eval_time: 8m
         alertname: LaconicRunGoneBad

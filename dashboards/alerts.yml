@@ -60,14 +60,14 @@ groups:
         expr: increase(laconic_node_accidents_total{outcome="repaired"}[10m]) * ignoring (outcome, name) group_left (name) laconic_node_info > 0
         labels: { severity: warning }
         annotations:
-          summary: A worker has had an accident.
+          summary: A worker has had a bad update.
           description: An update of {{ $labels.name }} in the run at {{ $labels.instance }} was not finite or far too large. The model is healthy.
       - alert: LaconicWorkerSetAside
         expr: increase(laconic_node_accidents_total{outcome="set_aside"}[1h]) * ignoring (outcome, name) group_left (name) laconic_node_info > 0
         labels: { severity: critical }
         annotations:
           summary: A worker is set aside.
-          description: The run at {{ $labels.instance }} goes on without {{ $labels.name }}, whose accidents have recurred.
+          description: The run at {{ $labels.instance }} goes on without {{ $labels.name }}, whose bad updates have recurred.
       - alert: LaconicRunGoneBad
         expr: laconic_script_loss_alarm == 1
         labels: { severity: critical }

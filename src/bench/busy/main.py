@@ -133,7 +133,7 @@ def measure(rate: str, folder: Path) -> str:
         turns = [float(row["turn_steps"]) for row in csv.DictReader(file) if row["worker"] == "1" and row["turn_steps"]]
     turn = statistics.harmonic_mean(turns[-MEASURE_SECONDS // PROGRESS_SECONDS :])
     return (
-        f"{rate}: a turn of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, "
+        f"{rate}: a sync interval of {turn:.0f} steps, trains {steps * STEP_SECONDS / seconds:.0%}, "
         f"sends {sent * 8e-6 / seconds:.1f} Mbit/s; {choice or 'no choice yet'}"
     )
 

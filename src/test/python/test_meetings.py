@@ -114,7 +114,7 @@ def test_a_gossiping_peer_warns_of_a_meeting_without_the_mean(has_mean):
     request = {"gossip": True, "common": 7 if has_mean else 3}
     Rounds.average_peers(Mock(_connection=connection, _request=request))
     warnings = [each.args[0].partition(",")[0] for each in connection.warn.call_args_list]
-    assert warnings == ["Worker 1 keeps its own model at the meeting in round 7"] * (not has_mean)
+    assert warnings == ["Worker 1 keeps its own model at the barrier in round 7"] * (not has_mean)
 
 
 RETURNING = """

@@ -232,7 +232,7 @@ def log(**numbers: Any) -> None:
     tokens=512)`.
 
     Each name becomes a column of logged.csv, and summary.json has its last value. An `int` also counts towards a rate,
-    such as tokens_per_s, unless its name is a position such as `epoch` or `step`. If Laconic has not started the
+    such as tokens_per_s, unless its name is a counter such as `epoch` or `step`. If Laconic has not started the
     script, this does nothing.
     """
     if _is_worker():

@@ -197,7 +197,7 @@ final class Compressors {
                     "fragment",
                     "contractive",
                     "one block per round, such as a layer; the others wait",
-                    "Douillard et al. 2025, arXiv:2501.18512; alpha = 1/blocks, over a turn of them",
+                    "Douillard et al. 2025, arXiv:2501.18512; alpha = 1/blocks, over one cycle of the blocks",
                     sparsifier(ORDER),
                     "blocks = 5",
                     s -> new Identity()));

@@ -56,7 +56,7 @@ public record ParticipationConfig(double fraction, Rule rule, double quorum, Dea
     static final Key<Double> SENDERS = Key.optional(
             "senders",
             Kind.share(),
-            "share of workers that send in a round, in rotation; the others train on, and send their progress later; by default all");
+            "share of workers that send in a round, in rotation; the others train on, and send their updates later; by default all");
 
     static final List<Key<?>> KEYS = List.of(FRACTION, SENDERS, SAMPLING, QUORUM, DEADLINE, LOST);
 

@@ -110,7 +110,8 @@ public final class FaultSummary {
                 whole = Math.max(whole, returned == null ? Double.POSITIVE_INFINITY : returned.timeS());
             }
         }
-        String none = fault.kind() == Fault.Kind.SPOIL ? "the warnings name any accident" : "no worker counted as lost";
+        String none =
+                fault.kind() == Fault.Kind.SPOIL ? "the warnings name any bad update" : "no worker counted as lost";
         String absences = parts.isEmpty() ? none : String.join(", and ", parts);
         return fault.description() + ": " + absences + speed(at, whole, firstFault) + ".";
     }

@@ -98,7 +98,8 @@ final class Disk {
         try {
             hub.restore(parts.get(first).saved, entries);
         } catch (DecodeException e) {
-            throw new IllegalStateException("the hub cannot read what it wrote: " + e.getMessage(), e);
+            throw new IllegalStateException(
+                    "the server or coordinator cannot read what it wrote: " + e.getMessage(), e);
         }
     }
 

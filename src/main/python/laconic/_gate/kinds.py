@@ -80,7 +80,7 @@ def kinds(shared: Shared) -> list[Kind]:
         ),
         Kind(
             "the means of the rows and columns of Adam's second moments, unless `share_moments=False`",
-            "every few turns",
+            "every few sync intervals",
             {"second moments": satisfying(lambda data: len(data) == shared.bytes_of_moments), "field weights": NUMBERS},
         ),
         Kind(
@@ -149,7 +149,7 @@ def kinds(shared: Shared) -> list[Kind]:
             {"field sizes": one_of(NONE, record({"step": NUMBER, "largest": FIGURES, "peaks": FIGURES}))},
         ),
         Kind(
-            "the position, the planned steps or epochs, timings, counts of steps and tokens,"
+            "the global step, the planned steps or epochs, timings, counts of steps and tokens,"
             " and the names of Laconic's requests",
             "throughout",
             {

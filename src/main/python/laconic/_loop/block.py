@@ -70,7 +70,7 @@ class Block:
     def step(self) -> int:
         """This worker's optimizer steps: 0 at first, and after a restart the step at which it continues.
 
-        With `pace="own"` it is the run's position, which counts the steps of all workers.
+        With `pace="own"` it is the global step, which counts the steps of all workers.
         """
         return self._step
 

@@ -16,7 +16,7 @@ from laconic._rounds.rounds import Events, Numbers
 from laconic._rounds.worker_state import Phase
 
 SET_ASIDE = (
-    "laconic: {} is set aside after repeated accidents, and is tried again later. "
+    "laconic: {} is set aside after repeated bad updates, and is tried again later. "
     "The first machine's warnings say what was measured."
 )
 READMITTED = "laconic: {} is no longer set aside, and trains as before."
@@ -128,7 +128,7 @@ class RoundEvents:
             if not self._has_said_set_aside:
                 self._say(is_set_aside=True)
             if not accidents.rest():
-                self._leave(f"it was set aside, and had another accident at step {script.position.step}")
+                self._leave(f"it was set aside, and had another bad update at step {script.position.step}")
 
     def _say(self, is_set_aside: bool) -> None:
         """Writes to the script's own output, because the run's warnings appear only on the first machine."""

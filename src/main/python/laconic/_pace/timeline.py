@@ -215,7 +215,7 @@ class Timeline:
         if not self.has_stepped:
             self._warn(
                 'The script takes steps outside run.steps and run.shard. With pace="own" every worker takes all of '
-                "them, and they do not move the position. Write `for step in run.steps(…)`."
+                "them, and they do not move the global step. Write `for step in run.steps(…)`."
             )
             return
         self._steps.note(1, clock, is_in_step=True)

@@ -186,7 +186,7 @@ class Accidents:
                 if excess
                 else "Look at its data, its GPU, and the learning rate."
             )
-            self._connection.warn(f"{found}, after {len(earlier)} such accidents. {fate}. {advice}")
+            self._connection.warn(f"{found}, after {len(earlier)} such bad updates. {fate}. {advice}")
 
 
 def _name(batch: Dealt) -> str:

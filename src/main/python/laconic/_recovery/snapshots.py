@@ -58,7 +58,7 @@ class Snapshots:
         states = {**object_states.states_of(self._objects.all), **self._objects.places.before_batch}
         if mended := self._healthy_rates.mend(states, self._objects.optimizers):
             worker = self._connection.sharing.worker
-            self._connection.tell({"remark": f"Worker {worker} saves {mended}, as before its accidents."})
+            self._connection.tell({"remark": f"Worker {worker} saves {mended}, as before its bad updates."})
         return {
             "pace": pace,
             "position": asdict(self._position),

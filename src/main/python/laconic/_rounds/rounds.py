@@ -194,7 +194,7 @@ class Rounds:
             self.exchange_now()
             if not connection.ended and self._request.get("common") != connection.round:
                 connection.warn(
-                    f"Worker {connection.sharing.worker} keeps its own model at the meeting in round "
+                    f"Worker {connection.sharing.worker} keeps its own model at the barrier in round "
                     f"{connection.round}, because a failure has interrupted the peers' mean."
                 )
 

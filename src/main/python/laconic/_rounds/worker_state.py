@@ -15,7 +15,7 @@ from laconic._script.position import Position
 class Phase(Enum):
     CONNECTED = "the JVM does not know the model yet"
     RESTORING = "the worker looks for the open round's state, on its disk or at a peer"
-    RESUMING = "a saved state is loaded, and the script is on its way to that state's position"
+    RESUMING = "a saved state is loaded, and the script is on its way to that state's step"
     TRAINING = "the script takes steps"
     DEPARTING = "the machine is about to go: the worker sends its last steps, and takes no more"
     LEFT = "the worker has no more steps, and waits for the final model"

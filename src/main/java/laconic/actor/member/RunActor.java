@@ -304,7 +304,7 @@ final class RunActor extends AbstractBehavior<Commands.Run> {
                 e -> {
                     LOG.atLevel(e instanceof UncheckedIOException ? Level.INFO : Level.ERROR)
                             .setCause(e)
-                            .log("the hub of run {} failed", name);
+                            .log("the server or coordinator of run {} failed", name);
                     String reason = e instanceof UncheckedIOException disk
                             ? disk.getCause().getMessage()
                             : "the server failed: " + e;

@@ -99,7 +99,7 @@ public final class SlicedHubNode implements Node {
     @Override
     public void restore(SavedState snapshot, List<SavedState> entries) throws DecodeException {
         if (!entries.isEmpty()) {
-            throw new DecodeException("the hub of slices keeps whole states, and no entries");
+            throw new DecodeException("the coordinator of slices keeps whole states, and no entries");
         }
         StateReader in = new StateReader(snapshot);
         released = in.number();
@@ -199,7 +199,7 @@ public final class SlicedHubNode implements Node {
                 evaluate(out);
             }
         } else {
-            throw new IllegalStateException("a hub of slices does not expect " + message);
+            throw new IllegalStateException("a coordinator of slices does not expect " + message);
         }
         if (!takingPart.equals(assigner.reachable())) {
             followReachable(out);

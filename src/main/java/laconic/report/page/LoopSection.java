@@ -66,7 +66,7 @@ final class LoopSection {
                 + tile("Samples per second", workers.sum(Field.SAMPLES_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Tokens per second", workers.sum(Field.TOKENS_PER_S), value -> NumberText.quantity(value, ""))
                 + tile("Workers train", workers.mean(Field.TRAIN_SHARE), value -> percent(value) + " of the time")
-                + tile("Turn", workers.turn(), value -> measure(value, "steps"))
+                + tile("Sync interval", workers.turn(), value -> measure(value, "steps"))
                 + tile("Busiest worker sends", workers.max(Field.SENT_MBIT_PER_S), value -> measure(value, "Mbit/s"));
     }
 
@@ -104,7 +104,7 @@ final class LoopSection {
                 <thead><tr><th>worker</th><th>steps</th><th>time of a step</th>\
                 <th class="shares"><i class="train"></i>trains <i class="link"></i>waits for the exchange \
                 <i class="peers"></i>waits for others</th><th>trains</th><th>link busy</th>\
-                <th>sends</th><th>turn</th><th>round trip</th></tr></thead>
+                <th>sends</th><th>sync interval</th><th>round trip</th></tr></thead>
                 <tbody>
                 """);
         workers.lines().forEach(line -> html.append(row(line)));

@@ -61,7 +61,7 @@ public final class LoopText {
         add(parts, "trains %.0f%% of the time", 100 * loops.mean(Field.TRAIN_SHARE));
         // A run's first rounds carry almost nothing, and would predict a turn of thousands of steps.
         double turn = loops.turn() > loops.max(Field.STEP) ? Double.NaN : loops.turn();
-        add(parts, Math.round(turn) == 1 ? "turn %.0f step" : "turn %.0f steps", turn);
+        add(parts, Math.round(turn) == 1 ? "sync every step" : "sync every %.0f steps", turn);
         add(parts, "peers %.1f%% apart", 100 * loops.max(Field.PEER_DISTANCE_SHARE));
         double sent = loops.max(Field.SENT_MBIT_PER_S);
         add(

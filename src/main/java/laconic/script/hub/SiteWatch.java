@@ -169,7 +169,7 @@ final class SiteWatch {
 
     private String whyLacking(int site) {
         if (setAside.get(site)) {
-            return " was set aside after repeated accidents";
+            return " was set aside after repeated bad updates";
         }
         return turnout.absent().contains(site) ? " was absent at the end" : " came back too late";
     }

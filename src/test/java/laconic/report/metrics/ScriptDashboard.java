@@ -64,10 +64,10 @@ final class ScriptDashboard {
                         "lost workers",
                         "max(laconic_workers_lost)")
                 .series(
-                        "Turn and bits",
-                        "In a turn a worker sends every parameter once, with so many bits.",
+                        "Sync interval and bits",
+                        "In a sync interval a worker sends every parameter once, with so many bits.",
                         "short",
-                        "steps of a turn",
+                        "steps of a sync interval",
                         "max(laconic_script_turn_steps)",
                         "bits",
                         "max(laconic_script_bit_width)")
@@ -108,7 +108,7 @@ final class ScriptDashboard {
                         "worker {{node}}",
                         "max by (node) (laconic_node_step_share)")
                 .series(
-                        "Accidents",
+                        "Bad updates",
                         "Updates that were kept from the model, and whether the training loss has gone bad.",
                         "short",
                         "{{name}}: {{outcome}}",

@@ -47,7 +47,7 @@ class ProgressLineTest {
     void hasNoRatesWhileTheLoopsStandStill() {
         after(5, 100, 5, 0.05);
         assertThat(after(10, 200, 5, 0.05))
-                .isEqualTo("step 200  640 samples/s  trains 93% of the time  turn 9 steps  13 Mbit/s  ETA 40 s");
+                .isEqualTo("step 200  640 samples/s  trains 93% of the time  sync every 9 steps  13 Mbit/s  ETA 40 s");
         assertThat(after(35, 200, 0, 0.05)).isEqualTo("step 200  no step for 25 s");
         assertThat(after(40, 300, 5, 0.05)).startsWith("step 300  640 samples/s");
     }
@@ -73,8 +73,8 @@ class ProgressLineTest {
 
     @Test
     void aTurnThatIsLongerThanTheRunIsNotShown() {
-        assertThat(after(5, 5, 5, 1)).contains("640 samples/s").doesNotContain("turn");
-        assertThat(after(10, 10, 5, 1)).contains("turn 9 steps");
+        assertThat(after(5, 5, 5, 1)).contains("640 samples/s").doesNotContain("sync every");
+        assertThat(after(10, 10, 5, 1)).contains("sync every 9 steps");
     }
 
     @Test

@@ -54,7 +54,7 @@ class SiteWatchTest {
         Hand hand = new Hand(1, Numbers.Lane.BATCHES, new Ledger(0, 0, 0, List.of()));
         hand.onSite(new Hand.Site(new Shares(1, List.of(9L, 9L)), false, -2));
         watch.hear(1, new Note(Note.Status.NONE, Map.of(1, hand.note(0)), null, null, null));
-        assertThat(watch.lack()).isEqualTo("Lima was set aside after repeated accidents");
+        assertThat(watch.lack()).isEqualTo("Lima was set aside after repeated bad updates");
     }
 
     @Test
