@@ -31,7 +31,6 @@ class PageCommandsTest {
 
     private static final Path SANDBOX = Path.of("src", "test", "resources", "pages", "sandbox.sh");
     private static final int LEFT_OUT = 77;
-    private static final int FIRST_BLOCKS = 3;
     private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.|--example");
     private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
 
@@ -80,13 +79,18 @@ class PageCommandsTest {
         }
     }
 
-    /** The README's commands: the first example, the quick start, and a script on several machines. */
+    /** The README's script on several machines. */
     static List<Block> firstBlocks() throws IOException {
-        return blocks().subList(0, FIRST_BLOCKS);
+        return blocks().stream().filter(PageCommandsTest::isFirst).toList();
     }
 
     static List<Block> otherBlocks() throws IOException {
-        return blocks().stream().skip(FIRST_BLOCKS).toList();
+        return blocks().stream().filter(block -> !isFirst(block)).toList();
+    }
+
+    private static boolean isFirst(Block block) {
+        return block.page().path().toString().equals("README.md")
+                && block.commands().contains("laconic join");
     }
 
     @ParameterizedTest
