@@ -139,8 +139,12 @@ public final class Filler {
         }
     }
 
+    public boolean isWithinComputer() {
+        return path.getNow(false);
+    }
+
     boolean isLocal() {
-        return path.getNow(false) && !isLimited;
+        return isWithinComputer() && !isLimited;
     }
 
     /** For a link that opens during a run, and is not measured. The rate is that of this endpoint's uplink; NaN if unknown. */

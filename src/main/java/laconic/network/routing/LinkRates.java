@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.ToDoubleFunction;
 import laconic.network.link.Filler;
 import laconic.node.event.MeasuredLinks;
 
@@ -32,6 +33,14 @@ final class LinkRates {
                 .putDouble(rate)
                 .put(name)
                 .array();
+    }
+
+    /** @param least the rate that the link from an endpoint is known to have */
+    static byte[] raised(byte[] report, ToDoubleFunction<String> least) {
+        ByteBuffer in = ByteBuffer.wrap(report);
+        double rate = in.getDouble();
+        String from = StandardCharsets.UTF_8.decode(in).toString();
+        return report(from, Math.max(rate, least.applyAsDouble(from)));
     }
 
     synchronized void onReport(String endpoint, byte[] report) {

@@ -27,6 +27,7 @@ import laconic.network.connection.Connection;
 import laconic.network.connection.Connection.Welcome;
 import laconic.network.connection.Hello;
 import laconic.network.connection.Listener;
+import laconic.network.link.Filler;
 import laconic.network.link.Link;
 import laconic.network.link.Packet;
 import laconic.network.socket.Bandwidth;
@@ -49,6 +50,9 @@ public final class ServerEndpoint extends Endpoint {
 
     /** How long the other endpoints get to leave the cluster, for which they need the relay. */
     private static final long LINGER_SECONDS = 5;
+
+    /** The share of a link's bandwidth that filler reaches on an idle computer. The rest is headers and receipts. */
+    private static final double PAYLOAD_SHARE = 0.9;
 
     /** The content of a {@code MEASURE} packet that means one link. Any other content names an endpoint to leave out. */
     static final byte[] ONLY_TO_FIRST = {1};
@@ -74,7 +78,7 @@ public final class ServerEndpoint extends Endpoint {
     private boolean hasEnded;
 
     /** As {@link #limit} has them; empty if the run has no such fault. */
-    private Map<String, Bandwidth> limits = Map.of();
+    private volatile Map<String, Bandwidth> limits = Map.of();
     /** Null until the links are measured. */
     private CompletableFuture<Void> measurement;
 
@@ -205,12 +209,43 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     private void sendLimit(Link link) {
+        send(link, Packet.Kind.LIMIT, Records.encode(Bandwidth.class, limitOf(link.peer())));
+    }
+
+    private Bandwidth limitOf(String endpoint) {
+        if (endpoint.equals(name())) {
+            return ofOwnWorkers().map(limits::get).orElse(Bandwidth.UNLIMITED);
+        }
         Bandwidth vacant = limits.entrySet().stream()
                 .filter(each -> !each.getKey().equals(name()) && !links().containsKey(each.getKey()))
                 .map(Map.Entry::getValue)
                 .reduce(Bandwidth::max)
                 .orElse(Bandwidth.UNLIMITED);
-        send(link, Packet.Kind.LIMIT, Records.encode(Bandwidth.class, limits.getOrDefault(link.peer(), vacant)));
+        return limits.getOrDefault(endpoint, vacant);
+    }
+
+    /**
+     * The rate that the injected limits leave to a link within this computer while all links are busy; 0 for any other link. On a busy
+     * computer the filler measures less, because it waits for the processor.
+     */
+    private double injectedRate(String from, String to) {
+        if (limits.isEmpty() || !isWithinComputer(from) || !isWithinComputer(to)) {
+            return 0;
+        }
+        double share = Math.min(limitOf(from).out() / linksOf(from), limitOf(to).in() / linksOf(to));
+        return Math.min(Filler.LOCAL_RATE, PAYLOAD_SHARE * share);
+    }
+
+    private boolean isWithinComputer(String endpoint) {
+        Link link = links().get(endpoint);
+        return endpoint.equals(name()) || link != null && link.filler().isWithinComputer();
+    }
+
+    /** At most so many links share an endpoint's bandwidth. */
+    private int linksOf(String endpoint) {
+        return endpoint.equals(name()) || !ports.isEmpty()
+                ? Math.max(1, linksToOthers().size())
+                : 1;
     }
 
     /**
@@ -341,7 +376,7 @@ public final class ServerEndpoint extends Endpoint {
     }
 
     private void onReport(String endpoint, byte[] report) {
-        rates.onReport(endpoint, report);
+        rates.onReport(endpoint, LinkRates.raised(report, from -> injectedRate(from, endpoint)));
         if (!isPublicationDue.getAndSet(true)) {
             lifetime().after(PUBLICATION_MILLIS, () -> {
                 isPublicationDue.set(false);

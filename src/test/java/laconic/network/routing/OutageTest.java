@@ -126,10 +126,10 @@ class OutageTest {
         first.limit(Map.of(worker.name(), new Bandwidth(1e6, 4e6)));
         first.measureLinks().join();
 
-        // A busy computer can only lower the rates. The margin is for the packets that pass together.
+        // A busy computer does not lower the rates. The upper margin is for the packets that pass together.
         MeasuredLinks measured = await().atMost(TIMEOUT).until(worker::measuredLinks, rates -> rates.uplink() > 0);
-        assertThat(measured.uplink()).isBetween(1e5, 1.2e6);
-        assertThat(measured.downlink()).isBetween(measured.uplink(), 4.8e6);
+        assertThat(measured.uplink()).isBetween(0.89e6, 1.2e6);
+        assertThat(measured.downlink()).isBetween(3.5e6, 4.8e6);
     }
 
     @Test
