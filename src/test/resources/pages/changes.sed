@@ -10,6 +10,7 @@
 /^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
 /^laconic (status|logs|stop|token|remove)\b/d # They need a run that is under way. test_tokens.py and test_trackers.py run them.
 /^(kubectl|helm|docker|pip wheel) /d  # They need a cluster or a registry. test_kubernetes.py runs them, with buildah for docker.
+/^laconic try\b/d                     # They take minutes. test_try.py runs the demonstration and a script.
 /^laconic kept --remove /d            # Its run is only an example. RunChoiceTest runs it.
 / # zsh$/d                            # It is for another shell.
 /^HTTPS_PROXY=/d                      # Its proxy is only an example.

@@ -15,6 +15,7 @@ import laconic.command.join.StatusCommand;
 import laconic.command.join.StopCommand;
 import laconic.command.join.TokenCommand;
 import laconic.command.option.ImpliedOverrides;
+import laconic.command.rehearsal.TryCommand;
 import laconic.experiment.Settings;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.Failures;
@@ -42,6 +43,7 @@ import picocli.CommandLine.IVersionProvider;
 public final class Main {
 
     private static final List<Class<?>> COMMANDS = List.of(
+            TryCommand.class,
             RunCommand.class,
             ResumeCommand.class,
             SimulateCommand.class,
@@ -101,9 +103,9 @@ public final class Main {
     private static CommandLine commandLine(List<Class<?>> commands) {
         CommandLine line = new CommandLine(new Main());
         commands.forEach(command -> line.addSubcommand(new CommandLine(command)));
-        if (commands.contains(JoinCommand.class)) {
-            line.getSubcommands().get("join").setStopAtPositional(true); // Later arguments belong to the script.
-        }
+        line.getSubcommands().values().stream()
+                .filter(each -> each.getCommandName().matches("join|try"))
+                .forEach(each -> each.setStopAtPositional(true)); // Later arguments belong to the script.
         return line.setCaseInsensitiveEnumValuesAllowed(true);
     }
 

@@ -370,6 +370,11 @@ public final class Experiment {
         return directory;
     }
 
+    /** The size of the model in the {@code experiment.conf} of a script's run. */
+    public static long parametersOfScript(String text) {
+        return ProcessProblem.parameters(Hocon.parse(text, "experiment.conf", List.of()));
+    }
+
     /** Whether the script must be started to learn the model's layers. */
     public boolean needsScript() {
         return hasScript() && problem().settings().get(ProcessProblem.LAYERS) == null;

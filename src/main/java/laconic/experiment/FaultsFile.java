@@ -44,7 +44,7 @@ public final class FaultsFile {
         return key + "=" + text;
     }
 
-    private static String oneLine(String section) {
+    static String oneLine(String section) {
         return section.replace("{\n ", "{")
                 .replace("\n}", " }")
                 .replace("\n ", ",")

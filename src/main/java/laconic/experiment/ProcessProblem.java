@@ -1,5 +1,6 @@
 package laconic.experiment;
 
+import com.typesafe.config.ConfigObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -305,6 +306,12 @@ public final class ProcessProblem {
         return output.isEmpty()
                 ? e.getMessage()
                 : e.getMessage() + "\n  the script's last output:\n    " + String.join("\n    ", output);
+    }
+
+    /** @param root of an experiment whose run has begun */
+    static long parameters(ConfigObject root) {
+        List<String> texts = root.toConfig().getStringList(ExperimentKeys.PROBLEM.name() + "." + LAYERS.name());
+        return layers(texts).stream().mapToLong(Layer::size).sum();
     }
 
     private static List<String> texts(List<Layer> layers) {

@@ -72,6 +72,14 @@ public final class TemporaryFolder {
         return found;
     }
 
+    /** Removes the folders of the JVMs that have been killed since this JVM has made its own. */
+    public static synchronized void removeLeftovers() throws IOException {
+        inMemory();
+        for (Map.Entry<Path, Path> each : FOLDERS.entrySet()) {
+            removeLeftovers(each.getKey(), each.getValue());
+        }
+    }
+
     static synchronized Path in(Path parent) throws IOException {
         Path folder = FOLDERS.get(parent);
         if (folder == null || !Files.isDirectory(folder)) { // Some systems remove old temporary files.

@@ -25,7 +25,7 @@ import picocli.CommandLine.ParseResult;
  * Runs the typed {@code laconic join} in a second JVM, once the code and its environment are there. That JVM is a usual machine. So corrected
  * code begins with nothing left of the last attempt.
  */
-final class ChildJoin {
+public final class ChildJoin {
 
     private static final String PARENT = "laconic.parent";
     private static final String OFFER = "laconic.offer";
@@ -70,25 +70,33 @@ final class ChildJoin {
      * @param offer empty if the typed command names the script
      */
     int run(Optional<Offer> offer) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>();
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-        command.add("-D" + PARENT + "=" + ProcessHandle.current().pid());
+        List<String> flags = new ArrayList<>();
         if (offer.isPresent()) {
             Path file = Files.write(
                     TemporaryFolder.onDisk().resolve("offer"), offer.get().bytes());
             file.toFile().deleteOnExit();
-            command.add("-D" + OFFER + "=" + file);
+            flags.add("-D" + OFFER + "=" + file);
         }
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "laconic.command.Main", "join"));
-        command.addAll(words(offer));
-        ProcessBuilder child = new ProcessBuilder(command).inheritIO();
-        // The input arguments have these options already.
-        child.environment().keySet().removeAll(Set.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"));
+        ProcessBuilder child = builder(flags, words(offer)).inheritIO();
         if (state.isPresent()) {
             child.environment().put("LACONIC_PYTHON", install(state.get()).toString());
         }
         return await(child);
+    }
+
+    /** A {@code laconic join} with these words, in a JVM that has this JVM's flags and the further ones, and ends with this JVM. */
+    public static ProcessBuilder builder(List<String> flags, List<String> words) {
+        List<String> command = new ArrayList<>();
+        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+        command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
+        command.add("-D" + PARENT + "=" + ProcessHandle.current().pid());
+        command.addAll(flags);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), "laconic.command.Main", "join"));
+        command.addAll(words);
+        ProcessBuilder child = new ProcessBuilder(command);
+        // The input arguments have these options already.
+        child.environment().keySet().removeAll(Set.of("JDK_JAVA_OPTIONS", "JAVA_TOOL_OPTIONS"));
+        return child;
     }
 
     private Path install(WorkerFolders folders) throws IOException, InterruptedException {

@@ -19,6 +19,7 @@ public final class ImpliedOverrides {
         text = named(text, typed, "--method", "preset=[\\w-]+|local\\.steps=auto");
         if (typed.originalArgs().stream().noneMatch(each -> each.matches("(--set=)?workers(-min)?=.*"))) {
             text = named(text, typed, "--members", "workers(-min)?=\\d+");
+            text = named(text, typed, "--machines", "workers=\\d+");
         }
         return text.equals(bad.getMessage()) ? error : new BadInputException(text, bad);
     }

@@ -27,7 +27,7 @@ public record Access(
         Removals removals,
         IntSupplier place) {
 
-    /** With this system property an endpoint listens only on the loopback, as the rehearsal for the archive of classes needs it. */
+    /** With this system property an endpoint listens only on the loopback, for runs within one computer. */
     public static final String LOOPBACK_ONLY = "laconic.loopback-only";
 
     public Access(TlsIdentity identity, Token token, ProxySettings proxies) {

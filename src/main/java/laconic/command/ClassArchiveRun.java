@@ -18,12 +18,12 @@ import laconic.report.terminal.TerminalLog;
  * Loads the classes that a member needs, so that the launcher can put them into an archive. For that, two machines train a few rounds by
  * token, within this JVM and on the loopback. Call it in an empty folder, with only the jar on the class path.
  */
-public final class Rehearsal {
+public final class ClassArchiveRun {
 
     private static final int TIMEOUT_MINUTES = 10;
     private static final int PRINTED_MAX = 1 << 20;
 
-    private Rehearsal() {}
+    private ClassArchiveRun() {}
 
     public static void main(String[] arguments) throws IOException, ClassNotFoundException {
         CompletableFuture.delayedExecutor(TIMEOUT_MINUTES, TimeUnit.MINUTES)
@@ -52,13 +52,13 @@ public final class Rehearsal {
         }
     }
 
-    /** The rehearsal has no script, because this machine may have no Python. */
+    /** This run has no script, because this machine may have no Python. */
     private static void loadClassesOfScripts() throws IOException, ClassNotFoundException {
         try (ZipFile jar = new ZipFile(System.getProperty("java.class.path"))) {
             for (String file : jar.stream().map(ZipEntry::getName).toList()) {
                 if (file.matches("laconic/(script|node|method|compress|store|experiment/trial)/.*\\.class")) {
                     String name = file.replace(".class", "").replace('/', '.');
-                    Class.forName(name, false, Rehearsal.class.getClassLoader());
+                    Class.forName(name, false, ClassArchiveRun.class.getClassLoader());
                 }
             }
         }
