@@ -12,6 +12,7 @@ SHARED = {*BASE, "_device", "_channel", "_data", "_exchange"}
 MAY_USE = {
     "_checksums": set(),
     "_device": set(),
+    "_environment": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},
     "_exchange": {*BASE, "_device", "_channel"},
@@ -35,8 +36,9 @@ def imports(module):
     """The package's modules that a module imports, by their names below `laconic`."""
     found = set()
     for node in ast.walk(ast.parse(FILES[module].read_text())):
-        if isinstance(node, ast.ImportFrom) and node.module.split(".")[0] == "laconic":
-            below = node.module.partition(".")[2]
+        if isinstance(node, ast.ImportFrom) and (node.level or node.module.split(".")[0] == "laconic"):
+            relative = ".".join([*module.split(".")[: -node.level], *filter(None, [node.module])])
+            below = relative if node.level else node.module.partition(".")[2]
             named = {f"{below}.{each.name}".lstrip(".") for each in node.names}
             found |= named & FILES.keys() or {below or "__init__"}
         elif isinstance(node, ast.Import):
