@@ -21,7 +21,6 @@ from pathlib import Path
 from typing import Any
 
 from laconic._channel.gate import Gate
-from laconic._script import source
 from laconic.errors import BadRowError, UsageError
 
 EXIT_GRACE_SECONDS = 10
@@ -208,7 +207,14 @@ def describe_error(error: BaseException) -> str:
         return f"{error}: {describe_error(error.__cause__)}"
     text = traceback.format_exception_only(type(error), error)[-1].strip()
     for frame in reversed(traceback.extract_tb(error.__traceback__)):
-        is_beside = os.path.dirname(os.path.abspath(frame.filename)) == os.path.abspath(sys.path[0])
-        if is_beside or source.is_of_module(frame.filename):
+        if _is_of_script(os.path.abspath(frame.filename)):
             return f"{text} ({os.path.basename(frame.filename)}, line {frame.lineno})"
     return text
+
+
+def _is_of_script(file: str) -> bool:
+    """Whether a file is beside the script, or in the package of a script that runs as a module."""
+    name = getattr(sys.modules["__main__"], "__package__", None) or ""
+    folders = getattr(sys.modules.get(name.partition(".")[0]), "__path__", [])
+    is_in_package = any(file.startswith(os.path.join(os.path.abspath(each), "")) for each in folders)
+    return is_in_package or os.path.dirname(file) == os.path.abspath(sys.path[0])

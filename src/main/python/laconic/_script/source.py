@@ -131,11 +131,6 @@ def packages_around(script: str) -> list[str]:
     return list(filter(os.path.isfile, files))
 
 
-def is_of_module(file: str) -> bool:
-    """Whether the script runs as a module, and the file is in the script's folder."""
-    return root is not None and file.startswith(os.path.join(root, "")) and not is_library(file)
-
-
 def is_library(file: str) -> bool:
     return "site-packages" in file or "dist-packages" in file or file.startswith(LIBRARIES)
 
