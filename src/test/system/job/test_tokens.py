@@ -56,6 +56,7 @@ def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(u
     assert_removed(user.type("south", "join", *own, "--accept-code"))
     project.await_steps(north=north, east=east)
     assert project.finish(north, east) == [0, 0]
+    assert "warning: The owner has revoked the token of south" in north.printed()
 
 
 @pytest.mark.slow
@@ -65,7 +66,7 @@ def test_a_restarted_run_waits_for_all_its_machines_after_the_removal_of_an_unus
     north = user.type("north", "join", *options, *MODULE)
     east = user.type("east", "join", "--token", await_token(north), "--accept-code", "--name", "east")
     project.await_steps(10, north=north, east=east)
-    assert "no machine of that name was connected" in user.run("north", "remove", "south")
+    assert "no machine named south is connected, so check the spelling" in user.run("north", "remove", "south")
     user.run("north", "stop")
     north.end()
     east.kill()

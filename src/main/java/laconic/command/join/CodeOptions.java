@@ -1,5 +1,7 @@
 package laconic.command.join;
 
+import java.util.List;
+import java.util.Optional;
 import laconic.experiment.BadInputException;
 import picocli.CommandLine.Option;
 
@@ -32,6 +34,14 @@ final class CodeOptions {
             description =
                     "Runs the script in an environment of its own, which uv or pip builds from the requirements.txt or pyproject.toml of this folder.")
     boolean installs;
+
+    /** A warning if one of these options has become an argument of the script. */
+    static Optional<String> misplaced(List<String> arguments) {
+        return arguments.stream()
+                .filter(word -> word.equals("--share-code") || word.startsWith(ACCEPT))
+                .findFirst()
+                .map(word -> "warning: " + word + " stands after the script's name, so only the script gets it");
+    }
 
     /** @param hasScript whether the command names a script or an experiment */
     void check(JoinPlace place, boolean hasScript) {

@@ -2,6 +2,7 @@ package laconic.command.join;
 
 import java.net.BindException;
 import java.net.DatagramSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Security;
 import java.time.Clock;
@@ -173,6 +174,7 @@ public final class JoinCommand extends Subcommand {
             return ofChild.getAsInt();
         }
         checkOptions(token != null);
+        CodeOptions.misplaced(arguments).ifPresent(notices);
         MemberRange members = typedMembers();
         JoinFolders.requireForCheckpoints(state());
         metricsAddress = metrics.freeAddress();
@@ -202,6 +204,7 @@ public final class JoinCommand extends Subcommand {
         // Without a script, a token may also mean the built-in experiment.
         if (code.accepted != null || token != null && !experiment.named()) {
             Caller caller = token != null ? Caller.of(token, Optional.empty()) : Caller.of(place.invitation.read());
+            publishContact(caller.token(), place.invitation.file().orElse(null), null);
             OptionalInt exitCode = new ReceivingJoin(
                             new CodeSource(caller, notices), new Consent(code.accepted, notices), child, notices)
                     .run(code.accepted != null);
@@ -352,9 +355,13 @@ public final class JoinCommand extends Subcommand {
             if (!trains()) {
                 state.folder().record().markNoTraining();
             }
-            Optional<Path> spare =
-                    FirstInvitation.spareIn(state(), place.invite).filter(any -> code.shares);
-            FirstInvitation stored = FirstInvitation.open(state, place.invite, spare, !anew && !continues);
+            Optional<Path> spare = FirstInvitation.spareIn(state(), place.invite);
+            if (!code.shares && state.isResumed() && spare.filter(Files::exists).isPresent()) {
+                notices.accept("warning: this folder has shared its code before; a machine with " + CodeOptions.ACCEPT
+                        + " waits until this command has --share-code again");
+            }
+            FirstInvitation stored =
+                    FirstInvitation.open(state, place.invite, spare.filter(any -> code.shares), !anew && !continues);
             Token token = stored.invitation().token(place.invite);
             int port = place.listen != null
                     ? place.listen

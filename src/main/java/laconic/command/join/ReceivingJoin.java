@@ -49,8 +49,10 @@ record ReceivingJoin(CodeSource source, Consent consent, ChildJoin child, Consum
 
     static Offer offerOf(Found found) {
         return found.offer()
-                .orElseThrow(() -> new BadInputException("the machine at " + found.address()
-                        + " shares no code; add --share-code there, or copy the project and name its script here"));
+                .orElseThrow(
+                        () -> new BadInputException(
+                                "the machine at " + found.address()
+                                        + " shares no code; add --share-code there, before the script's name, and copy the line that it then prints"));
     }
 
     /** Asks again if the sharing machine is lost meanwhile. */
@@ -84,7 +86,7 @@ record ReceivingJoin(CodeSource source, Consent consent, ChildJoin child, Consum
                 + " s (LACONIC_SERVER_TIMEOUT) until the command with --share-code is typed again; Ctrl-C ends the wait";
         try {
             Found next = source.await(
-                    each -> each.leads() || each.isOrigin() || each.offer().isPresent() && !isSame(each, last),
+                    each -> each.offer().isPresent() && (each.leads() || each.isOrigin() || !isSame(each, last)),
                     timeout,
                     obstacle -> waiting);
             if (!isSame(next, last)) {

@@ -33,13 +33,14 @@ public final class RemoveCommand extends Subcommand {
         JoinPlace.checkName("the name", name);
         Caller owner = options.owner("remove a machine");
         LeaderSearch search = new LeaderSearch(owner);
-        List<RunStatus.Machine> connected = search.status().machines().stream()
+        RunStatus status = search.status();
+        List<RunStatus.Machine> connected = status.machines().stream()
                 .filter(each -> each.name().equals(name) && each.state() != RunStatus.Presence.LOST)
                 .toList();
         if (!connected.isEmpty() && connected.stream().noneMatch(RunStatus.Machine::hasOwnToken)) {
-            throw new BadInputException(
-                    name
-                            + " has the common token or the invitation, which cannot be revoked; only a token of laconic token can");
+            throw new BadInputException(name
+                    + " has the common token or the invitation, which cannot be revoked; only a token of laconic token can;"
+                    + " to exclude that machine, stop the run, and go on with --continue, which makes a new token");
         }
         Duration reply = Timeouts.current().reply();
         RunCall.Exchange removal = (in, out) -> {
@@ -51,8 +52,22 @@ public final class RemoveCommand extends Subcommand {
                 address -> owner.call(RunCall.REMOVE, address, reply, removal),
                 reply,
                 "; the removal may not be stored, so type this command again");
+        if (connected.isEmpty() && !status.removed().contains(name)) {
+            err().println("warning: no machine named " + name + " is connected, so check the spelling; "
+                    + candidates(status));
+        }
         out().println("the token of " + name + " is revoked"
-                + (connected.isEmpty() ? "; no machine of that name was connected" : ", and its machine is cut off"));
+                + (connected.isEmpty() ? "" : ", and its machine is cut off"));
         return ExitCodes.DONE;
+    }
+
+    private static String candidates(RunStatus status) {
+        List<String> names = status.machines().stream()
+                .filter(RunStatus.Machine::hasOwnToken)
+                .map(RunStatus.Machine::name)
+                .toList();
+        return names.isEmpty()
+                ? "no connected machine has a token of its own"
+                : "these machines have tokens of their own: " + String.join(", ", names);
     }
 }

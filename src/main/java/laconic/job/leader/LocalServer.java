@@ -277,7 +277,7 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Ending> train() {
-        return calls.get(() -> run.orElseThrow().train(complete, line::leads));
+        return calls.get(() -> run.orElseThrow().train(complete, line::leads, access));
     }
 
     @Override

@@ -1,11 +1,13 @@
 package laconic.job.leader;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import laconic.actor.client.ClusterSubmission;
 import laconic.actor.member.ClusterMember;
 import laconic.actor.protocol.Control;
@@ -94,9 +96,9 @@ final class ServedRun {
     }
 
     /** @param leads as {@link TermLine#leads} */
-    Ending train(Experiment complete, BooleanSupplier leads) throws Exception {
+    Ending train(Experiment complete, BooleanSupplier leads, Tokens tokens) throws Exception {
         Training run = new Training(complete, state.folder(), seat.console())
-                .asMember(scripts::newestModel, setup.experiment().script(), setup.check()::warnings);
+                .asMember(scripts::newestModel, setup.experiment().script(), () -> warnings(tokens));
         run.showOutputOf(() -> seat.duty().map(DutyFile::firstRank).orElse(0));
         run.explainClusterFailure(message -> leads.getAsBoolean() ? message : LOST_LEAD);
         run.adviseAfterStop(() -> advice);
@@ -110,6 +112,13 @@ final class ServedRun {
             record.markFailed();
         }
         return Ending.ofRun(code, run.failure());
+    }
+
+    /** A reader of the result must learn why a worker was missing. */
+    private List<String> warnings(Tokens tokens) {
+        Stream<String> removals = tokens.removed().stream()
+                .map(name -> "The owner has revoked the token of " + name + " with laconic remove.");
+        return Stream.concat(setup.check().warnings().stream(), removals).toList();
     }
 
     private int resume(Training run, ClusterSubmission.Client client) throws Exception {
