@@ -6,11 +6,13 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import laconic.actor.member.ClusterMember;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
 import laconic.experiment.ExperimentKeys;
+import laconic.experiment.Preset;
 import laconic.job.MemberRange;
 import laconic.job.setup.ClusterProgram;
 import laconic.job.training.ClusterRun;
@@ -50,6 +52,18 @@ record Continuation(KeptRun run) {
                             + (begun.hasOwnData()
                                     ? ", and only a run with slices, as by the automatic settings, takes a new site"
                                     : ""));
+        }
+    }
+
+    /** A command without {@code --method} takes the run's method. */
+    void refuseOtherMethod(Experiment typed) {
+        Optional<String> asked = typed.preset().map(Preset::name);
+        Optional<String> begun = stored(List.of()).preset().map(Preset::name);
+        if (asked.isPresent() && !asked.equals(begun)) {
+            throw new BadInputException(
+                    "--method " + asked.get() + " is not allowed with --continue; the run has begun "
+                            + begun.map(name -> "with --method " + name).orElse("without --method")
+                            + ", and keeps its method");
         }
     }
 

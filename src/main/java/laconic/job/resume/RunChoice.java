@@ -49,7 +49,10 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
     public Meant decide(JoinTraining typed) throws IOException {
         Continuation continuation = continues ? new Continuation(toContinue(typed)) : null;
         JoinTraining asked = continues ? typed.with(continuation.members(typed.members())) : typed;
-        asked.read(); // Bad input is refused first.
+        Experiment experiment = asked.read(); // Bad input is refused first.
+        if (continues) {
+            continuation.refuseOtherMethod(experiment);
+        }
         List<RunFolder> replaced = new ArrayList<>();
         for (RunFolder each : directories(asked)) {
             if (anew || !JoinState.hasBegun(each)) {

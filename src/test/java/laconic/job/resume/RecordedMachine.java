@@ -40,9 +40,9 @@ final class RecordedMachine {
         folders = WorkerFolders.in(home.resolve("state"));
     }
 
-    private JoinTraining training(String members) {
+    private JoinTraining training(String members, List<String> overrides) {
         return new JoinTraining(
-                ExperimentOptions.of(home.resolve("train.py").toString(), List.of()),
+                ExperimentOptions.of(home.resolve("train.py").toString(), overrides),
                 List.of(),
                 false,
                 members == null ? null : MemberRange.parse(members));
@@ -63,7 +63,8 @@ final class RecordedMachine {
                 words.contains("--new"),
                 words.contains("--continue"),
                 value(words, "--from"));
-        meant = choice.decide(training(value(words, "--members")));
+        List<String> overrides = words.contains("--method") ? List.of("preset=" + value(words, "--method")) : List.of();
+        meant = choice.decide(training(value(words, "--members"), overrides));
         now = now.plusSeconds(1);
         state = JoinState.open(choice, meant, Clock.fixed(now, ZoneOffset.UTC));
         state.folder().record().begin(Experiment.hash(state.folder().path().toString()));
@@ -82,7 +83,7 @@ final class RecordedMachine {
     void join(RecordedMachine first) throws IOException {
         KeptRun run = new KeptRun(folders.of(ClusterRun.of(first.state.folder()).session()));
         run.begin(
-                training(first.meant.asked().members().toString())
+                training(first.meant.asked().members().toString(), List.of())
                         .command(first == this && meant.continuation() != null),
                 new RunRecord(completed).experiment(),
                 first.state.folder().record().first());

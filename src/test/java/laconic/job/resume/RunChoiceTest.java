@@ -117,6 +117,14 @@ class RunChoiceTest {
     }
 
     @Test
+    void continueRefusesAnotherMethod() throws Exception {
+        train(SAME, FINISHED, a, b);
+
+        assertThatThrownBy(() -> a.type("--continue --from 00000001 --method mcm", 0))
+                .hasMessageContainingAll("--method mcm is not allowed", "begun without --method");
+    }
+
+    @Test
     void onlyARunOfSitesContinuesWithMoreMachines() throws Exception {
         train(SAME, STOPPED, a, b);
         assertThatThrownBy(() -> a.type("--continue --members 3", 0)).hasMessageContaining("places for 2 machines");
