@@ -117,8 +117,15 @@ class CommandLinePageTest {
         Stream<String> parameters = spec.positionalParameters().stream().map(each -> row(each.paramLabel(), each));
         Stream<String> options = spec.options().stream()
                 .filter(each -> !each.usageHelp() && !each.versionHelp() && !READING.contains(each.longestName()))
-                .map(each -> row(each.longestName() + (each.arity().max() == 0 ? "" : " " + each.paramLabel()), each));
+                .map(each -> row(each.longestName() + value(each), each));
         return Stream.concat(parameters, options).toList();
+    }
+
+    private static String value(ArgSpec option) {
+        if (option.arity().max() == 0) {
+            return "";
+        }
+        return option.arity().min() == 0 ? "[=" + option.paramLabel() + "]" : " " + option.paramLabel();
     }
 
     private static String row(String label, ArgSpec argument) {

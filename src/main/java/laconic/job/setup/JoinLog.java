@@ -59,7 +59,7 @@ public final class JoinLog {
             try {
                 return Files.createFile(folder.resolve(name + (copy == 1 ? "" : "-" + copy) + ".log"));
             } catch (FileAlreadyExistsException e) {
-                // Pods may share the folder, and Java is process 1 in each.
+                // Pods may share the folder, and Java may have the same process number in each.
             }
         }
     }

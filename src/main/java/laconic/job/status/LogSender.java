@@ -72,8 +72,8 @@ public final class LogSender implements Closeable {
         Path file = directory.resolve(name);
         if (call == RunCall.OUTPUT && !Files.exists(file)) {
             out.write(Tag.REFUSAL.ordinal());
-            out.writeUTF("the leader has no output of that worker: the worker has printed nothing yet, or has"
-                    + " data=\"own\", and then its output stays at its site");
+            out.writeUTF("the leader has no output of that worker: the worker does not exist, has printed nothing"
+                    + " yet, or has data=\"own\", and then its output stays at its site");
             return;
         }
         try (LogSender sender = new LogSender(file, out)) {
