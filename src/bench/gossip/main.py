@@ -13,7 +13,6 @@ from worth import sides
 MACHINES, STEPS, MBIT, SEED = 4, 700, 2, 1
 OPEN_PORT = "--listen", str(PORT)
 SIDES = {
-    "a server, one open port": (),
     "a server, four open ports": OPEN_PORT,
     "a ring, four open ports": (*OPEN_PORT, "--gossip", "ring"),
 }
