@@ -32,7 +32,8 @@ class PageCommandsTest {
     private static final Path SANDBOX = Path.of("src", "test", "resources", "pages", "sandbox.sh");
     private static final int LEFT_OUT = 77;
     private static final Pattern OF_PYTORCH = Pattern.compile("\\b(train|served|devices)\\.|--example");
-    private static final Pattern LONG = Pattern.compile("^laconic ((run|join) .*\\btrain\\.|reproduce )");
+    private static final Pattern LONG =
+            Pattern.compile("^laconic ((run|join) .*(\\btrain\\.|--accept-code)|reproduce )");
 
     /** The commands between two passages of a page. */
     private record Block(Page page, String commands) {
@@ -61,9 +62,9 @@ class PageCommandsTest {
         return blocks;
     }
 
-    /** A command without its comment and its number of members. */
+    /** A command without its comment, its number of members, and the installation that changes.sed leaves out. */
     private static String essence(String line) {
-        return line.replaceAll(" +#.*|--members \\d+ ", "");
+        return line.replaceAll(" +#.*|--members \\d+ | --install", "");
     }
 
     /** The blocks that use PyTorch need it, too. */
