@@ -17,6 +17,9 @@ final class PeerCheckpoints {
 
     record Stored(long tick, StateVector model) {}
 
+    /** A stop's checkpoint has the peers' mean. The ticks go on until the run has ended, and for so long no regular checkpoint replaces it. */
+    private static final long STOP_NANOS = 30_000_000_000L;
+
     private final WorkerDisk disk;
     private final int peer;
     private final Gradients data;
@@ -25,6 +28,9 @@ final class PeerCheckpoints {
 
     /** The tick of the last step; -1 before the first one. */
     private long tick = -1;
+
+    /** When the last requested checkpoint began; null for none. */
+    private Long requestedAt;
 
     private boolean warned;
 
@@ -43,14 +49,21 @@ final class PeerCheckpoints {
         if (tick < 0) {
             schedule.restart(began);
         }
-        boolean due = next != tick
-                && tick >= 0
-                && !data.skipsCheckpoint(next)
-                && (schedule.advance(tick, next, began) || data.wantsCheckpoint(next));
+        boolean due = next != tick && tick >= 0 && !data.skipsCheckpoint(next) && isDue(next, began);
         tick = next;
         if (due && write(next, out)) {
             data.checkpointed();
         }
+    }
+
+    private boolean isDue(long next, long now) {
+        boolean isRegular = schedule.advance(tick, next, now);
+        if (data.wantsCheckpoint(next)) {
+            requestedAt = now;
+            return true;
+        }
+        boolean isStopping = requestedAt != null && now - requestedAt < STOP_NANOS && next > tick;
+        return isRegular && !isStopping;
     }
 
     void write(long next) throws WorkerDisk.Failure {
