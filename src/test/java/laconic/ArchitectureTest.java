@@ -94,6 +94,19 @@ class ArchitectureTest {
             "java.util.random.RandomGenerator.of/1",
             "java.util.random.RandomGeneratorFactory.create/0");
 
+    /** A class loads such a script by its bare name. Only slow commands do that, so no quick test would miss a script after a move. */
+    @Test
+    void scriptsLieInThePackageOfTheirClass() throws IOException {
+        Path resources = Path.of("src", "main", "resources");
+        try (Stream<Path> files = Files.walk(resources.resolve("laconic"))) {
+            assertThat(files.filter(each -> each.toString().endsWith(".py")))
+                    .isNotEmpty()
+                    .allSatisfy(script -> assertThat(
+                                    Path.of("src", "main", "java").resolve(resources.relativize(script.getParent())))
+                            .isDirectoryContaining("glob:**.java"));
+        }
+    }
+
     @Test
     void packagesUseOnlyThoseBefore() {
         inOrder(PACKAGES)
