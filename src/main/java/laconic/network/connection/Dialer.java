@@ -14,6 +14,7 @@ import laconic.network.socket.Failures;
 import laconic.network.socket.HostPort;
 import laconic.network.socket.Proxy;
 import laconic.network.socket.TcpConnection;
+import laconic.network.socket.Way;
 
 /** Opens connections to one other end. */
 public record Dialer(String peer, SSLContext context, Access access) {
@@ -44,18 +45,20 @@ public record Dialer(String peer, SSLContext context, Access access) {
      * @param hello is asked after the TLS handshake. It gives null if the connection is no longer needed
      */
     public <T> CompletableFuture<T> open(String address, Supplier<Hello> hello, Welcomed<T> welcomed) {
-        EventLoop loop = EventLoops.next();
         try {
-            HostPort at = parse(address);
-            Proxy proxy = access.proxies().proxyFor(at);
-            if (access.throttle().isCut()) {
-                throw new IOException("an injected fault has cut the network");
-            }
-            return (proxy == null ? at.connect(loop) : proxy.connect(loop, at))
-                    .thenComposeAsync(tcp -> greet(tcp, secure(tcp, at, proxy), hello, welcomed), loop);
+            return open(wayTo(address), hello, welcomed);
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
+    }
+
+    public <T> CompletableFuture<T> open(Way way, Supplier<Hello> hello, Welcomed<T> welcomed) {
+        if (access.throttle().isCut()) {
+            return CompletableFuture.failedFuture(new IOException("an injected fault has cut the network"));
+        }
+        EventLoop loop = EventLoops.next();
+        return way.connect(loop)
+                .thenComposeAsync(tcp -> greet(tcp, secure(tcp, way.named(), way.proxy()), hello, welcomed), loop);
     }
 
     /** TLS sends the host's name along, by which a gateway may admit the connection. */
@@ -104,17 +107,11 @@ public record Dialer(String peer, SSLContext context, Access access) {
                 : null;
     }
 
-    /** The address for further connections to the same machine: of a name's IP addresses, the one that has answered. */
-    public String addressOf(Connection connection, String dialled) throws IOException {
-        HostPort at = parse(dialled);
-        return access.proxies().proxyFor(at) == null ? new HostPort(connection.host(), at.port()).toString() : dialled;
-    }
-
-    private static HostPort parse(String address) throws IOException {
+    public Way wayTo(String address) throws IOException {
         HostPort parsed = HostPort.parse(address);
         if (parsed == null) {
             throw new IOException(address + " is no address of this machine's network");
         }
-        return parsed;
+        return Way.to(parsed, access.proxies());
     }
 }

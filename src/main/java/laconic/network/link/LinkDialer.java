@@ -12,6 +12,7 @@ import laconic.network.connection.Hello;
 import laconic.network.connection.Hello.Purpose;
 import laconic.network.socket.Failures;
 import laconic.network.socket.Proxy;
+import laconic.network.socket.Way;
 
 /** The dialling end of one link. It opens the link's connections, and opens them again after an outage. */
 public final class LinkDialer {
@@ -78,7 +79,7 @@ public final class LinkDialer {
     private Link attach(Connection control, String address) {
         link.attach(control);
         link.lifetime().execute(() -> {
-            bulks = new Bulks(control, dialer.addressOf(control, address));
+            bulks = new Bulks(control, dialer.wayTo(address).answeredAt(control.host()));
             bulks.openFirst();
         });
         return link;
@@ -116,14 +117,14 @@ public final class LinkDialer {
     /** A link needs only its first bulk connection, so the others may fail, as behind a router that limits connections. */
     private final class Bulks {
         private final Connection control;
-        private final String address;
+        private final Way way;
         private long wanted;
         private int begun = 1;
         private long credit = BYTES_PER_CONNECTION - BYTES_BEFORE_SECOND;
 
-        Bulks(Connection control, String address) {
+        Bulks(Connection control, Way way) {
             this.control = control;
-            this.address = address;
+            this.way = way;
         }
 
         void openFirst() {
@@ -152,7 +153,7 @@ public final class LinkDialer {
                 began.set(System.nanoTime());
                 return control.tcp().closed().isDone() ? null : dialer.hello(name, Purpose.BULK, link.number(), 0);
             };
-            return dialer.open(address, hello, (connection, welcome) -> {
+            return dialer.open(way, hello, (connection, welcome) -> {
                 link.addBulk(connection);
                 return System.nanoTime() - began.get();
             });
