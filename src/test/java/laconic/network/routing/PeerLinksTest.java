@@ -65,6 +65,14 @@ class PeerLinksTest {
         return endpoint;
     }
 
+    private WorkerEndpoint joinWithoutPort(Token token) throws Exception {
+        WorkerEndpoint endpoint = new WorkerEndpoint(access(token), notice -> {});
+        workers.add(endpoint);
+        endpoint.follow(token.address(), 0);
+        endpoint.awaitAdmission(Optional.of(TIMEOUT));
+        return endpoint;
+    }
+
     private void awaitAllLinks() {
         await().atMost(TIMEOUT).until(() -> workers.stream().allMatch(each -> each.linkCount() == workers.size()));
     }
@@ -119,7 +127,8 @@ class PeerLinksTest {
     void aRemovalEndsOnlyTheLinksOfThatName() throws Exception {
         WorkerEndpoint removed = join(lima);
         WorkerEndpoint named = join(oslo);
-        WorkerEndpoint unnamed = join(common);
+        // Between two ports a link may be replaced once, when the later port has been probed and the other end dials.
+        WorkerEndpoint unnamed = joinWithoutPort(common);
         awaitAllLinks();
         Link toRemoved = named.links().get(removed.name());
         Link toUnnamed = named.links().get(unnamed.name());
