@@ -15,6 +15,7 @@ import laconic.experiment.ExperimentKeys;
 import laconic.experiment.Preset;
 import laconic.job.MemberRange;
 import laconic.job.setup.ClusterProgram;
+import laconic.job.setup.JoinTraining;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.ExperimentOptions;
 import laconic.report.directory.ParticipationCsv;
@@ -56,9 +57,12 @@ record Continuation(KeptRun run) {
     }
 
     /** A command without {@code --method} takes the run's method. */
-    void refuseOtherMethod(Experiment typed) {
-        Optional<String> asked = typed.preset().map(Preset::name);
+    void refuseOtherMethod(JoinTraining typed) {
         Optional<String> begun = stored(List.of()).preset().map(Preset::name);
+        Optional<String> asked = typed.read().preset().map(Preset::name);
+        if (asked.isEmpty() && begun.isPresent() && typed.experiment().asksForAutomatic()) {
+            asked = Optional.of("auto");
+        }
         if (asked.isPresent() && !asked.equals(begun)) {
             throw new BadInputException(
                     "--method " + asked.get() + " is not allowed with --continue; the run has begun "

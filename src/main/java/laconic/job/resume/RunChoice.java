@@ -49,9 +49,9 @@ public record RunChoice(WorkerFolders folders, Path runs, Path out, boolean anew
     public Meant decide(JoinTraining typed) throws IOException {
         Continuation continuation = continues ? new Continuation(toContinue(typed)) : null;
         JoinTraining asked = continues ? typed.with(continuation.members(typed.members())) : typed;
-        Experiment experiment = asked.read(); // Bad input is refused first.
+        asked.read(); // Bad input is refused first.
         if (continues) {
-            continuation.refuseOtherMethod(experiment);
+            continuation.refuseOtherMethod(asked);
         }
         List<RunFolder> replaced = new ArrayList<>();
         for (RunFolder each : directories(asked)) {

@@ -147,6 +147,11 @@ public final class ExperimentOptions {
                 .flatMap(each -> Preset.named(each.replaceFirst(".*=", "").strip()));
     }
 
+    /** Whether an override asks for the automatic settings, as that of {@code --method auto} does. */
+    public boolean asksForAutomatic() {
+        return overrides.stream().anyMatch(each -> each.matches(AUTOMATIC));
+    }
+
     /** Whether an earlier release gave this command fixed settings for one of its overrides. */
     public boolean hadFixedSettings() {
         return !keys(FORMERLY_OF_ROUNDS).isEmpty();

@@ -63,7 +63,7 @@ final class RecordedMachine {
                 words.contains("--new"),
                 words.contains("--continue"),
                 value(words, "--from"));
-        List<String> overrides = words.contains("--method") ? List.of("preset=" + value(words, "--method")) : List.of();
+        List<String> overrides = words.contains("--set") ? List.of(value(words, "--set")) : List.of();
         meant = choice.decide(training(value(words, "--members"), overrides));
         now = now.plusSeconds(1);
         state = JoinState.open(choice, meant, Clock.fixed(now, ZoneOffset.UTC));

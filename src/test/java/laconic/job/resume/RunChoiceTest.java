@@ -120,8 +120,21 @@ class RunChoiceTest {
     void continueRefusesAnotherMethod() throws Exception {
         train(SAME, FINISHED, a, b);
 
-        assertThatThrownBy(() -> a.type("--continue --from 00000001 --method mcm", 0))
+        assertThatThrownBy(() -> a.type("--continue --from 00000001 --set preset=mcm", 0))
                 .hasMessageContainingAll("--method mcm is not allowed", "begun without --method");
+    }
+
+    @Test
+    void continueRefusesTheAutomaticSettingsAfterAPreset() throws Exception {
+        a.completed = Files.createDirectory(root.resolve("with-preset"));
+        new RunRecord(a.completed)
+                .describe(
+                        new RunRecord.Command("2", false, "train.py", ""),
+                        "workers = 2, preset = mcm, problem { type = process, script = train.py }");
+        train(SAME, FINISHED, a, b);
+
+        assertThatThrownBy(() -> a.type("--continue --from 00000001 --set local.steps=auto", 0))
+                .hasMessageContainingAll("--method auto is not allowed", "begun with --method mcm");
     }
 
     @Test
