@@ -78,7 +78,7 @@ def sync(
     screen: under the automatic settings, keeps an update from the model if it is far beyond the recent ones and the
         other workers'. Write False if one worker alone changes its weights by hand.
     data: with "own", each worker is a site with rows of its own. An epoch has every row of every site once, and steps
-        count as with `pace="own"`. Only such a script has the further arguments.
+        count as with `pace="own"`. Only such a script takes `site` and the arguments after it.
     site: this site's name, for messages and the table of sites.
     weights: "sites" gives all sites equally many steps, and a number is this site's weight. By default the sites weigh
         by their rows. Streams and `run.steps` have no known rows, and then weigh equally.
