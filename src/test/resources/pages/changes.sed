@@ -6,6 +6,7 @@
 /^curl -O https:/,$d                  # It takes 170 MB from the Internet, and most of a day.
 /wikitext-2|\/gpt2-/d                 # It downloads GPT-2 and its text. Gpt2ExampleTest trains a smaller model.
 /\.ci\/bench /d                       # They take from minutes to hours, and a machine to themselves.
+/^python3 src\/bench\//d              # It needs Tiny Shakespeare, which is not in the project.
 /^laconic join .* --continue /d       # It needs a finished run. TrainLongerTest runs it.
 /^laconic (join|stop) --invitation /d # They need machines with these addresses. test_takeover.py runs them.
 /^laconic (status|logs|stop|token|remove)\b/d # They need a run that is under way. test_tokens.py and test_trackers.py run them.
