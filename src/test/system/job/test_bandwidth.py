@@ -35,6 +35,7 @@ def steady_turn(folder, bits_a_second=None, options=()):
 
 
 @pytest.mark.slow
+@pytest.mark.alone
 def test_the_fault_bandwidth_gives_the_turn_of_a_real_link_with_that_rate(tmp_path, monkeypatch):
     # Without the optimising compiler, the processor would be the limit.
     monkeypatch.delenv("JDK_JAVA_OPTIONS", raising=False)

@@ -30,6 +30,7 @@ def fine_tune(folder, trained, layout):
 
 
 @pytest.mark.slow
+@pytest.mark.alone
 @pytest.mark.parametrize("trained", STEPS)
 def test_sharded_groups_end_within_one_percent_of_unsharded_ones(tmp_path, monkeypatch, trained):
     for folder in SCRIPTS, SCRIPTS.parent:  # The script imports the witness as on its machine.
