@@ -210,6 +210,19 @@ def test_the_rounds_go_on_while_a_save_waits_for_the_disk(new_run):
     )
 
 
+def test_a_save_that_ends_after_the_last_round_is_reported_with_the_reply_to_flush(new_run):
+    run = new_run(
+        script(ADAM.replace("laconic._recovery.moments.PIECE_BYTES = 40", "os.fsync = lambda _: open('disk').close()")),
+        workers=1,
+    )
+    os.mkfifo(run.folder / "disk")
+    run.start().train(1).train(1, keep=True)
+    assert not run.workers[0].kept
+    threading.Thread(target=(run.folder / "disk").write_text, args=[""], daemon=True).start()
+    run.request("flush")
+    assert run.workers[0].kept == [1]
+
+
 def test_large_moments_are_written_while_the_script_trains_and_the_rest_is_of_one_step(tmp_path, monkeypatch):
     p, has_trained, save = torch.nn.Parameter(torch.zeros(100)), threading.Event(), torch.save
     optimizer, p.grad = torch.optim.Adam([p]), torch.ones(100)

@@ -56,6 +56,7 @@ class Answers:
             "export": common.export,
             "keep": self._keep,
             "stop": recovery.saves.save_at_stop,
+            "flush": lambda _: recovery.saves.files.wait(),
             "state": self._answer_peer,
             "prepare": recovery.prepare,
             "end": self._end,

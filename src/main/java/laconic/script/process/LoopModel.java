@@ -77,7 +77,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         }
         if (checkpointed) {
             checkpointed = false;
-            fields.put("keep", true);
+            fields.put(ScriptRequest.Steps.KEEP, true);
         }
         RoundSettings automatic = processes.automatic();
         ScriptRequest request = new ScriptRequest.Steps(

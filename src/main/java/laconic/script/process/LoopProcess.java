@@ -129,6 +129,11 @@ final class LoopProcess {
         return save(Map.of("do", "stop", "round", round));
     }
 
+    /** Fetches the news of a save that the script completes in a thread. The JVM reads the script's lines only during a request. */
+    void flushSaves() {
+        save(Map.of("do", "flush"));
+    }
+
     private CompletableFuture<Void> save(Map<String, Object> request) {
         // Avoids a deadlock: the node waits for the save, and a script that prepares its return waits for the node.
         return published.away

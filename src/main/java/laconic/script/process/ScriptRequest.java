@@ -50,6 +50,12 @@ public sealed interface ScriptRequest {
     record Steps(int worker, long round, int count, Map<String, Object> extraFields) implements ScriptRequest {
 
         static final String AGAIN = "again";
+        static final String KEEP = "keep";
+
+        /** Whether the worker has written a checkpoint of this round, beside which the loop saves its state. */
+        boolean keeps() {
+            return extraFields.containsKey(KEEP);
+        }
 
         /** Whether a loop with a closure has reported this round, and is asked for the same batch's gradient at a further point. */
         boolean isAgain() {

@@ -228,6 +228,9 @@ public final class TrainingLoop implements Loop {
         commonStop.onRequest(steps);
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
         answer.thenAccept(this::onReport);
+        if (steps.keeps() && published.checkpoints.begun() != null) {
+            answer.thenRun(process::flushSaves); // After the checkpoint of a stop, there may be no further round.
+        }
         return models.afterCopy(answer, x);
     }
 

@@ -28,11 +28,13 @@
  * {@code ends} is whether its script ends the run, and {@code batches} whether its rounds count batches. {@code steps} also carries whether the loop is {@code returning}, whether workers are
  * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
- * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has six more requests, and more progress lines:
+ * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has more requests, and more progress lines:
  *
  * <pre>
  * widen {}                      → {}; only after a begin that sets float64: all vectors of the loop are float64
  * keep {last}                   → {}; the loop saves its state beside a checkpoint of the run; last: the round of the final one
+ * stop {round}                  → {}; the rounds stand still, and the loop saves its state beside the model of that round
+ * flush {}                      → {}; the loop replies when its last save is on the disk
  * state {bytes}                 → {bytes}; the state that another worker has requested
  * prepare {worker, round}       → {restart}; a returning loop reads its state and copies moments, before its next steps
  * end {}                        → {}; the run is over, and x is its model
@@ -43,6 +45,7 @@
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
+ * {progress, kept: round, kept_step}; the state beside a checkpoint is on the disk
  * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, tally: a {@link laconic.node.event.Tally}}; the script has ended
  * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
