@@ -18,16 +18,15 @@
   </licenses>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Every entry of the jar carries this time, so that equal sources give equal bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <main.class>laconic.command.Main</main.class>
     <!-- Which commit was built; empty where the sources are no git checkout. -->
     <git.commit.id.abbrev></git.commit.id.abbrev>
-    <!-- Set by the profiles below, per JDK. -->
-    <javac.lint.newer></javac.lint.newer>
-    <jvm.unsafe></jvm.unsafe>
+    <!-- Akka uses sun.misc.Unsafe, and Netty loads a native library. Java would warn of both at every start. -->
+    <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvm.unsafe>
     <!-- Surefire's: tests that are tagged "long" or "chaos" wait for the profile of that name. -->
     <excludedGroups>long,chaos</excludedGroups>
     <!-- Most code of the tests runs too briefly to pay for Java's second compiler. That file names the code that gets it. -->
@@ -45,7 +44,7 @@
     <!-- Their Change Dates have passed, too: 2026-10-16 and 2026-05-09. -->
     <akka.http.version>10.5.3</akka.http.version>
     <akka.management.version>1.4.0</akka.management.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <netty.version>4.2.22.Final</netty.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
@@ -54,16 +53,16 @@
     <ojalgo.version>57.1.0</ojalgo.version>
     <micrometer.version>1.18.1</micrometer.version>
     <picocli.version>4.7.7</picocli.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <fastdoubleparser.version>2.0.1</fastdoubleparser.version>
     <pdfbox.version>3.0.8</pdfbox.version>
-    <jgit.version>7.8.1.202611041320-r</jgit.version>
-    <junit.version>5.14.4</junit.version>
+    <jgit.version>8.0.0.202612020050-r</jgit.version>
+    <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <awaitility.version>4.3.0</awaitility.version>
-    <bytebuddy.version>1.18.17</bytebuddy.version>
-    <archunit.version>1.5.0</archunit.version>
-    <palantir.version>2.81.0</palantir.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <bytebuddy.version>1.18.18</bytebuddy.version>
+    <archunit.version>1.5.1</archunit.version>
+    <palantir.version>2.103.0</palantir.version>
   </properties>
 
   <dependencyManagement>
@@ -360,7 +359,7 @@
       <!-- Kubernetes' schemas, against which its files are checked; of what it drags along only Gson is needed for that. -->
       <groupId>io.kubernetes</groupId>
       <artifactId>client-java-api</artifactId>
-      <version>24.0.0</version>
+      <version>27.0.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -376,7 +375,7 @@
     <dependency>
       <groupId>org.yaml</groupId>
       <artifactId>snakeyaml</artifactId>
-      <version>2.4</version>
+      <version>2.7</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -425,7 +424,7 @@
       <plugin>
         <groupId>io.github.git-commit-id</groupId>
         <artifactId>git-commit-id-maven-plugin</artifactId>
-        <version>9.0.1</version>
+        <version>10.1.1</version>
         <executions>
           <execution>
             <phase>initialize</phase>
@@ -451,17 +450,17 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-install-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-deploy-plugin</artifactId>
-        <version>3.1.4</version>
+        <version>3.2.0</version>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.2</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>requirements</id>
@@ -471,10 +470,10 @@
             <configuration>
               <rules>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireMavenVersion>
-                  <version>[3.8,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <dependencyConvergence/>
               </rules>
@@ -485,7 +484,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <configuration>
           <propertiesEncoding>UTF-8</propertiesEncoding>
         </configuration>
@@ -493,13 +492,13 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.14.1</version>
+        <version>3.16.0</version>
         <configuration>
           <proc>none</proc>
           <showWarnings>true</showWarnings>
           <compilerArgs>
             <!-- Off: classfile and path judge other people's jars; serial asks for numbers nobody uses (Java serialization is off). -->
-            <arg>-Xlint:all,-classfile,-path,-processing,-serial${javac.lint.newer}</arg>
+            <arg>-Xlint:all,-classfile,-path,-processing,-serial,-this-escape</arg>
             <arg>-Werror</arg>
           </compilerArgs>
         </configuration>
@@ -535,7 +534,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
         <configuration>
           <!-- Surefire hands -D options of the command line (golden.dir) to the tests' JVM as system properties. -->
           <forkCount>${forks}</forkCount>
@@ -552,7 +551,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
-        <version>3.5.0</version>
+        <version>3.5.1</version>
         <configuration>
           <excludes>
             <!-- The tests' scripts import from target/classes, and Python leaves its bytecode there. -->
@@ -633,7 +632,7 @@
         <!-- Builds the projects in docs/examples against this jar, each as its user would, with a local repository in target/. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-invoker-plugin</artifactId>
-        <version>3.9.1</version>
+        <version>3.11.0</version>
         <configuration>
           <projectsDirectory>docs/examples</projectsDirectory>
           <cloneProjectsTo>${project.build.directory}/examples</cloneProjectsTo>
@@ -656,7 +655,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.1.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -707,7 +706,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <phase>prepare-package</phase>
@@ -726,7 +725,7 @@
           <plugin>
             <groupId>com.google.cloud.tools</groupId>
             <artifactId>jib-maven-plugin</artifactId>
-            <version>3.5.1</version>
+            <version>3.5.4</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -775,6 +774,8 @@
                   <jvmFlag>-XX:-G1UseAdaptiveIHOP</jvmFlag>
                   <jvmFlag>-XX:InitiatingHeapOccupancyPercent=60</jvmFlag>
                   <jvmFlag>--add-exports=java.base/jdk.internal.module=ALL-UNNAMED</jvmFlag>
+                  <jvmFlag>--sun-misc-unsafe-memory-access=allow</jvmFlag>
+                  <jvmFlag>--enable-native-access=ALL-UNNAMED</jvmFlag>
                   <jvmFlag>-XX:CompileCommand=quiet</jvmFlag>
                   <jvmFlag>-XX:CompileCommand=dontinline,laconic.math.WideFloat*::*</jvmFlag>
                 </jvmFlags>
@@ -809,7 +810,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -826,7 +827,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-source-plugin</artifactId>
-            <version>3.3.1</version>
+            <version>3.5.0</version>
             <executions>
               <execution>
                 <goals>
@@ -839,7 +840,7 @@
             <!-- The packages with names that extensions may use, and those that these refer to. -->
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-javadoc-plugin</artifactId>
-            <version>3.11.3</version>
+            <version>3.12.0</version>
             <configuration>
               <excludePackageNames>laconic.actor:laconic.actor.*:laconic.command:laconic.command.*:laconic.experiment.trial:laconic.job:laconic.job.*:laconic.network:laconic.network.*:laconic.report:laconic.report.*:laconic.research.*:laconic.simulator:laconic.simulator.*:laconic.store</excludePackageNames>
               <additionalOptions>--add-modules jdk.incubator.vector</additionalOptions>
@@ -858,7 +859,7 @@
           <plugin>
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-assembly-plugin</artifactId>
-            <version>3.7.1</version>
+            <version>3.8.0</version>
             <executions>
               <execution>
                 <phase>package</phase>
@@ -880,7 +881,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>exec-maven-plugin</artifactId>
-            <version>3.5.0</version>
+            <version>3.8.1</version>
             <executions>
               <execution>
                 <id>wheel</id>
@@ -897,25 +898,6 @@
           </plugin>
         </plugins>
       </build>
-    </profile>
-    <profile>
-      <id>jdk-21-lint</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
-      <properties>
-        <javac.lint.newer>,-this-escape</javac.lint.newer>
-      </properties>
-    </profile>
-    <profile>
-      <!-- Akka uses sun.misc.Unsafe; newer JDKs print a warning about it at every start. -->
-      <id>jdk-23-unsafe</id>
-      <activation>
-        <jdk>[23,)</jdk>
-      </activation>
-      <properties>
-        <jvm.unsafe>--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</jvm.unsafe>
-      </properties>
     </profile>
   </profiles>
 </project>

@@ -3,14 +3,14 @@
 #   pip wheel --no-deps --wheel-dir cluster-config/image .
 #   docker build --tag laconic:0.3.0 cluster-config/image
 #
-# BASE may be any image of Debian 12 or Ubuntu with Python and pip. A PyTorch that it has is kept.
-ARG BASE=python:3.13-slim-bookworm
+# BASE may be any image of Debian 13 or Ubuntu with Python 3.15 and pip. A PyTorch that it has is kept.
+ARG BASE=python:3.15-slim-trixie
 FROM $BASE
 
 # This Java has the vector module, which the fast kernels need. torch.compile needs g++.
 # OpenShift runs an image as any user, in the group 0.
 RUN apt-get update \
-    && apt-get install --yes --no-install-recommends openjdk-17-jre-headless g++ \
+    && apt-get install --yes --no-install-recommends openjdk-25-jre-headless g++ \
     && rm -rf /var/lib/apt/lists/* \
     && useradd --uid 10001 --create-home laconic \
     && chgrp 0 /home/laconic && chmod g=u /home/laconic
@@ -33,7 +33,7 @@ RUN python3 -m pip install --no-cache-dir /tmp/laconic_training-*.whl \
     && package=$(python3 -c 'import laconic; print(laconic.__path__[0])') \
     && XDG_CACHE_HOME=/tmp laconic join --help >/dev/null \
     && flock "$package/laconic" true \
-    && mv /tmp/laconic/classes/*-17.jsa "$package/laconic-17.jsa" \
+    && mv /tmp/laconic/classes/*-25.jsa "$package/laconic-25.jsa" \
     && rm -rf /tmp/*
 
 # GKE mounts the GPU's driver here. Without it PyTorch finds no GPU.

@@ -11,7 +11,7 @@ options=$(dirname -- "${BASH_SOURCE[0]}")/jlink-options.txt
 [[ ! -e $root/made ]] || exit 0
 rm -rf -- "$root"
 mkdir -p -- "$root"/{etc,tmp,opt,var/lib/laconic}
-"$java_home/bin/jlink" "@$options" --compress=2 --output "$root/opt/java"
+"$java_home/bin/jlink" "@$options" --compress=zip-6 --output "$root/opt/java"
 
 # What the loader says that java and its libraries load.
 { find "$root/opt/java" \( -name '*.so' -o -path '*/bin/*' \) -type f -exec ldd {} + 2>/dev/null || true; } |

@@ -27,7 +27,7 @@ class Release:
         self._selector = f"labelSelector=app.kubernetes.io/name=laconic,app.kubernetes.io/instance={name}"
         self._server = _authority(os.environ["KUBERNETES_SERVICE_HOST"], os.environ["KUBERNETES_SERVICE_PORT"])
         self._namespace = (ACCOUNT / "namespace").read_text()
-        # Python 3.13's default context refuses the certificates of older clusters for a missing extension.
+        # Python's default context refuses the certificates of older clusters for a missing extension.
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
         context.load_verify_locations(ACCOUNT / "ca.crt")
         self._opener = urllib.request.build_opener(

@@ -15,6 +15,7 @@ from __future__ import annotations
 
 import argparse
 import csv
+import itertools
 import json
 import os
 import shutil
@@ -24,10 +25,10 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 from rig.launcher import token_in
 from rig.network import hosts_up_to, inside, limit
@@ -169,7 +170,9 @@ def arrive(host: int, start: Callable[[int], None], parameters: int, folder: Pat
     seconds, own, common = time.monotonic() - began, received(host) - own, received(1) - common
     time.sleep(RETURNED_SECONDS)
     others = [[*step_times(folder, worker), time.monotonic()] for worker in range(host)]
-    pause = max(later - at - STEP_SECONDS for times in others for at, later in zip(times, times[1:]) if later > began)
+    pause = max(
+        later - at - STEP_SECONDS for times in others for at, later in itertools.pairwise(times) if later > began
+    )
     return (
         f"host {host} steps {seconds:.0f} s after its command, and has received {own / parameters:.2f} bytes a "
         f"parameter; host 1 has received {common / parameters:.2f} meanwhile; "

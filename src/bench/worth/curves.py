@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 from collections.abc import Iterable, Sequence
 from statistics import fmean
 from typing import NamedTuple
@@ -25,7 +26,7 @@ def worth(run: Point, alone: Sequence[Point]) -> str:
     """
     if run.loss >= alone[0].loss:
         return f"under {alone[0].seconds / run.seconds:.1f}"
-    for shorter, longer in zip(alone, alone[1:]):
+    for shorter, longer in itertools.pairwise(alone):
         if longer.loss <= run.loss:
             share = (shorter.loss - run.loss) / (shorter.loss - longer.loss)
             return f"{shorter.seconds * (longer.seconds / shorter.seconds) ** share / run.seconds:.1f}"

@@ -51,8 +51,8 @@ def _release(jdk: Path) -> dict[str, str]:
         raise UnfitJdk("is no folder with bin/jlink and the file release")
     release = dict(re.findall(r'^(\w+)="(.*)"$', (jdk / "release").read_text(), re.MULTILINE))
     version = re.match(r"\d+", release.get("JAVA_VERSION", ""))
-    if not version or int(version[0]) < 17:
-        raise UnfitJdk("is older than Java 17")
+    if not version or int(version[0]) < 25:
+        raise UnfitJdk("is older than Java 25")
     if release.get("OS_NAME") != "Linux" or sys.platform != "linux":
         raise UnfitJdk("is not for Linux, or this machine has no Linux")
     if not (jdk / "legal" / "java.base" / "LICENSE").is_file():

@@ -52,7 +52,7 @@ class WithJar(BuildHookInterface):
         except java_runtime.UnfitJdk as e:
             sys.exit(
                 f"LACONIC_WHEEL_JDK is {jdk}, which {e}; "
-                "name a self-contained JDK 17 or newer for Linux, such as Eclipse Temurin"
+                "name a self-contained JDK 25 or newer for Linux, such as Eclipse Temurin"
             )
         # Hatchling stores a copy for each link, as among the licences, and keeps the executable bits.
         build_data["force_include"][str(runtime)] = "laconic/java-runtime"

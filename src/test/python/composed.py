@@ -6,6 +6,7 @@ A **place** is the number of a batch in the whole training. Each batch has one r
 
 from __future__ import annotations
 
+import itertools
 import math
 import random
 import warnings
@@ -220,7 +221,8 @@ class Case:
             "Stream" if self.form == "stream" else "range",
             int(self.prefetching == "processes" and not plain),
         )
-        loader = f"loader = DataLoader({data}({rows}), {batch_size}, num_workers={processes})\n"
+        forks = ", num_workers=1, multiprocessing_context='fork'" * processes
+        loader = f"loader = DataLoader({data}({rows}), {batch_size}{forks})\n"
         return f"{loader}for epoch in {'range' if plain else 'run.epochs'}({epochs}):\n{indent(epoch, '    ')}"
 
     def _own_schedule(self, length):
@@ -297,7 +299,7 @@ def faults(case, lives):
             found["events"] = f"worker {worker}: at {values(own, 'event')}, alone at {values(alone, 'event')}"
         rates, updates = dict(values(alone, "last_update")), values(own, "last_update")
         # Only a loop's first iteration shows the number of updates.
-        for (before, _), (place, rate) in zip(updates, updates[1:]):
+        for (before, _), (place, rate) in itertools.pairwise(updates):
             expected = rates[place - place % case.accumulation + case.accumulation - 1]
             if not any(before < end <= place for end in case.ends) and not math.isclose(rate, expected, abs_tol=1e-9):
                 found["updates"] = (

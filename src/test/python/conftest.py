@@ -6,31 +6,12 @@ With REQUIRE_PYTHON=1, as in continuous integration, a skipped test or file has 
 from __future__ import annotations
 
 import os
-import sys
-from importlib.util import find_spec
 from pathlib import Path
 
 import pytest
 
 # On a busy machine, PyTorch's threads would spin while they wait for each other.
 os.environ.setdefault("OMP_NUM_THREADS", "1")
-
-collect_ignore = (
-    [
-        "test_accelerate.py",
-        "test_lightning_pace.py",
-        "test_site_changes_trainers.py",
-        "test_site_marks.py",
-        "test_site_trainer.py",
-        "test_trainers.py",
-    ]
-    if sys.version_info < (3, 10) and not find_spec("accelerate")
-    else []
-)
-"""The trainers need a newer PyTorch than the oldest environment has."""
-
-# Those environments have no Opacus or torchao, and no public `fully_shard`.
-collect_ignore += ["test_opacus.py", "test_quantized.py", "test_sharded.py"] if sys.version_info < (3, 10) else []
 
 
 def fail_if_skipped(report: pytest.CollectReport | pytest.TestReport) -> None:

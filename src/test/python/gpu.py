@@ -261,7 +261,9 @@ def installed(current=0):
         return
     gpus, registry = Gpus(), torch.serialization._package_registry
     gpus.select(current)
-    with mock.patch.multiple(torch.cuda, **gpus.functions()), gpus:
+    # A build for CUDA would take `is_available` at its word, and its optimizers would ask the real driver.
+    no_driver = mock.patch.object(torch.accelerator, "current_accelerator", lambda check_available=False: None)
+    with mock.patch.multiple(torch.cuda, **gpus.functions()), no_driver, gpus:
         registry.insert(0, (0, gpus.location, gpus.restored))
         try:
             yield gpus

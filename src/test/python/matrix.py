@@ -6,8 +6,6 @@ import random
 from textwrap import indent
 from typing import NamedTuple
 
-import torch
-
 EPOCHS = 4
 STEPS = 14
 """Of a loop without epochs."""
@@ -23,7 +21,7 @@ LOADERS = {
     "collate": "DataLoader(data, 4, shuffle=True, collate_fn=lambda rows: torch.stack([row for row, _ in rows]) + 2)",
     "subclass": "toy.Reversing(data, 4, shuffle=True)",
     "wrapper": "toy.OnDevice(DataLoader(data, 4, shuffle=True))",
-    "persistent": "DataLoader(data, 4, shuffle=True, num_workers=1, persistent_workers=True, timeout=60)",
+    "persistent": "DataLoader(data, 4, shuffle=True, persistent_workers=True, **toy.loader_process())",
     "iterable": "DataLoader(toy.Stream(range(n)), 4)",
     "list": "list(torch.arange(n).split(4))",
     "range": "range(0, n, 4)",
@@ -123,8 +121,6 @@ def _possible(case):
         case = case._replace(
             interface="sync", split="shuffled", workers=2, shape=case.shape.replace("two_models", "average")
         )
-    if case.processes > 1 and torch.__version__ < "2.1":  # Its gloo has neither bfloat16 nor bool.
-        case = case._replace(type="float32", buffer=case.buffer.replace("mask", "codebook"))
     if case.shape == "two_models" and case.has_ema:
         case = case._replace(buffer="codebook")
     if case.loader not in SPLITTABLE and case.split in ("contiguous", "by-label"):

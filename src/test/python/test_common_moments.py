@@ -1,7 +1,5 @@
 """Tests the second moments that sites with `data="own"` share."""
 
-import sys
-
 import numpy as np
 import pytest
 import torch
@@ -58,9 +56,7 @@ DDP = (
     "as Zero"
 )
 GROUPS = [(DDP, "torch.optim.AdamW(model.parameters())"), (DDP, "Zero(model.parameters(), torch.optim.AdamW)")]
-GROUPS += [("from torch.distributed.fsdp import fully_shard; fully_shard(model)", GROUPS[0][1])] * (
-    sys.version_info >= (3, 10)
-)
+GROUPS += [("from torch.distributed.fsdp import fully_shard; fully_shard(model)", GROUPS[0][1])]
 
 
 @pytest.mark.slow

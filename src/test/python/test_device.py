@@ -69,7 +69,7 @@ def test_a_save_copies_a_storage_as_a_tensor(last, monkeypatch):
     with _device.unlocked_downloads([moment]):
         storage = moment.untyped_storage().cpu()
     assert torch.empty(0).set_(storage).tolist() == [0, 1, 2, 3]
-    assert copied == [16] * (torch.__version__ >= "2.2")  # Before, each call made a new object for a storage.
+    assert copied == [16]
     assert not vars(moment.untyped_storage())
 
 

@@ -13,6 +13,7 @@ MAY_USE = {
     "_checksums": set(),
     "_device": set(),
     "_environment": set(),
+    "_python_version": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},
     "_exchange": {*BASE, "_device", "_channel"},
@@ -59,9 +60,10 @@ def test_no_imports_form_a_circle():
 
 def test_a_package_uses_only_those_below_it():
     assert {path.name for path in ROOT.glob("_*") if path.name[1] != "_"} == {
-        *MAY_USE.keys() - {"_checksums", "_device"},
+        *MAY_USE.keys() - {"_checksums", "_device", "_python_version"},
         "_checksums.py",
         "_device.py",
+        "_python_version.py",
     }
     for module in FILES:
         package = module.split(".")[0]

@@ -267,9 +267,8 @@ def test_other_changes_after_the_last_step_are_training(finished, parts):
 
 def test_a_compiled_step_is_counted_and_is_not_compiled_again_in_each_round(finished):
     compiled = """
-        if hasattr(torch, "compiler") and torch.__version__ >= "2.3":  # An earlier one hides the step.
-            graphs = []
-            toy.step = torch.compile(toy.step, backend=lambda graph, _: (graphs.append(graph), graph)[1])
+        graphs = []
+        toy.step = torch.compile(toy.step, backend=lambda graph, _: (graphs.append(graph), graph)[1])
     """
     plain, run = (
         finished(script(epochs=4)),
@@ -290,9 +289,8 @@ def test_a_compiled_model_or_iteration_is_not_compiled_again_in_each_round(finis
             loss.backward()
             toy.step(optimizer)
             laconic.log(loss=loss, tokens=4)
-        if torch.__version__ >= "2.3":
-            {what} = torch.compile({what}, backend=lambda graph, _: (graphs.append(graph), graph)[1])
-            torch._dynamo.config.fail_on_recompile_limit_hit = True
+        {what} = torch.compile({what}, backend=lambda graph, _: (graphs.append(graph), graph)[1])
+        torch._dynamo.config.fail_on_recompile_limit_hit = True
         with laconic.sync(model, optimizer) as run:
             for rows in run.shard(DataLoader(range(64), 2)):
                 iteration(rows)

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import weakref
-from unittest import mock
 
 import numpy as np
 import pytest
@@ -14,8 +13,6 @@ from torch import nn
 from laconic import _device, tensorfile
 from laconic._exchange import model_file
 
-FLOAT8 = getattr(torch, "float8_e4m3fn", None)  # PyTorch 2.0 has none
-
 
 def exported(model: nn.Module, tmp_path) -> str:
     client = Client(lambda: module(model), tmp_path)
@@ -25,9 +22,7 @@ def exported(model: nn.Module, tmp_path) -> str:
 
 
 def compiled(model: nn.Module) -> nn.Module:
-    # PyTorch 2.0 would disable the optimizers' hooks for all later tests.
-    with mock.patch("torch._dynamo.eval_frame.TorchPatcher.patch"):
-        return torch.compile(model, backend="eager")
+    return torch.compile(model, backend="eager")
 
 
 @pytest.mark.parametrize("wrap", [compiled, nn.DataParallel, lambda model: compiled(nn.DataParallel(model))])
@@ -79,8 +74,7 @@ class Odd(nn.Module):
     def __init__(self) -> None:
         super().__init__()
         self.weight = nn.Parameter(torch.ones(6, dtype=torch.cfloat))
-        if FLOAT8:
-            self.register_buffer("scale", torch.tensor([0.5, -1.5]).to(FLOAT8))
+        self.register_buffer("scale", torch.tensor([0.5, -1.5]).to(torch.float8_e4m3fn))
         self.register_buffer("narrow", torch.tensor([0.5, -1.5]).bfloat16())
         self.register_buffer("sparse", torch.eye(2).to_sparse())
 
@@ -103,5 +97,4 @@ def test_unsupported_entries_are_left_out_with_a_warning(tmp_path):
     safetensors = pytest.importorskip("safetensors.torch", reason="there is no safetensors here")
     loaded = safetensors.load_file(file)
     nn.Sequential(Odd(), net()).load_state_dict(loaded, strict=False)
-    if FLOAT8:
-        assert arrays["0.scale"].dtype == np.uint8 and loaded["0.scale"].float().tolist() == [0.5, -1.5]
+    assert arrays["0.scale"].dtype == np.uint8 and loaded["0.scale"].float().tolist() == [0.5, -1.5]

@@ -47,6 +47,18 @@ def test_a_module_starts_as_in_python(module, file, processes, tmp_path):
     assert launched == output("-m", module) * processes
 
 
+@pytest.mark.parametrize(
+    "lines, method",
+    [("", "fork"), ("if __name__ == '__main__': pass", "forkserver"), ("set_start_method('spawn')", "spawn")],
+)
+def test_only_a_script_without_a_guard_forks_by_default(lines, method, tmp_path):
+    write(tmp_path, {"train.py": f"from multiprocessing import *\n{lines}\nprint(get_start_method())"})
+    worker = dict.fromkeys(["LACONIC_SEED", "LACONIC_RANK", "LACONIC_LOCAL_RANK", "LACONIC_WORKERS"], "1")
+    command = [sys.executable, "-c", "from laconic.launch import main; main()", tmp_path / "train.py"]
+    variables = {**os.environ, "PYTHONPATH": PACKAGE, **worker}
+    assert subprocess.check_output(command, env=variables, text=True, timeout=TIMEOUT) == f"{method}\n"
+
+
 def test_the_files_of_a_module_begin_at_its_outermost_package(tmp_path, monkeypatch):
     names = ["shop/train.py", "shop/__init__.py", "common.py", "shop/data.py"]
     write(tmp_path, {**dict.fromkeys([*names, "shop/json.py"], ""), names[0]: "import common, json, shop.data"})

@@ -176,10 +176,10 @@ def test_a_state_of_release_467f363_is_continued(new_run, batches):
     assert run.values("moment")[0][0] == model[1].bias.grad.tolist() and not run.warnings
 
 
-def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processes(new_run, finished):
-    text = script(
-        interface="steps", loader="DataLoader(toy.numbered(8), 4, num_workers=1, persistent_workers=True, timeout=60)"
-    )
+@pytest.mark.parametrize("method", ["fork", "forkserver"])
+def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processes(new_run, finished, method):
+    loader = f"DataLoader(toy.numbered(8), 4, persistent_workers=True, **toy.loader_process('{method}'))"
+    text = script(interface="steps", loader=loader)
     run = new_run(text, workers=1).start().train(1).resume().train().finish()
     assert run.values("noise") == finished(text, workers=1).values("noise")
 

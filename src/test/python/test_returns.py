@@ -149,8 +149,9 @@ def test_a_checkpoint_after_sigterm_gets_more_time(new_run, keep):
     assert run.start().train(1).train(2, keep=keep).train().finish().values("needed") == [[keep, keep]]
 
 
-def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run):
-    loader = "DataLoader(toy.numbered(64), 2, num_workers=1, timeout=60)"
+@pytest.mark.parametrize("method", ["fork", "forkserver"])
+def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run, method):
+    loader = f"DataLoader(toy.numbered(64), 2, **toy.loader_process('{method}'))"
     run = new_run(script(loader=loader)).start().train(1)
     os.killpg(run.workers[1].pid, signal.SIGTERM)
     assert run.train(5).departed == {1} and not run.errors

@@ -1,5 +1,6 @@
 """Tests of `laconic.run` and `laconic.read`, with a fake `laconic` command."""
 
+import itertools
 import json
 import signal
 import sys
@@ -38,7 +39,7 @@ def test_overrides_are_those_of_the_command_line(tmp_path):
     )
     words = run.summary["words"]
     assert words[:3] == ["run", "mine.conf", "--json"]
-    given = [word for before, word in zip(words, words[1:]) if before == "--set"]
+    given = [word for before, word in itertools.pairwise(words) if before == "--set"]
     assert given == ["stop.gap=1e-06", 'method={"type": "diana", "up-memory-rate": 0.5}', "seed=2"]
 
 
@@ -49,7 +50,7 @@ def test_values_of_numpy_and_paths_are_taken(tmp_path):
         "problem": {"data": tmp_path / "a b.csv"},
     }
     words = laconic.run("mine.conf", {"seed": np.int64(7)}, out=tmp_path / "a", **given).summary["words"]
-    assert [word for before, word in zip(words, words[1:]) if before == "--set"] == [
+    assert [word for before, word in itertools.pairwise(words) if before == "--set"] == [
         "seed=7",
         "workers=4",
         'method={"step": 0.5, "fixed": true, "levels": [1, 2]}',

@@ -45,8 +45,8 @@ def test_prepare_refuses_an_old_trainer(module, version, oldest, monkeypatch):
 
 
 def test_the_oldest_versions_are_documented_and_tested():
-    pinned = dict(re.findall(r"(\w+)==([\d.]+)", (ROOT / ".ci/python/trainers.txt").read_text()))
-    del pinned["pytest"]
+    pinned = dict(re.findall(r"(\w+)==([\d.]+)", (ROOT / ".ci/python/oldest.txt").read_text()))
+    del pinned["pytest"], pinned["torch"]
     documented = dict(
         re.findall(
             r"^\| (\w+) \| (\d+\.\d+\.\d+) \|", (ROOT / "docs/reference/trainers.md").read_text().lower(), re.MULTILINE

@@ -179,10 +179,17 @@ def generated(count):
     yield from torch.randperm(count).split(4)
 
 
+def loader_process(method="fork"):
+    """Arguments that give a DataLoader one process. A fork is quick, but Python's default is "forkserver"."""
+    if method != "fork":
+        del sys.modules["__main__"].__file__  # Else that process would run the script, which has no guard.
+    return {"num_workers": 1, "multiprocessing_context": method, "timeout": 60}
+
+
 def warm_up():
     """Has torch import what it imports at the first use."""
     model = network()
     optimizer = torch.optim.SGD(model.parameters(), 0.1, 0.9)
-    for rows, _ in DataLoader(numbered(8), 4, shuffle=True, num_workers=1, timeout=60):
+    for rows, _ in DataLoader(numbered(8), 4, shuffle=True, **loader_process()):
         loss(model, rows).backward()
         step(optimizer)

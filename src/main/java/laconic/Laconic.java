@@ -66,7 +66,7 @@ public final class Laconic {
 
         /** The last evaluated round; there is one unless the outcome is {@link Report.Outcome#FAILED}. */
         public Row last() {
-            return rows.get(rows.size() - 1);
+            return rows.getLast();
         }
 
         /** The 64-bit hash of the model's bits as 16 hexadecimal digits: the same for every host of a synchronous run. */

@@ -10,9 +10,10 @@ from __future__ import annotations
 
 import os
 import sys
-from collections.abc import Iterable, Mapping, Sequence
-from typing import TYPE_CHECKING, Any, Callable, Literal, TypeVar, overload
+from collections.abc import Callable, Iterable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal, TypeVar, overload
 
+from laconic import _python_version  # noqa: F401 (It must come before all other modules.)
 from laconic._channel import group
 from laconic._data.site_options import SiteOptions
 from laconic._loop.block import Block

@@ -5,13 +5,12 @@ The other modules never ask where a tensor lies. So tests on a stand-in device c
 
 from __future__ import annotations
 
-import os
 import socket
 import threading
-from collections.abc import Collection, Iterable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterable, Iterator, Sequence
 from contextlib import AbstractContextManager, ExitStack, contextmanager, nullcontext
 from functools import partial
-from typing import Any, Callable
+from typing import Any
 
 import torch
 
@@ -149,7 +148,7 @@ def load(
     """Reads a file of `torch.save`. A tensor that was saved on a GPU goes to `home`, unless it is in a container that
     `on_host` finds.
 
-    maps: whether to read only the bytes that are used. It needs PyTorch 2.1.
+    maps: whether to read only the bytes that are used.
     """
     homes: dict[int, torch.device] = {}
 
@@ -157,15 +156,14 @@ def load(
         homes[storage.data_ptr()] = home(torch.device(location), devices)
         return storage
 
-    options: dict[str, Any] = {"mmap": True} if maps else {}
     try:
-        loaded = torch.load(path, note, weights_only=False, **options)
+        loaded = torch.load(path, note, weights_only=False, mmap=maps)
     except RuntimeError as error:
         # torchao's moments allow only a dict, and so cannot wait on the host.
         if "Callable map_location" not in str(error):
             raise
         gpus = {f"cuda:{index}": str(home(torch.device("cuda", index), devices)) for index in range(64)}
-        return torch.load(path, gpus, weights_only=False, **options)
+        return torch.load(path, gpus, weights_only=False, mmap=maps)
     placed = {id(each): each for each in on_host(loaded)}
 
     def place(value: Any) -> Any:
@@ -200,10 +198,7 @@ def describe(device: torch.device) -> dict[str, str]:
     if device.type != "cuda":
         return {"device": str(device), "device_id": f"{socket.gethostname()} {device}"}
     properties = torch.cuda.get_device_properties(device)
-    visible = os.environ.get("CUDA_VISIBLE_DEVICES", "").split(",")
-    place = f"{socket.gethostname()} {visible[device.index] if visible[0] else device.index}"
-    # UUIDs since PyTorch 2.5
-    return {"device": f"{device} ({properties.name})", "device_id": str(getattr(properties, "uuid", place))}
+    return {"device": f"{device} ({properties.name})", "device_id": str(properties.uuid)}
 
 
 def accelerators() -> list[str]:

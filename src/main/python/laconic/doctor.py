@@ -16,10 +16,10 @@ import sys
 import tempfile
 import time
 import tokenize
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
 from importlib import import_module, metadata, util
-from typing import TYPE_CHECKING, Callable, NamedTuple
+from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
@@ -78,8 +78,6 @@ def check_pytorch(needed: bool) -> Check:
             FAILED if needed else NOTE,
             f"{_line(error)}; pip install torch, or name another Python in LACONIC_PYTHON",
         )
-    if int(torch.__version__.partition(".")[0]) < 2:
-        return Check("PyTorch", FAILED, f'{torch.__version__} is too old: pip install "torch>=2.0"')
     return Check("PyTorch", OK, torch.__version__)
 
 
@@ -184,7 +182,7 @@ def check_fsdp() -> Check:
         cause = next(
             (line.strip() for line in ended.stderr.splitlines() if "Error: " in line), f"exit code {ended.returncode}"
         )
-        return Check("FSDP2", FAILED, f"{cause}; it needs PyTorch 2.6, and a process group that works under torchrun")
+        return Check("FSDP2", FAILED, f"{cause}; it needs a process group that works under torchrun")
     return Check("FSDP2", OK, f"a group of {count} on {device} steps, reports, merges and saves its shards")
 
 

@@ -53,7 +53,8 @@ class Run:
             header, *lines = csv.reader(file)
         cells = [[float(cell or "nan") for cell in line] for line in lines]
         columns = dict(zip(header, np.array(cells).T))
-        columns["total_bits"] = sum(np.nan_to_num(columns[key]) for key in ("up_bits", "down_bits", "gossip_bits"))
+        up, down, gossip = (np.nan_to_num(columns[key]) for key in ("up_bits", "down_bits", "gossip_bits"))
+        columns["total_bits"] = up + down + gossip
         return columns
 
     @cached_property

@@ -36,7 +36,7 @@ public final class Sources {
                     "-d",
                     classes.toString(),
                     "--release",
-                    "17",
+                    "25",
                     "-proc:none"));
             boolean compiled = compiler.getTask(
                             diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(java))

@@ -6,10 +6,10 @@ The records in Java and the workers in Python are real. The server, its checkpoi
 from __future__ import annotations
 
 import subprocess
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import closing, contextmanager
 from pathlib import Path
-from typing import Any, Callable
+from typing import Any
 
 import numpy as np
 from forks import Forks

@@ -11,7 +11,7 @@ import shutil
 import signal
 import subprocess
 from collections.abc import Collection
-from typing import Any
+from typing import Any, Self
 
 from rig import switch, witness
 from rig.job import METRICS_PORT, PORT, Fault, Job, Machine, kill
@@ -28,7 +28,7 @@ class ElectedJob(Job):
         self._members = named.get("members") or str(len(self.machines) - len(idle))
         self.invitation = self.first.folder.with_name("invitation")
 
-    def __enter__(self) -> ElectedJob:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         super().__enter__()
         self.invite(self.invitation.name)
         for machine in self.machines[self._leaders :]:

@@ -13,6 +13,7 @@ import subprocess
 import sys
 import time
 from pathlib import Path
+from typing import Self
 
 from rig import switch
 from rig.job import PORT, Fault, Job
@@ -24,7 +25,7 @@ PROGRAM = Path(__file__).with_name("forward.py")
 class ForwardedJob(Job):
     further_hosts = 1
 
-    def __enter__(self) -> ForwardedJob:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         super().__enter__()
         self.sources: list[str] = []
         """The address from which the forwarder has dialled, for each of its connections."""

@@ -12,6 +12,7 @@ these sources.
 
 from __future__ import annotations
 
+import itertools
 import json
 import os
 import re
@@ -27,7 +28,7 @@ from contextlib import ExitStack, suppress
 from dataclasses import dataclass
 from pathlib import Path
 from types import TracebackType
-from typing import NamedTuple
+from typing import NamedTuple, Self
 
 from safetensors.numpy import load_file
 
@@ -111,7 +112,7 @@ class Machine:
     def longest_pause(self, until: float) -> float:
         """The most seconds between two steps, up to a time of `time.monotonic`."""
         times = [step.time for step in self.steps() if step.time <= until]
-        return max(later - earlier for earlier, later in zip(times, times[1:]))
+        return max(later - earlier for earlier, later in itertools.pairwise(times))
 
 
 @dataclass(frozen=True)
@@ -184,7 +185,7 @@ class Job:
         self._stops: list[float] = []
         self._cleanup = ExitStack()
 
-    def __enter__(self) -> Job:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         build(self.launcher)
         for machine in self.machines:
             machine.folder.mkdir(parents=True)

@@ -14,6 +14,7 @@ import time
 from collections.abc import Callable, Sequence
 from contextlib import ExitStack, suppress
 from pathlib import Path
+from typing import Self
 
 from rig.paths import LACONIC
 
@@ -39,7 +40,7 @@ class Loopback:
         self._invitation = "--invitation", str(folder / "invitation")
         self._commands: dict[int | str, subprocess.Popen[bytes]] = {}
 
-    def __enter__(self) -> Loopback:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         addresses = [f"127.0.0.1:{port}" for port in self._ports]
         subprocess.run([LACONIC, "invite", *addresses], cwd=self.folder, check=True, stdout=subprocess.DEVNULL)
         return self

@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable
 from contextlib import suppress
 from pathlib import Path
-from typing import Any
+from typing import Any, Self
 
 from rig.paths import LACONIC
 
@@ -78,7 +78,7 @@ class User:
         self.root = root
         self._commands: list[Command] = []
 
-    def __enter__(self) -> User:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:

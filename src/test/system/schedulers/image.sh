@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the steps of cluster-config/image/Dockerfile without a registry, and writes DIR/laconic.tar for "kube.sh load".
-# The base is made from Debian's packages, with conda-forge's Python and its PyTorch for CPUs.
+# The base is made from Debian's packages, with conda-forge's Python and PyPI's PyTorch.
 #
 #   image.sh DIR [WHEEL]      DIR keeps the base and the layers for the next call. Without WHEEL, pip builds one.
 #
@@ -12,12 +12,16 @@ root=$(cd -- "$(dirname -- "$0")/../../../.." && pwd)
 buildah=(buildah --root "$dir/store" --runroot "$dir/run" --storage-driver overlay)
 
 make_base() {
-    local container files
+    local container files packages
     container=$("${buildah[@]}" from scratch)
     files=$("${buildah[@]}" mount "$container")
-    mmdebstrap --quiet --variant=minbase bookworm "$files"
+    mmdebstrap --quiet --variant=minbase trixie "$files"
     micromamba create --yes --prefix "$files/opt/python" --relocate-prefix /opt/python --always-copy \
-        --override-channels --channel conda-forge python=3.13 pytorch-cpu=2.14.1 numpy pip
+        --override-channels --channel conda-forge python=3.15 pip
+    # This machine's pip knows its index and its certificates. Without a GPU Triton is unused, and each node would store it twice.
+    packages=$files/opt/python/lib/python3.15/site-packages
+    python3 -m pip install --quiet --no-cache-dir --upgrade --target "$packages" --constraint "$root/.ci/python/current.txt" torch numpy
+    rm -r -- "$packages/triton"
     "${buildah[@]}" config --env PATH=/opt/python/bin:/usr/sbin:/usr/bin "$container"
     "${buildah[@]}" commit --quiet --rm "$container" base
 }

@@ -209,9 +209,11 @@ public final class Hocon {
     static Map<String, String> values(String text) {
         try {
             return ConfigFactory.parseString(text).entrySet().stream()
-                    .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                            .render(ConfigRenderOptions.concise())
-                            .replace("\"", "")));
+                    .collect(Collectors.toMap(
+                            Map.Entry::getKey,
+                            each -> each.getValue()
+                                    .render(ConfigRenderOptions.concise())
+                                    .replace("\"", "")));
         } catch (ConfigException e) {
             return Map.of();
         }

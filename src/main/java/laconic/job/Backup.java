@@ -148,25 +148,19 @@ final class Backup implements StateMachine<Backup.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Observed observed) {
-            onStanding(observed.standing());
-        } else if (event instanceof Hosting hosting) {
-            onHosting(hosting.hasOwnData());
-        } else if (event instanceof Led) {
-            steps.supervise(report(KeeperStatus.UNFINISHED, Duration.ZERO));
-        } else if (event instanceof Glance glance) {
-            steps.supervise(steps.call("reach the keeper", GLANCE, keeper.stock())
-                    .handle((stock, failure) ->
-                            failure == null && stock.version().hasGoneOnSince(keeper.versionOf(glance.copy())))
-                    .thenAccept(glance.answer()::complete));
-        } else if (event instanceof Restore request) {
-            inTurn(Phase.RESTORING, () -> restore(request.known()), request.answer());
-        } else if (event instanceof Supply request) {
-            inTurn(Phase.RESTORING, () -> supply(request.known()), request.answer());
-        } else if (event instanceof Secure request) {
-            inTurn(Phase.SECURING, () -> secure(request.end()), request.answer());
-        } else if (event instanceof SendLast request) {
-            inTurn(Phase.SENDING_LAST, this::sendLast, request.answer());
+        switch (event) {
+            case Observed observed -> onStanding(observed.standing());
+            case Hosting hosting -> onHosting(hosting.hasOwnData());
+            case Led _ -> steps.supervise(report(KeeperStatus.UNFINISHED, Duration.ZERO));
+            case Glance glance ->
+                steps.supervise(steps.call("reach the keeper", GLANCE, keeper.stock())
+                        .handle((stock, failure) ->
+                                failure == null && stock.version().hasGoneOnSince(keeper.versionOf(glance.copy())))
+                        .thenAccept(glance.answer()::complete));
+            case Restore request -> inTurn(Phase.RESTORING, () -> restore(request.known()), request.answer());
+            case Supply request -> inTurn(Phase.RESTORING, () -> supply(request.known()), request.answer());
+            case Secure request -> inTurn(Phase.SECURING, () -> secure(request.end()), request.answer());
+            case SendLast request -> inTurn(Phase.SENDING_LAST, this::sendLast, request.answer());
         }
     }
 
@@ -233,9 +227,13 @@ final class Backup implements StateMachine<Backup.Event> {
 
     private CompletableFuture<Void> offer(RunCopy offered) {
         long session = keeper.versionOf(offered).session();
-        return calls.persist(TAKE, Duration.ZERO, () -> calls.call(keeper.lastChange(session))
-                        .thenCompose(change ->
-                                change == 0 || change == sent ? Steps.done() : offerChange(offered, session, change)))
+        return calls.persist(
+                        TAKE,
+                        Duration.ZERO,
+                        () -> calls.call(keeper.lastChange(session))
+                                .thenCompose(change -> change == 0 || change == sent
+                                        ? Steps.done()
+                                        : offerChange(offered, session, change)))
                 .thenAccept(isAnswered -> {
                     Duration pause = !isAnswered ? AFTER_FAILURE : offered.hasEnded() ? Duration.ZERO : BETWEEN_OFFERS;
                     nextOffer = offered.hasEnded() == copy.hasEnded() ? host.now() + pause.toNanos() : nextOffer;

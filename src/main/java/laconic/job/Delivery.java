@@ -64,22 +64,27 @@ final class Delivery implements StateMachine<Delivery.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof SendRun request) {
-            sending = sendRun(request.copy(), job.waits().server());
-            steps.supervise(sending.thenAccept(request.answer()::complete));
-        } else if (event instanceof Conclude request) {
-            steps.supervise(sending.thenCompose(ended -> conclude(request.copy(), request.hasLed()))
-                    .thenAccept(request.answer()::complete));
-        } else if (event instanceof Hurry) {
-            calls.stopRetries();
+        switch (event) {
+            case SendRun request -> {
+                sending = sendRun(request.copy(), job.waits().server());
+                steps.supervise(sending.thenAccept(request.answer()::complete));
+            }
+            case Conclude request ->
+                steps.supervise(sending.thenCompose(ended -> conclude(request.copy(), request.hasLed()))
+                        .thenAccept(request.answer()::complete));
+            case Hurry _ -> calls.stopRetries();
         }
     }
 
     private CompletableFuture<Boolean> sendRun(RunCopy copy, Duration timeout) {
         phases.enter(Phase.SENDING_RUN);
-        return calls.persist("take the result in " + copy.directory(), timeout, () -> calls.call(keeper.status())
-                        .thenCompose(status ->
-                                status.state() == KeeperStatus.State.FINISHED ? Steps.done() : sendAndReport(copy)))
+        return calls.persist(
+                        "take the result in " + copy.directory(),
+                        timeout,
+                        () -> calls.call(keeper.status())
+                                .thenCompose(status -> status.state() == KeeperStatus.State.FINISHED
+                                        ? Steps.done()
+                                        : sendAndReport(copy)))
                 .thenApply(isSent -> {
                     phases.enter(Phase.WAITING);
                     return isSent;
@@ -100,9 +105,12 @@ final class Delivery implements StateMachine<Delivery.Event> {
         return (hasLed ? sendRun(copy, timeout) : Steps.done(true))
                 .thenCompose(hasRun -> {
                     phases.enter(Phase.SENDING_FILES);
-                    return calls.persist("take the script's files", timeout, () -> calls.call(keeper.sendFiles())
-                                    .thenCompose(
-                                            sent -> isOver && hasRun ? calls.call(keeper.forgetFiles()) : Steps.done()))
+                    return calls.persist(
+                                    "take the script's files",
+                                    timeout,
+                                    () -> calls.call(keeper.sendFiles())
+                                            .thenCompose(sent ->
+                                                    isOver && hasRun ? calls.call(keeper.forgetFiles()) : Steps.done()))
                             .thenApply(hasFiles -> hasRun && hasFiles);
                 })
                 .thenApply(isComplete -> {

@@ -212,39 +212,36 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Observed observed) {
-            onStanding(observed.standing());
-        } else if (event instanceof Signalled signal) {
-            onSignal(signal.patience());
-        } else if (event instanceof Dismissed dismissed) {
-            dismiss(dismissed.why());
-        } else if (event instanceof Excluded excluded) {
-            abort(excluded.why());
-        } else if (event instanceof Progress shared && phases.is(Phase.FOLLOWING)) {
-            port.showProgress(shared.line());
-        } else if (event instanceof VotesBlocked) {
-            terminal.notice("warning: this machine's state folder hangs, so the machine cannot vote");
-            tellTerm(new Term.VotesBlocked());
-        } else if (event instanceof Hosting hosting) {
-            backup.ifPresent(each -> each.accept(new Backup.Hosting(hosting.hasOwnData())));
-        } else if (event instanceof Crashed) {
-            voting.accept(new Voting.Crash());
-            tellWorkers(new Workers.Crashed());
-        } else if (event instanceof WorkersJoined) {
-            onWorkersJoined();
-        } else if (event instanceof WorkersEnded ended) {
-            onWorkersEnded(ended.why());
-        } else if (event instanceof TermYielded yielded) {
-            onTermYielded(yielded.hasGivenUp());
-        } else if (event instanceof TermClosed) {
-            onTermClosed();
-        } else if (event instanceof TermEnding) {
-            isTermEnding = true;
-        } else if (event instanceof TermEnded ended) {
-            term = Optional.empty();
-            termEnd = Optional.of(ended.why());
-            doesDirectoryHang = ended.doesDirectoryHang();
-            end(ended.why());
+        switch (event) {
+            case Observed observed -> onStanding(observed.standing());
+            case Signalled signal -> onSignal(signal.patience());
+            case Dismissed dismissed -> dismiss(dismissed.why());
+            case Excluded excluded -> abort(excluded.why());
+            case Progress shared -> {
+                if (phases.is(Phase.FOLLOWING)) {
+                    port.showProgress(shared.line());
+                }
+            }
+            case VotesBlocked _ -> {
+                terminal.notice("warning: this machine's state folder hangs, so the machine cannot vote");
+                tellTerm(new Term.VotesBlocked());
+            }
+            case Hosting hosting -> backup.ifPresent(each -> each.accept(new Backup.Hosting(hosting.hasOwnData())));
+            case Crashed _ -> {
+                voting.accept(new Voting.Crash());
+                tellWorkers(new Workers.Crashed());
+            }
+            case WorkersJoined _ -> onWorkersJoined();
+            case WorkersEnded ended -> onWorkersEnded(ended.why());
+            case TermYielded yielded -> onTermYielded(yielded.hasGivenUp());
+            case TermClosed _ -> onTermClosed();
+            case TermEnding _ -> isTermEnding = true;
+            case TermEnded ended -> {
+                term = Optional.empty();
+                termEnd = Optional.of(ended.why());
+                doesDirectoryHang = ended.doesDirectoryHang();
+                end(ended.why());
+            }
         }
     }
 

@@ -65,17 +65,17 @@ final class Mirror implements StateMachine<Mirror.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Observed observed) {
-            onStanding(observed.standing());
-        } else if (event instanceof Listed listed) {
-            onList(listed.address(), listed.isNewer());
-        } else if (event instanceof Discard request) {
-            steps.cancel();
-            Steps last = new Steps(host);
-            last.then(
-                    last.call("delete its copies", job.timeouts().disk(), port.discard()),
-                    request.answer()::complete,
-                    failure -> request.answer().complete(null));
+        switch (event) {
+            case Observed observed -> onStanding(observed.standing());
+            case Listed listed -> onList(listed.address(), listed.isNewer());
+            case Discard request -> {
+                steps.cancel();
+                Steps last = new Steps(host);
+                last.then(
+                        last.call("delete its copies", job.timeouts().disk(), port.discard()),
+                        request.answer()::complete,
+                        failure -> request.answer().complete(null));
+            }
         }
     }
 

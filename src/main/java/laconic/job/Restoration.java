@@ -32,14 +32,17 @@ final class Restoration {
     CompletableFuture<Optional<RunCopy>> run(
             Duration timeout, RunCopy known, boolean trains, Supplier<CompletableFuture<KeeperStatus>> statusOfRun) {
         refusal = Optional.empty();
-        return calls.persist("be asked for a checkpoint", timeout, () -> statusOfRun
-                        .get()
-                        .thenCompose(answer -> {
-                            status = answer;
-                            return answer.isFinal() ? Steps.done(known) : compare(known, trains);
-                        })
-                        .thenAccept(copy -> newest = copy)
-                        .exceptionally(this::noteRefusal))
+        return calls.persist(
+                        "be asked for a checkpoint",
+                        timeout,
+                        () -> statusOfRun
+                                .get()
+                                .thenCompose(answer -> {
+                                    status = answer;
+                                    return answer.isFinal() ? Steps.done(known) : compare(known, trains);
+                                })
+                                .thenAccept(copy -> newest = copy)
+                                .exceptionally(this::noteRefusal))
                 .thenApply(isAnswered -> {
                     if (refusal.isPresent()) {
                         throw refusal.get();

@@ -167,35 +167,34 @@ public final class Term implements StateMachine<Term.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Assembled assembled) {
-            run = Optional.of(assembled);
-            isMovable = assembled.isMovable();
-        } else if (event instanceof Stored stored) {
-            boolean isNews = isMovable || !copy.hasBegun() || copy.hasEnded();
-            CompletableFuture<Boolean> isCommitted =
-                    isNews ? commit(copy.with(RunRecord.State.BEGUN, 0, stored.server())) : Steps.done(true);
-            isCommitted.thenAccept(stored.isCommitted()::complete);
-        } else if (event instanceof Confirm confirm) {
-            (hasProposedEnd ? Steps.done(standing.leadsIn(number)) : commit(copy))
-                    .thenAccept(confirm.leads()::complete);
-        } else if (event instanceof Checkpointed written) {
-            checkpointRound = Math.max(checkpointRound, written.round());
-        } else if (event instanceof Reachable reachable) {
-            lacksFirstWorker = reachable.lacksFirstWorker();
-            keepWriter();
-        } else if (event instanceof StopRequested request) {
-            onStopRequested(request.answer());
-        } else if (event instanceof RemovalRequested request) {
-            remove(request.name()).thenAccept(request.isStored()::complete);
-        } else if (event instanceof Stop) {
-            stop();
-        } else if (event instanceof Yield) {
-            yieldLead(false);
-        } else if (event instanceof Observed observed) {
-            onStanding(observed.standing());
-        } else if (event instanceof VotesBlocked) {
-            areVotesBlocked = true;
-            onHealth(Optional.empty());
+        switch (event) {
+            case Assembled assembled -> {
+                run = Optional.of(assembled);
+                isMovable = assembled.isMovable();
+            }
+            case Stored stored -> {
+                boolean isNews = isMovable || !copy.hasBegun() || copy.hasEnded();
+                CompletableFuture<Boolean> isCommitted =
+                        isNews ? commit(copy.with(RunRecord.State.BEGUN, 0, stored.server())) : Steps.done(true);
+                isCommitted.thenAccept(stored.isCommitted()::complete);
+            }
+            case Confirm confirm ->
+                (hasProposedEnd ? Steps.done(standing.leadsIn(number)) : commit(copy))
+                        .thenAccept(confirm.leads()::complete);
+            case Checkpointed written -> checkpointRound = Math.max(checkpointRound, written.round());
+            case Reachable reachable -> {
+                lacksFirstWorker = reachable.lacksFirstWorker();
+                keepWriter();
+            }
+            case StopRequested request -> onStopRequested(request.answer());
+            case RemovalRequested request -> remove(request.name()).thenAccept(request.isStored()::complete);
+            case Stop _ -> stop();
+            case Yield _ -> yieldLead(false);
+            case Observed observed -> onStanding(observed.standing());
+            case VotesBlocked _ -> {
+                areVotesBlocked = true;
+                onHealth(Optional.empty());
+            }
         }
     }
 

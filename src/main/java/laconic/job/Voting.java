@@ -107,30 +107,28 @@ public final class Voting implements StateMachine<Voting.Event> {
     @Override
     public void on(Event event) {
         long now = host.now();
-        if (event instanceof Received received) {
-            onReceived(received);
-        } else if (event instanceof PlaceFound found) {
-            election.onPlace(found.place(), now);
-        } else if (event instanceof PlaceLost) {
-            election.onPlaceLost(now);
-        } else if (event instanceof Disconnected closed) {
-            election.onDisconnected(closed.place(), now);
-        } else if (event instanceof Excluded excluded) {
-            machine.accept(new Machine.Excluded(excluded.why()));
-        } else if (event instanceof Commit commit) {
-            propose(commit);
-        } else if (event instanceof DismissAll all) {
-            Ending why = all.why();
-            port.broadcast(new ElectionMessage.Dismissal(all.term(), why.exitCode(), why.reason(), why.cause()));
-        } else if (event instanceof ShareProgress progress) {
-            port.broadcast(new ElectionMessage.Progress(progress.term(), progress.line()));
-        } else if (event instanceof SetFit fit) {
-            election.setFit(fit.isFit(), now);
-        } else if (event instanceof Leave) {
-            election.leave(now);
-        } else if (event instanceof Crash) {
-            port.disconnect();
-            begin(standing.self().hasPlace() ? OptionalInt.of(standing.self().place()) : OptionalInt.empty());
+        switch (event) {
+            case Received received -> onReceived(received);
+            case PlaceFound found -> election.onPlace(found.place(), now);
+            case PlaceLost _ -> election.onPlaceLost(now);
+            case Disconnected closed -> election.onDisconnected(closed.place(), now);
+            case Excluded excluded -> machine.accept(new Machine.Excluded(excluded.why()));
+            case Commit commit -> propose(commit);
+            case DismissAll all -> {
+                Ending why = all.why();
+                port.broadcast(new ElectionMessage.Dismissal(all.term(), why.exitCode(), why.reason(), why.cause()));
+            }
+            case ShareProgress progress ->
+                port.broadcast(new ElectionMessage.Progress(progress.term(), progress.line()));
+            case SetFit fit -> election.setFit(fit.isFit(), now);
+            case Leave _ -> election.leave(now);
+            case Crash _ -> {
+                port.disconnect();
+                begin(
+                        standing.self().hasPlace()
+                                ? OptionalInt.of(standing.self().place())
+                                : OptionalInt.empty());
+            }
         }
         settle();
     }

@@ -96,14 +96,15 @@ final class Workers implements StateMachine<Workers.Event> {
 
     @Override
     public void on(Event event) {
-        if (event instanceof Dismiss dismiss) {
-            onDismissal(dismiss.why());
-        } else if (event instanceof Leave leave) {
-            onSignal(leave.isLast());
-        } else if (event instanceof Rejoin && phases.is(Phase.TRAINING)) {
-            port.restart();
-        } else if (event instanceof Crashed) {
-            crashed = OptionalLong.of(host.now());
+        switch (event) {
+            case Dismiss dismiss -> onDismissal(dismiss.why());
+            case Leave leave -> onSignal(leave.isLast());
+            case Rejoin _ -> {
+                if (phases.is(Phase.TRAINING)) {
+                    port.restart();
+                }
+            }
+            case Crashed _ -> crashed = OptionalLong.of(host.now());
         }
     }
 

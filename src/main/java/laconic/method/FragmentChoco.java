@@ -98,7 +98,7 @@ public record FragmentChoco(double consensusStep, Stream stream, PeerRule rule, 
 
         /** Subtracts the scratch vector from x, and replaces it by x − x̂. */
         private void takeProgressAndUnsent(Span span) {
-            inBlocks(span, (from, count, model, shown, unused) -> {
+            inBlocks(span, (from, count, model, shown, _) -> {
                 xHat.state().read(from, count, shown, 0);
                 for (int j = 0; j < count; j++) {
                     model[j] -= scratch[from + j];

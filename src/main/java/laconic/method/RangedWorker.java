@@ -139,7 +139,7 @@ final class RangedWorker implements ServerMethod.WorkerHalf {
         @Override
         public Writer up(Stream stream) {
             uplinks.add((Proposal) ends.up(stream.inRange(index)));
-            return new Uplink(uplinks.get(uplinks.size() - 1));
+            return new Uplink(uplinks.getLast());
         }
 
         @Override

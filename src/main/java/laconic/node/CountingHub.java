@@ -35,7 +35,7 @@ public final class CountingHub extends NodeWrapper {
 
     @Override
     public void recall(List<Row> rows) {
-        bytes = rows.isEmpty() ? 0 : (long) rows.get(rows.size() - 1).get(COLUMN);
+        bytes = rows.isEmpty() ? 0 : (long) rows.getLast().get(COLUMN);
         super.recall(rows);
     }
 }

@@ -21,7 +21,7 @@ public record NetworkShape(List<Integer> widths) {
 
     public NetworkShape {
         widths = List.copyOf(widths);
-        if (widths.size() < 2 || widths.stream().anyMatch(width -> width < 1) || widths.get(widths.size() - 1) < 2) {
+        if (widths.size() < 2 || widths.stream().anyMatch(width -> width < 1) || widths.getLast() < 2) {
             throw new IllegalArgumentException("widths = " + widths
                     + ": at least the inputs and the classes are needed, widths from 1, the classes at least 2");
         }
@@ -42,7 +42,7 @@ public record NetworkShape(List<Integer> widths) {
 
     /** The number of classes k. */
     public int classes() {
-        return widths.get(widths.size() - 1);
+        return widths.getLast();
     }
 
     /** The number of layers with parameters. */

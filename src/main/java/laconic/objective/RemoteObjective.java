@@ -7,7 +7,7 @@ public record RemoteObjective(List<Layer> layers) implements Objective {
 
     @Override
     public int dimension() {
-        Layer last = layers.get(layers.size() - 1);
+        Layer last = layers.getLast();
         return last.offset() + last.size();
     }
 

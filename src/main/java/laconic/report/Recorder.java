@@ -141,7 +141,7 @@ public final class Recorder implements Consumer<Report> {
                     ParticipationCsv.continueAfter(directory.resolve(ParticipationCsv.NAME), round - 1);
         }
         List<Row> before = recorder.rows();
-        recorder.last = before.isEmpty() ? null : before.get(before.size() - 1);
+        recorder.last = before.isEmpty() ? null : before.getLast();
         recorder.log.add("resumed " + (round < 0 ? "from the beginning" : "after round " + round));
         return recorder;
     }

@@ -93,7 +93,7 @@ final class Verdict {
             return;
         }
         Row first = rows.get(0);
-        Row end = rows.get(rows.size() - 1);
+        Row end = rows.getLast();
         // The directory of --continue has no row of the start. With own data a row has only one site's loss.
         worse = first.round() == 0
                 && end.loss() > first.loss()

@@ -19,11 +19,11 @@ import sys
 import tempfile
 import threading
 import time
-from collections.abc import Iterable
+from collections.abc import Callable, Iterable
 from contextlib import suppress
 from multiprocessing.connection import Connection, Pipe
 from queue import SimpleQueue
-from typing import TYPE_CHECKING, Any, Callable, NamedTuple, NoReturn, TypeVar, cast
+from typing import TYPE_CHECKING, Any, NamedTuple, NoReturn, cast
 
 from laconic._channel.channel import describe_error
 from laconic._channel.group_exit import GroupExit
@@ -32,8 +32,6 @@ from laconic.errors import UsageError
 if TYPE_CHECKING:
     import torch
 
-T = TypeVar("T")
-Method = TypeVar("Method", bound=Callable[..., Any])
 
 NOTICE_SECONDS = 5
 """The time that the leader gets to notice and report a follower's error.
@@ -66,19 +64,19 @@ class Group:
 
     process, size = 0, 1
 
-    def on_leader(self, compute: Callable[[], T]) -> T | None:
+    def on_leader[T](self, compute: Callable[[], T]) -> T | None:
         """Runs `compute` in the leader only. Followers get None."""
         return compute()
 
-    def from_leader(self, compute: Callable[[], T]) -> T:
+    def from_leader[T](self, compute: Callable[[], T]) -> T:
         """Runs `compute` in the leader. All processes get the result."""
         return compute()
 
-    def gather(self, value: T) -> list[T]:
+    def gather[T](self, value: T) -> list[T]:
         """The leader gets the values of all processes, and a follower its own."""
         return [value]
 
-    def all_gather(self, value: T) -> list[T]:
+    def all_gather[T](self, value: T) -> list[T]:
         """All processes get the values of all."""
         values = self.gather(value)
         return self.from_leader(lambda: values)
@@ -164,21 +162,21 @@ class Leader(Group):
             self._kill_followers()
             os._exit(_exit_code(code))
 
-    def on_leader(self, compute: Callable[[], T]) -> T:
+    def on_leader[T](self, compute: Callable[[], T]) -> T:
         before, self._leader_only = self._leader_only, True
         try:
             return compute()
         finally:
             self._leader_only = before
 
-    def from_leader(self, compute: Callable[[], T]) -> T:
+    def from_leader[T](self, compute: Callable[[], T]) -> T:
         result = self.on_leader(compute)
         for _, connection, _ in self._followers if self._is_followed() else ():
             with suppress(ConnectionError):  # `_watch` handles a follower that has died.
                 connection.send((compute.__name__, result))
         return result
 
-    def gather(self, value: T) -> list[T]:
+    def gather[T](self, value: T) -> list[T]:
         self.from_leader(_gathering)
         others = [values.get() for _, _, values in self._followers] if self._is_followed() else []
         for each in others:
@@ -234,19 +232,19 @@ class Follower(Group):
         signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends SIGINT to all processes.
         threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
 
-    def on_leader(self, compute: Callable[[], T]) -> None:
+    def on_leader[T](self, compute: Callable[[], T]) -> None:
         return None
 
-    def from_leader(self, compute: Callable[[], T]) -> T:
+    def from_leader[T](self, compute: Callable[[], T]) -> T:
         try:
             name, result = self._leader.recv()
-        except (EOFError, ConnectionError):
+        except EOFError, ConnectionError:
             os._exit(1)
         if name != compute.__name__:
             self.abort(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))
         return cast(T, result)
 
-    def gather(self, value: T) -> list[T]:
+    def gather[T](self, value: T) -> list[T]:
         self.from_leader(_gathering)
         self._leader.send(value)
         return [value]
@@ -319,7 +317,7 @@ def keep_store_private(torch: Any) -> None:
     rendezvous._create_c10d_store = create_store
 
 
-def runs_on_leader(method: Method) -> Method:
+def runs_on_leader[Method: Callable[..., Any]](method: Method) -> Method:
     """The method runs in the leader. All processes get its result."""
 
     @functools.wraps(method)

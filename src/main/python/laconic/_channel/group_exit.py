@@ -11,8 +11,9 @@ import os
 import sys
 import threading
 import time
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Callable, NoReturn
+from typing import NoReturn
 
 FOLLOWERS_SECONDS = 60.0
 """For the followers' handlers, when the leader's have returned."""

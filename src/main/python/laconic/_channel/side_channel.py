@@ -7,8 +7,8 @@ from __future__ import annotations
 
 import socket
 import threading
+from collections.abc import Callable
 from contextlib import suppress
-from typing import Callable
 
 from laconic._channel.channel import bind
 from laconic._channel.gate import Gate

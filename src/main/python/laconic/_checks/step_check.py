@@ -15,10 +15,7 @@ FIRST = 16
 CHANGES = 3
 """This many samples in a row must differ. A script may load other weights between two passes, as to evaluate an EMA."""
 
-REMEDY = (
-    "call optimizer.step() outside a CUDA graph, and outside torch.compile before PyTorch 2.3; "
-    "laconic.steps counts batches instead"
-)
+REMEDY = "call optimizer.step() outside a CUDA graph; laconic.steps counts batches instead"
 
 
 class StepCheck:

@@ -3,7 +3,8 @@ continued run."""
 
 from __future__ import annotations
 
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 
 from laconic._data.comparison import Facts, Verdict, difference, facts_of
 from laconic._data.shard import Shard, Whole

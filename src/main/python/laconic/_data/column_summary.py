@@ -32,7 +32,8 @@ class Summary(NamedTuple):
     def deviations(self) -> np.ndarray:
         """1 for a column that is constant or has no value, so that a script can divide by each."""
         variances = self.squares / np.maximum(self.counts, 1)
-        return np.where(variances > 0, np.sqrt(variances), 1)
+        deviations: np.ndarray = np.where(variances > 0, np.sqrt(variances), 1)
+        return deviations
 
 
 def summary_of(features: Any) -> Summary:
@@ -52,7 +53,7 @@ def _array(features: Any) -> np.ndarray:
     try:
         array = np.asarray(features)
         array = array.astype(np.float64) if array.dtype == object else array  # as of a DataFrame with several types
-    except (TypeError, ValueError):  # Its text may quote a row.
+    except TypeError, ValueError:  # Its text may quote a row.
         array = np.array("")
     if array.dtype.kind not in "biuf":
         raise UsageError(

@@ -5,9 +5,9 @@ from __future__ import annotations
 import hashlib
 import math
 import os
-from collections.abc import Hashable, Iterator, Mapping
+from collections.abc import Callable, Hashable, Iterator, Mapping
 from itertools import chain, islice
-from typing import Any, Callable
+from typing import Any
 
 import numpy as np
 import torch
@@ -221,7 +221,7 @@ def _sample(shard: Shard) -> dict[str, Any]:
         with RandomStream(("rows",), accelerators=False):  # GPUs of two types draw different numbers from one seed.
             try:
                 readings.append([_summaries(data[number]) for number in numbers])
-            except (LookupError, TypeError, NotImplementedError):  # Its sampler gives it other keys than row numbers.
+            except LookupError, TypeError, NotImplementedError:  # Its sampler gives it other keys than row numbers.
                 return {}
     augmented = {at for a, b in zip(*readings) for at in range(FIELDS) if not _close(a[at : at + 1], b[at : at + 1])}
     return {

@@ -8,9 +8,9 @@ from __future__ import annotations
 
 import copy
 from collections import UserDict
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from itertools import chain, count, cycle, islice
-from typing import Any, Callable
+from typing import Any
 from weakref import WeakKeyDictionary
 
 import numpy as np

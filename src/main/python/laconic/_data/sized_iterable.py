@@ -2,13 +2,11 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator
-from typing import Any, Callable, TypeVar
-
-T = TypeVar("T")
+from collections.abc import Callable, Iterable, Iterator
+from typing import Any
 
 
-class SizedIterable(Iterable[T]):
+class SizedIterable[T](Iterable[T]):
     """Can be iterated several times, has a length, and forwards other attributes, such as `dataset`, to the
     original."""
 

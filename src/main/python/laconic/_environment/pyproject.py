@@ -2,14 +2,10 @@
 
 from __future__ import annotations
 
-import importlib
 import re
-import sys
-import sysconfig
+import tomllib
 from collections.abc import Sequence
-from contextlib import suppress
 from pathlib import Path
-from typing import Any
 
 from . import Refusal
 
@@ -17,7 +13,7 @@ from . import Refusal
 def dependencies(file: Path, extras: Sequence[str] = ()) -> list[str] | None:
     """The project's dependencies with those of some extras. None if the file leaves them to a build tool."""
     try:
-        project = _toml(file).loads(file.read_text(encoding="utf-8-sig")).get("project")
+        project = tomllib.loads(file.read_text(encoding="utf-8-sig")).get("project")
     except (OSError, ValueError) as e:
         raise Refusal(f"{file} cannot be read: {e}") from e
     if not isinstance(project, dict) or "dependencies" in project.get("dynamic", ()):
@@ -43,13 +39,3 @@ def dependencies(file: Path, extras: Sequence[str] = ()) -> list[str] | None:
 
 def _normalized(name: str) -> str:
     return re.sub(r"[-_.]+", "-", name).lower()
-
-
-def _toml(file: Path) -> Any:
-    """Python has a parser from 3.11 on. Before, pip has one, also in the wheel from which Python would install pip."""
-    bundled = Path(sysconfig.get_path("stdlib"), "ensurepip", "_bundled")
-    sys.path.extend(map(str, Path(sysconfig.get_config_var("WHEEL_PKG_DIR") or bundled).glob("pip-*.whl")))
-    for name in ("tomllib", "tomli", "pip._vendor.tomli"):
-        with suppress(ImportError):
-            return importlib.import_module(name)
-    raise Refusal(f"{sys.executable} cannot read {file}; install tomli there, or use Python 3.11 or newer")

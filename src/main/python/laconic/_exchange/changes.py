@@ -2,9 +2,9 @@
 
 from __future__ import annotations
 
-from collections.abc import Container, Mapping
+from collections.abc import Callable, Container, Mapping
 from itertools import count
-from typing import Callable, NamedTuple
+from typing import NamedTuple
 
 import torch
 

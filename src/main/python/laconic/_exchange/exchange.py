@@ -11,10 +11,10 @@ import hashlib
 import math
 import mmap
 import tempfile
-from collections.abc import Generator, Iterable, Iterator
+from collections.abc import Callable, Generator, Iterable, Iterator
 from contextlib import closing, contextmanager
 from functools import partial
-from typing import Any, Callable
+from typing import Any
 
 import numpy as np
 import torch
@@ -27,7 +27,7 @@ from laconic._exchange.motion import Motion
 from laconic._exchange.trained_parameters import Piece, Spans, TrainedParameters, as_real
 from laconic._exchange.weight_copies import WeightCopies
 
-Common = Callable[[], Generator[tuple[Piece, torch.Tensor], None, None]]
+Common = Callable[[], Generator[tuple[Piece, torch.Tensor]]]
 """Gives the common model of the present request, in pieces of the unsharded model."""
 
 OnPiece = Callable[[Piece, torch.Tensor], None]

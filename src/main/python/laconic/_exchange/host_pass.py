@@ -7,6 +7,7 @@ script may then read or change any weight.
 
 from __future__ import annotations
 
+import itertools
 import math
 import os
 from collections import defaultdict, deque
@@ -49,7 +50,7 @@ def are_apart(parts: list[Part]) -> bool:
         address, size = tensor.data_ptr(), tensor.element_size()
         bounds.append((address + size * inside.start, address + size * inside.stop))
     bounds.sort()
-    return all(one[1] <= following[0] for one, following in zip(bounds, bounds[1:]))
+    return all(one[1] <= following[0] for one, following in itertools.pairwise(bounds))
 
 
 def merge_and_report(window: torch.Tensor, merged: list[Part], reported: list[Part]) -> bool:

@@ -4,11 +4,11 @@ tensors."""
 from __future__ import annotations
 
 from collections.abc import Container, Iterable, Mapping, Sequence
-from typing import Any, Union
+from typing import Any
 
 import torch
 
-Mirror = Union[torch.nn.Module, list[torch.Tensor], dict[str, torch.Tensor]]
+type Mirror = torch.nn.Module | list[torch.Tensor] | dict[str, torch.Tensor]
 
 
 class Mirrors:

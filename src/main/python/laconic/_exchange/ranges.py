@@ -6,8 +6,8 @@ The shared memory holds two ranges of coordinates. The JVM copies one of them wh
 from __future__ import annotations
 
 import os
-from collections.abc import Generator, Iterator
-from typing import Any, Callable
+from collections.abc import Callable, Generator, Iterator
+from typing import Any
 
 import numpy as np
 import torch
@@ -67,7 +67,7 @@ class Ranges:
         for piece in self._trained.whole_pieces([(start, min(self._trained.size, start + self.length))]):
             yield piece, slot[piece.place.start - start : piece.place.stop - start]
 
-    def common(self) -> Generator[tuple[Piece, torch.Tensor], None, None]:
+    def common(self) -> Generator[tuple[Piece, torch.Tensor]]:
         """Yields the request's model piece by piece.
 
         A piece's values are valid until the next one. To stop early, close the generator.

@@ -6,10 +6,9 @@ import ctypes
 import os
 import sys
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import ExitStack, contextmanager, suppress
-from typing import Callable
 
 _c_library = ctypes.PyDLL(None) if sys.platform == "linux" else None  # A PyDLL keeps the GIL during a call.
 

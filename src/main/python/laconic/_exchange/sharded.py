@@ -12,10 +12,10 @@ import mmap
 import os
 import sys
 import tempfile
-from collections.abc import Mapping, Sequence
+from collections.abc import Callable, Mapping, Sequence
 from contextlib import ExitStack
 from itertools import accumulate
-from typing import Any, Callable
+from typing import Any
 
 import torch
 

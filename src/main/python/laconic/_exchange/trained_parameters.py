@@ -3,10 +3,10 @@
 from __future__ import annotations
 
 from bisect import bisect_right
-from collections.abc import Container, Iterable, Iterator, Sequence
+from collections.abc import Callable, Container, Iterable, Iterator, Sequence
 from contextlib import contextmanager
 from itertools import accumulate
-from typing import Callable, NamedTuple, TypeVar
+from typing import NamedTuple
 
 import numpy as np
 import torch
@@ -15,8 +15,6 @@ from laconic import _device
 from laconic._channel import group
 from laconic._exchange import sharded
 from laconic.errors import UsageError
-
-T = TypeVar("T")
 
 SAMPLE = 256
 
@@ -75,7 +73,7 @@ class TrainedParameters:
         for each in self._units:
             each.reshard()
 
-    def on_holders(self, compute: Callable[[], T]) -> list[T]:
+    def on_holders[T](self, compute: Callable[[], T]) -> list[T]:
         """Runs `compute` in the leader, or for a sharded model in each process. All processes wait for all results."""
         return group.current.all_gather(compute()) if self.is_sharded else [group.current.from_leader(compute)]
 

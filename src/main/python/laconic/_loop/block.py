@@ -8,7 +8,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Hashable, Iterable, Iterator, Sequence
 from types import TracebackType
-from typing import TYPE_CHECKING, Any, SupportsFloat, TypeVar
+from typing import TYPE_CHECKING, Any, Self, SupportsFloat
 
 from laconic._data.sized_iterable import SizedIterable
 from laconic._pace.multiples import Multiples
@@ -18,8 +18,6 @@ if TYPE_CHECKING:
     from torch.optim import Optimizer
 
     from laconic._script.norms import Norms
-
-T = TypeVar("T")
 
 
 class Range(SizedIterable[int]):
@@ -92,7 +90,7 @@ class Block:
         """As `range(n)` or `range(1, n + 1)`, without the epochs that were completed before a restart."""
         return range(*bounds)
 
-    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+    def shard[T](self, loader: Iterable[T]) -> Iterable[T]:
         """This worker's batches of one pass over the loader. All workers get the same number of them, which `len`
         returns.
 
@@ -141,7 +139,7 @@ class Block:
         """
         return float(value)
 
-    def __enter__(self) -> Block:  # noqa: PYI034 (Python 3.9 has no Self)
+    def __enter__(self) -> Self:
         from laconic._script.optimizers import hook_steps
 
         # Hooks on the optimizer itself would go into its copies and pickles.

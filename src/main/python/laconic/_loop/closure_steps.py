@@ -6,7 +6,8 @@ itself finds no gradient, and so moves no exchanged parameter. The next round's 
 
 from __future__ import annotations
 
-from typing import Any, Callable
+from collections.abc import Callable
+from typing import Any
 
 import torch
 from torch.optim import Optimizer

@@ -10,10 +10,10 @@ import math
 import sys
 import time
 from collections import Counter, deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from itertools import accumulate
 from types import ModuleType
-from typing import Any, Callable
+from typing import Any
 
 from laconic._channel import group
 from laconic._loop.loop import Loop

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from typing import Callable
+from collections.abc import Callable
 
 from laconic._channel.deal_channel import DealChannel
 from laconic._checks.merge_check import MergeCheck

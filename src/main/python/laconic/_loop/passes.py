@@ -9,10 +9,10 @@ from __future__ import annotations
 import os
 import sys
 import threading
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from functools import partial
 from itertools import chain, islice
-from typing import Any, Callable
+from typing import Any
 
 import torch
 
@@ -84,7 +84,7 @@ class Passes:
                 self._newest = shard = self._comparison.agreed_shard(shard, self._loop.position.verdicts)
         return shard
 
-    def batches(self, loader: Any, place: str = "") -> Generator[Any, None, None]:
+    def batches(self, loader: Any, place: str = "") -> Generator[Any]:
         """This worker's batches of one pass; fewer after a restart within the pass, or if the run ends. place: in the
         script."""
         loop, position, places = self._loop, self._loop.position, self._loop.objects.places

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import os
 import time
+from collections.abc import Callable
 from pathlib import Path
-from typing import Callable
 
 from laconic._channel import duty
 from laconic._loop.file_list import Entry, FileList, may_travel, stamp

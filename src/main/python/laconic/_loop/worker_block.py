@@ -7,7 +7,7 @@ import sys
 from collections.abc import Generator, Hashable, Iterable, Iterator, Sequence
 from contextlib import closing, contextmanager, nullcontext
 from types import FrameType
-from typing import Any, SupportsFloat, TypeVar
+from typing import Any, Self, SupportsFloat
 
 import torch
 from torch.optim import Optimizer
@@ -34,8 +34,6 @@ from laconic._script import closures, source
 from laconic._script.optimizers import variables
 from laconic._script.position import Position
 from laconic.errors import UsageError
-
-T = TypeVar("T")
 
 BEHIND_MAX = 3
 """A slow worker may make up for fewer multiples of `run.every` in its next iterations."""
@@ -100,7 +98,7 @@ class WorkerBlock(Block):
     def _move_to(self, step: int) -> None:
         self._loop.position.step = step
 
-    def __enter__(self) -> Block:
+    def __enter__(self) -> Self:
         if self._loop.started:
             raise UsageError("a script has one block of laconic.sync: put all of its training into that block")
         # Released scripts rely on two guesses: their variables name a second model, and their source shows whether they
@@ -287,7 +285,7 @@ class WorkerBlock(Block):
             self._loop.tensors.averages.find(value for _, value in variables(caller, {}))
         return place
 
-    def _dealt_numbers(self, pace: OwnPace, stop: int, place: str) -> Generator[int, None, None]:
+    def _dealt_numbers(self, pace: OwnPace, stop: int, place: str) -> Generator[int]:
         state, self._step_loops = self._loop.state, self._step_loops + 1
         self._loop.resumption.on_dealt_steps(has_begun=self._step_loops <= pace.phases.last)
         if not state.target and 0 < stop <= self.step and pace.phases.last not in pace.phases.broken:
@@ -314,7 +312,7 @@ class WorkerBlock(Block):
         if not state.target:
             self._check_multiples(stop, 1)
 
-    def _numbers(self, steps: range, place: str) -> Generator[int, None, None]:
+    def _numbers(self, steps: range, place: str) -> Generator[int]:
         """A worker that has missed rounds leaves out the steps that the others have taken meanwhile."""
         loop = self._loop
         if loop.pace and not self._is_outside_training():
@@ -379,7 +377,7 @@ class WorkerBlock(Block):
             self._unfinished = ""
             self._loop.resumption.on_epoch_end()
 
-    def shard(self, loader: Iterable[T]) -> Iterable[T]:
+    def shard[T](self, loader: Iterable[T]) -> Iterable[T]:
         if self._is_after_block():
             return loader
         place = self._place_of(sys._getframe(1))
@@ -401,7 +399,7 @@ class WorkerBlock(Block):
             return length(loader)
         return self._passes.shard(loader).count()
 
-    def _batches(self, loader: Iterable[T], place: str) -> Iterator[T]:
+    def _batches[T](self, loader: Iterable[T], place: str) -> Iterator[T]:
         if self._is_outside_training() or self._is_only_of_site():
             yield from loader
             return

@@ -6,10 +6,10 @@ A round counts iterations, and the script's source shows whether there are epoch
 from __future__ import annotations
 
 import sys
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import closing
 from types import FrameType
-from typing import Any, Callable
+from typing import Any
 
 from laconic._data.sized_iterable import SizedIterable
 from laconic._loop import loop as loops

@@ -7,7 +7,7 @@ when a round opens, and takes the sites' mean when a round closes. `MomentPool.j
 from __future__ import annotations
 
 import math
-from typing import Callable
+from collections.abc import Callable
 
 import numpy as np
 import torch

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import socket
 import time
-from typing import Callable
+from collections.abc import Callable
 
 from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, WAIT, DealChannel

@@ -9,7 +9,6 @@ from __future__ import annotations
 
 import math
 from collections.abc import Iterable, Mapping, Sequence
-from typing import Optional
 
 from laconic._pace.sites import NO_SAMPLING, Sites
 from laconic._rounds.connection import Connection
@@ -22,7 +21,7 @@ Weighted = tuple[float, float]
 Report = tuple[str, Mapping[str, Weighted]]
 """The name of a site or a worker, and its figures by their names. A group may send a report for each process."""
 
-Row = dict[str, Optional[Weighted]]
+Row = dict[str, Weighted | None]
 """For one figure, each site's last finite value. None for a site that the means leave out."""
 
 ALIKE = 1e-4

@@ -5,11 +5,11 @@ from __future__ import annotations
 import threading
 import time
 from collections import deque
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from dataclasses import asdict, dataclass, field, replace
 from functools import partial
-from typing import Any, Callable
+from typing import Any
 
 from laconic._channel import group
 from laconic._channel.deal_channel import NO_LIMIT, OVER, WAIT, DealChannel

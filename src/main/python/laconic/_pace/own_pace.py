@@ -2,10 +2,10 @@
 
 from __future__ import annotations
 
-from collections.abc import Generator, Iterator
+from collections.abc import Callable, Generator, Iterator
 from dataclasses import asdict, dataclass, field
 from itertools import count
-from typing import Any, Callable
+from typing import Any
 
 from laconic._data.deal import END, Deal
 from laconic._data.shard import Address, Shard
@@ -79,7 +79,7 @@ class OwnPace:
     def _is_in_steps(self) -> bool:
         return bool(self.timeline.clock and self.timeline.clock.is_open and self.timeline.first is not None)
 
-    def steps(self, phase: int, stop: int, loop: str) -> Generator[int, None, None]:
+    def steps(self, phase: int, stop: int, loop: str) -> Generator[int]:
         """This worker's numbers among the steps up to `stop`. A lost worker's numbers come out of order."""
         while not self.is_past(phase, stop):
             dealt = self._open_steps(phase, stop, loop)

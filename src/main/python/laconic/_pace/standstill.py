@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import time
-from typing import Callable
+from collections.abc import Callable
 
 TURNS = 2
 """After so many turns without a step, all earlier steps are in the common model."""

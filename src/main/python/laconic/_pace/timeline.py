@@ -7,8 +7,9 @@ from __future__ import annotations
 
 import copy
 from collections import deque
+from collections.abc import Callable
 from dataclasses import asdict
-from typing import Any, Callable
+from typing import Any
 
 from laconic._pace.averages import Averages
 from laconic._pace.counters import Clock, Counter, Rhythm

@@ -11,7 +11,7 @@ A worker whose accidents recur is **set aside**. It then takes a `Rest` after ea
 from __future__ import annotations
 
 from collections import deque
-from typing import Callable
+from collections.abc import Callable
 
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
 from laconic._recovery.health import Health

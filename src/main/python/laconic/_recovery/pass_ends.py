@@ -8,7 +8,7 @@ of that pass.
 from __future__ import annotations
 
 from collections import deque
-from typing import Callable
+from collections.abc import Callable
 
 from laconic._pace.lanes import LEDGER
 from laconic._recovery.saved_state import SavedState

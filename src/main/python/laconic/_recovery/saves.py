@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import os
 import pickle
+from collections.abc import Callable
 from functools import partial
-from typing import Callable
 
 from laconic._channel import group
 from laconic._data import generators

@@ -10,8 +10,9 @@ The witnesses' sizes lie in their JVMs, so no script waits for another script's 
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from operator import attrgetter
-from typing import Any, Callable
+from typing import Any
 
 from laconic import _device
 from laconic._channel import group

@@ -14,9 +14,10 @@ import re
 import secrets
 import sys
 import zlib
+from collections.abc import Callable
 from contextlib import suppress
 from itertools import count
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 from laconic._data.generators import Secret
 

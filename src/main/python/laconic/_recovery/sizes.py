@@ -4,9 +4,9 @@ from __future__ import annotations
 
 import math
 from collections import deque
-from collections.abc import Container, Mapping, Sequence
+from collections.abc import Callable, Container, Mapping, Sequence
 from statistics import median_high, median_low
-from typing import Callable, NamedTuple, TypeVar
+from typing import NamedTuple
 
 import numpy as np
 import torch
@@ -18,8 +18,6 @@ from laconic._exchange.motion import Motion, Sample
 from laconic._exchange.packing import VARIANCE
 from laconic._rounds.logged_metrics import LOSSES, LoggedMetrics
 from laconic._script.saved_objects import SavedObjects
-
-T = TypeVar("T")
 
 UPDATE, INPUTS, STATISTICS, MOMENTS, LOSS = NAMES = "update", "inputs", "statistics", "moments", "loss"
 """The sizes: of the script's change to its weights in a step, of the layers' inputs, of the inputs that batch norm
@@ -228,7 +226,7 @@ class Yardstick:
             self.peak = max(self.peak, self.recent)
 
 
-def _spread(items: Sequence[T]) -> Sequence[T]:
+def _spread[T](items: Sequence[T]) -> Sequence[T]:
     return items[:: math.ceil(len(items) / TENSORS) or 1]
 
 

@@ -3,9 +3,9 @@
 from __future__ import annotations
 
 import copy
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from dataclasses import asdict
-from typing import Any, Callable
+from typing import Any
 
 from laconic._channel import group
 from laconic._data import admission, generators

@@ -8,8 +8,8 @@ from __future__ import annotations
 
 import os
 import struct
-from collections.abc import Collection
-from typing import Callable, Literal
+from collections.abc import Callable, Collection
+from typing import Literal
 
 import torch
 

@@ -9,9 +9,9 @@ from __future__ import annotations
 
 import os
 import traceback
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Any, Callable, NoReturn, Union
+from typing import Any, NoReturn
 
 from laconic._channel import group, sigterm
 from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
@@ -24,7 +24,7 @@ LEFT = {"left": 1}
 
 Request = dict[str, Any]
 
-Handler = Callable[[Request], Union[dict[str, Any], bytes, None]]
+Handler = Callable[[Request], dict[str, Any] | bytes | None]
 """Returns the reply's fields or bytes."""
 
 

@@ -6,9 +6,9 @@ ones take part in rounds without steps until all are there. With each report a w
 
 from __future__ import annotations
 
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import contextmanager
-from typing import Any, Callable
+from typing import Any
 
 from laconic._rounds.buffer_rounds import BufferRounds, Occasion
 from laconic._rounds.connection import Connection

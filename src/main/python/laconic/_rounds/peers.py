@@ -6,8 +6,8 @@ from __future__ import annotations
 import json
 import mmap
 import tempfile
-from collections.abc import Collection, Sequence
-from typing import IO, Any, Callable
+from collections.abc import Callable, Collection, Sequence
+from typing import IO, Any
 
 import torch
 

@@ -7,8 +7,9 @@ With fragments a round reports one of them. A turn is as many rounds as there ar
 from __future__ import annotations
 
 import time
+from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
-from typing import Any, Callable, NamedTuple
+from typing import Any, NamedTuple
 
 from laconic import _device
 from laconic._channel import group

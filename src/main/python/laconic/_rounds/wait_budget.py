@@ -7,7 +7,7 @@ One short wait aligns it with the others.
 from __future__ import annotations
 
 import time
-from typing import Callable
+from collections.abc import Callable
 
 SHARE = 0.06
 """The share of its training time that a loop may spend on such waits."""

@@ -6,10 +6,11 @@ import os
 import sys
 import threading
 import zlib
+from collections.abc import Callable
 from contextlib import suppress
 from importlib import import_module
 from types import FrameType
-from typing import Any, Callable
+from typing import Any
 
 from laconic._script import source
 

@@ -2,12 +2,14 @@
 
 from __future__ import annotations
 
+import multiprocessing
 import os
 import sys
 import tokenize
 from importlib import util
 from importlib.machinery import ModuleSpec, PathFinder
 from types import CodeType, ModuleType
+from typing import Any
 
 from laconic._script import source
 
@@ -67,7 +69,19 @@ def new_main(script: str, module: str | None) -> tuple[CodeType, dict[str, objec
             raise ImportError(f"{script} is not the module {module}, because Python has another {package}")
         vars(main).update(__spec__=spec, __package__=spec.parent, __loader__=spec.loader, __cached__=spec.cached)
     with tokenize.open(script) as file:
-        return compile(file.read(), script, "exec", dont_inherit=True), vars(main)
+        text = file.read()
+    if "__main__" not in text and sys.platform == "linux":
+        _fork_by_default()
+    return compile(text, script, "exec", dont_inherit=True), vars(main)
+
+
+def _fork_by_default() -> None:
+    """By Python's default, each process of a loader would run an unguarded script again, and fail.
+
+    After `set_start_method`, the script could not choose a method itself.
+    """
+    context: Any = multiprocessing.context
+    context._default_context._default_context = multiprocessing.get_context("fork")
 
 
 def run() -> None:

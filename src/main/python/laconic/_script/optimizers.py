@@ -4,9 +4,9 @@ being listed."""
 from __future__ import annotations
 
 import gc
-from collections.abc import Iterable, Iterator, Mapping
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from types import FrameType
-from typing import Any, Callable
+from typing import Any
 
 import torch
 from torch.optim import Optimizer
@@ -119,7 +119,7 @@ def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tup
 
 def untraced(function: Callable[..., Any]) -> Callable[..., Any]:
     """Keeps a function out of what `torch.compile` traces."""
-    return torch.compiler.disable(function) if hasattr(torch, "compiler") else function  # type: ignore[no-untyped-call]  # since PyTorch 2.1
+    return torch.compiler.disable(function)  # type: ignore[no-untyped-call, no-any-return]
 
 
 def hook_steps(before: Callable[..., Any], after: Callable[..., None]) -> list[Any]:

@@ -16,10 +16,7 @@ from laconic._exchange.mirrors import Mirrors
 from laconic._exchange.trained_parameters import TrainedParameters
 from laconic.errors import UsageError
 
-SHARDED = (
-    "Laconic takes a sharded model only from FSDP2's fully_shard in PyTorch 2.6 or newer, "
-    "with laconic.sync or Hugging Face's Trainer"
-)
+SHARDED = "Laconic takes a sharded model only from FSDP2's fully_shard, with laconic.sync or Hugging Face's Trainer"
 
 
 class ScriptModel:

@@ -29,7 +29,7 @@ def tree(file: str) -> ast.Module:
     """Empty for a file that cannot be read. A notebook's cells are in `linecache`."""
     try:
         return ast.parse("".join(linecache.getlines(file)))
-    except (SyntaxError, ValueError):
+    except SyntaxError, ValueError:
         return ast.Module([], [])
 
 
@@ -73,7 +73,7 @@ def is_raising(frame: FrameType | None) -> bool:
     """
     while frame and frame.f_code.co_flags & inspect.CO_GENERATOR and (frame := frame.f_back):
         # Else a `break`, or a wrapper that is closed too.
-        if (name := _instruction(frame)) not in ("POP_TOP", "YIELD_VALUE", "RESUME"):
+        if (name := _instruction(frame)) not in ("POP_ITER", "POP_TOP", "YIELD_VALUE", "RESUME"):
             raises_again = "RAISE" in name and not frame.f_code.co_flags & inspect.CO_GENERATOR
             found = [each for each in gc.get_referrers(frame) if isinstance(each, TracebackType)]
             if found := [each for each in found if raises_again or each.tb_lasti == frame.f_lasti]:
@@ -212,7 +212,7 @@ def awaits_global_step(method: Any) -> bool:
         return False
     try:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
-    except (OSError, SyntaxError, TypeError):
+    except OSError, SyntaxError, TypeError:
         return False
     names = {
         "global_step",

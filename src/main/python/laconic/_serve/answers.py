@@ -8,9 +8,9 @@ undoing anything.
 from __future__ import annotations
 
 import hashlib
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import closing
-from typing import Any, Callable, Protocol, TypeVar
+from typing import Any, Protocol
 
 import numpy as np
 
@@ -23,8 +23,6 @@ from laconic.errors import UsageError
 ROWS_COMPARED = 256
 """The number of training rows that members compare: enough to notice a difference in one row of fifty, and quick to
 read."""
-
-T = TypeVar("T")
 
 
 class Model(Protocol):
@@ -174,7 +172,7 @@ class RequestHandler:
     def _seed_all(self, *address: int) -> None:
         seed_all(self._seed, *address)
 
-    def _with_progress(self, items: Iterable[T]) -> Iterator[T]:
+    def _with_progress[T](self, items: Iterable[T]) -> Iterator[T]:
         for item in items:
             yield item
             self._progress()

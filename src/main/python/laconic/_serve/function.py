@@ -2,15 +2,15 @@
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from typing import Any, Callable, Union
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from typing import Any
 
 import numpy as np
 
 from laconic import tensorfile
 from laconic.errors import UsageError
 
-Arrays = Union[np.ndarray, Mapping[str, np.ndarray]]
+type Arrays = np.ndarray | Mapping[str, np.ndarray]
 
 
 class Function:

@@ -7,9 +7,9 @@ would resume behind that evaluation, and early stopping would come one evaluatio
 from __future__ import annotations
 
 import time
-from collections.abc import Container, Mapping
+from collections.abc import Callable, Container, Mapping
 from importlib import import_module
-from typing import Any, Callable
+from typing import Any
 
 from laconic._trainers.trainer_loop import Method, TrainerLoop, wrap
 

@@ -11,10 +11,10 @@ import os
 import sys
 import tempfile
 import zlib
-from collections.abc import Iterator, Mapping
+from collections.abc import Callable, Iterator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from itertools import count
-from typing import Any, Callable, NoReturn
+from typing import Any, NoReturn
 
 import torch
 from torch.nn import Parameter

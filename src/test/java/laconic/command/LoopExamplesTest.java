@@ -36,8 +36,9 @@ class LoopExamplesTest {
                 .filter(each -> !each.contains("..."))
                 .toList();
 
-        assertThat(shown).hasSizeGreaterThan(2).allSatisfy(each -> assertThat(scripts)
-                .contains(each.lines().toList()));
+        assertThat(shown)
+                .hasSizeGreaterThan(2)
+                .allSatisfy(each -> assertThat(scripts).contains(each.lines().toList()));
     }
 
     @Tag("long")

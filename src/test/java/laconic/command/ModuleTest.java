@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import laconic.job.MemberRange;
 import laconic.job.setup.JoinTraining;
@@ -151,5 +152,22 @@ class ModuleTest {
         assertThat(PythonChecks.fileOfModule(scripts, "shop")).contains(file);
         assertThat(PythonChecks.missingImports(script).orElseThrow())
                 .startsWith("__main__.py needs absent_one, absent_two, numpy, which sh ");
+    }
+
+    @Test
+    void anOldPythonIsRefusedWithItsVersion() throws Exception {
+        PythonScripts.assumePython("sys");
+        Path old = write(
+                "old.py",
+                "import runpy, sys\nsys.version, sys.version_info = '3.14.8 (main)', (3, 14, 8)\n"
+                        + "del sys.argv[0]\nrunpy.run_path(sys.argv[0])");
+        List<String> python = new ArrayList<>(PythonScripts.PYTHON);
+        python.add(old.toString());
+        Scripts scripts = new Scripts(python, directory, false, null);
+
+        assertThat(PythonChecks.oldVersion(scripts).orElseThrow())
+                .matches("Laconic needs Python 3.15 or newer, and .+ is Python 3.14.8; LACONIC_PYTHON .+");
+        assertThat(PythonChecks.oldVersion(new Scripts(PythonScripts.PYTHON, directory, false, null)))
+                .isEmpty();
     }
 }

@@ -273,10 +273,12 @@ class PrometheusTest {
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve("prometheus.log").toFile())
                 .start();
-        await().atMost(TIMEOUT).ignoreExceptions().until(() -> get(port, "/api/v1/status/config")
-                .get("status")
-                .asText()
-                .equals("success"));
+        await().atMost(TIMEOUT)
+                .ignoreExceptions()
+                .until(() -> get(port, "/api/v1/status/config")
+                        .get("status")
+                        .asText()
+                        .equals("success"));
         return port;
     }
 

@@ -311,8 +311,12 @@ class ScriptRunTest {
 
         assertThat(ran.code()).as(ran.err()).isZero();
         assertThat(ran.err()).contains("probing 5 of 5: mcm");
-        assertThat(ran.out().lines()).hasSize(5).allSatisfy(line -> assertThat(
-                        new ObjectMapper().readTree(line).get("gradient_s").asDouble())
-                .isPositive());
+        assertThat(ran.out().lines())
+                .hasSize(5)
+                .allSatisfy(line -> assertThat(new ObjectMapper()
+                                .readTree(line)
+                                .get("gradient_s")
+                                .asDouble())
+                        .isPositive());
     }
 }

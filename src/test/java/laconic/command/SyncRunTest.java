@@ -97,8 +97,9 @@ class SyncRunTest {
 
     @AfterEach
     void nothingIsLeft() {
-        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(PythonScripts.running(directory))
-                .isEmpty());
+        await().atMost(Duration.ofMinutes(1))
+                .untilAsserted(
+                        () -> assertThat(PythonScripts.running(directory)).isEmpty());
     }
 
     private Path script(String before, String inside, String behind) throws IOException {

@@ -42,7 +42,7 @@ public class BlockSignsTest {
 
     private static double[] normal(int length) {
         Random random = new Random(length);
-        return random.doubles(length).map(unused -> random.nextGaussian()).toArray();
+        return random.doubles(length).map(_ -> random.nextGaussian()).toArray();
     }
 
     @Test

@@ -93,8 +93,10 @@ final class Families {
         server(
                 "doublesqueeze",
                 f -> new DoubleSqueeze(f.n(), f.x0(), Optimiser.plain(f.step("gamma")), f.up(), f.down()));
-        server("inmodel", f -> new DoubleSqueeze(f.n(), f.x0(), Optimiser.plain(f.step("gamma")), f.up(), f.down())
-                .with(DoubleSqueeze.Residual.IN_MODEL));
+        server(
+                "inmodel",
+                f -> new DoubleSqueeze(f.n(), f.x0(), Optimiser.plain(f.step("gamma")), f.up(), f.down())
+                        .with(DoubleSqueeze.Residual.IN_MODEL));
         server("dore", Families::dore);
         server("ef21p", f -> new Ef21P(f.n(), f.x0(), f.optimiser("gamma"), 0, new Identity(), f.down(), false));
         server("ef21p_diana", Families::ef21pDiana);

@@ -155,20 +155,19 @@ class EventFileTest {
         while (in.hasRemaining()) {
             long tag = varint(in);
             int type = (int) (tag & 7);
-            ByteBuffer value =
-                    switch (type) {
-                        case 0 -> {
-                            int from = in.position();
-                            varint(in);
-                            int to = in.position();
-                            in.position(from);
-                            yield take(in, to - from);
-                        }
-                        case 1 -> take(in, 8);
-                        case 2 -> take(in, (int) varint(in));
-                        case 5 -> take(in, 4);
-                        default -> throw new AssertionError("wire type " + type);
-                    };
+            ByteBuffer value = switch (type) {
+                case 0 -> {
+                    int from = in.position();
+                    varint(in);
+                    int to = in.position();
+                    in.position(from);
+                    yield take(in, to - from);
+                }
+                case 1 -> take(in, 8);
+                case 2 -> take(in, (int) varint(in));
+                case 5 -> take(in, 4);
+                default -> throw new AssertionError("wire type " + type);
+            };
             fields.add(new Field((int) (tag >>> 3), type, value));
         }
         return fields;

@@ -342,8 +342,10 @@ class LoopReturnTest {
         replyNanosPerBit = nanosPerBit;
         run(new int[] {20, 20, 1000}, "faults.crash = [" + crash(2, 0.01, 16) + "]", "stop.rounds = 1500");
 
-        assertThat(progress).filteredOn(FetchProgress::isHopeless).first().matches(it -> it.text()
-                .startsWith("cannot catch up"));
+        assertThat(progress)
+                .filteredOn(FetchProgress::isHopeless)
+                .first()
+                .matches(it -> it.text().startsWith("cannot catch up"));
     }
 
     @Test

@@ -41,43 +41,52 @@ import laconic.objective.Layer;
 
 /** Pairs each server method with its reference implementation. */
 enum MethodCase {
-    GD(p -> new Gd(p.n, p.start(), Optimiser.plain(0.3), dense(), 1), (plain, schedule) -> plain.uplink()
-            .gd(0.3, dense(), 1, schedule)),
-    DCGD(p -> new Gd(p.n, p.start(), Optimiser.plain(0.1), rand(), p.n), (plain, schedule) -> plain.uplink()
-            .gd(0.1, rand(), plain.n, schedule)),
-    AGD(p -> new Agd(p.n, p.start(), 2, 0.2, p.n), (plain, schedule) -> plain.uplink()
-            .agd(2, 0.2, plain.n, schedule)),
-    AGD_CONVEX(p -> new Agd(p.n, p.start(), 2, 0, 1), (plain, schedule) -> plain.uplink()
-            .agd(2, 0, 1, schedule)),
+    GD(
+            p -> new Gd(p.n, p.start(), Optimiser.plain(0.3), dense(), 1),
+            (plain, schedule) -> plain.uplink().gd(0.3, dense(), 1, schedule)),
+    DCGD(
+            p -> new Gd(p.n, p.start(), Optimiser.plain(0.1), rand(), p.n),
+            (plain, schedule) -> plain.uplink().gd(0.1, rand(), plain.n, schedule)),
+    AGD(
+            p -> new Agd(p.n, p.start(), 2, 0.2, p.n),
+            (plain, schedule) -> plain.uplink().agd(2, 0.2, plain.n, schedule)),
+    AGD_CONVEX(
+            p -> new Agd(p.n, p.start(), 2, 0, 1),
+            (plain, schedule) -> plain.uplink().agd(2, 0, 1, schedule)),
     DIANA(
             p -> new Diana(p.n, p.start(), Optimiser.plain(0.2), 0.25, rand(), false, p.n),
             (plain, schedule) -> plain.uplink().diana(0.2, 0.25, rand(), false, plain.n, schedule)),
     DIANA_GRADIENT_START(
             p -> new Diana(p.n, p.start(), Optimiser.plain(0.2), 0.25, qsgd(), true, 1),
             (plain, schedule) -> plain.uplink().diana(0.2, 0.25, qsgd(), true, 1, schedule)),
-    EF_SGD(p -> new EfSgd(p.n, p.start(), Optimiser.plain(0.1), 1, top(), p.n), (plain, schedule) -> plain.uplink()
-            .efSgd(0.1, top(), plain.n, schedule)),
-    EF21(p -> new Ef21(p.n, p.start(), Optimiser.plain(0.1), top(), true, p.n), (plain, schedule) -> plain.uplink()
-            .ef21(0.1, top(), true, plain.n, schedule)),
+    EF_SGD(
+            p -> new EfSgd(p.n, p.start(), Optimiser.plain(0.1), 1, top(), p.n),
+            (plain, schedule) -> plain.uplink().efSgd(0.1, top(), plain.n, schedule)),
+    EF21(
+            p -> new Ef21(p.n, p.start(), Optimiser.plain(0.1), top(), true, p.n),
+            (plain, schedule) -> plain.uplink().ef21(0.1, top(), true, plain.n, schedule)),
     EF21_SGDM(
             p -> new Ef21Sgdm(p.n, p.start(), Optimiser.plain(0.1), 0.3, 1, top(), p.n),
             (plain, schedule) -> plain.uplink().ef21Sgdm(0.1, 0.3, top(), plain.n, schedule)),
     SCAFFOLD(
             p -> new Scaffold(p.n, p.start(), Optimiser.plain(0.9), 3, 0.1, 0, p.n),
             (plain, schedule) -> plain.uplink().scaffold(0.9, 3, 0.1, plain.n, schedule)),
-    SCAFFNEW(p -> new Scaffnew(p.n, p.start(), 0.3, 0.4, p.n), (plain, schedule) -> plain.uplink()
-            .scaffnew(0.3, 0.4, plain.n, schedule)),
+    SCAFFNEW(
+            p -> new Scaffnew(p.n, p.start(), 0.3, 0.4, p.n),
+            (plain, schedule) -> plain.uplink().scaffnew(0.3, 0.4, plain.n, schedule)),
     EF21_MUON(
             p -> new Ef21Muon(
                     p.n, p.start(), List.of(new Layer("x", 0, 1, p.d)), StepSize.constant(0.02), 0.3, top(), top()),
             (plain, schedule) -> plain.downlink().ef21Muon(0.02, 0.3, top(), top(), schedule)),
-    MARINA(p -> new Marina(p.n, p.start(), Optimiser.plain(0.1), 0.25, rand(), p.n), (plain, schedule) -> plain.uplink()
-            .marina(0.1, 0.25, rand(), plain.n, schedule)),
+    MARINA(
+            p -> new Marina(p.n, p.start(), Optimiser.plain(0.1), 0.25, rand(), p.n),
+            (plain, schedule) -> plain.uplink().marina(0.1, 0.25, rand(), plain.n, schedule)),
     PP_MARINA(
             p -> new PpMarina(p.n, p.start(), Optimiser.plain(0.05), 0.25, rand()),
             (plain, schedule) -> plain.uplink().ppMarina(0.05, 0.25, rand(), schedule)),
-    CORE(p -> new Core(p.n, p.start(), StepSize.constant(0.05), 3), (plain, schedule) -> plain.uplink()
-            .core(0.05, 3, schedule)),
+    CORE(
+            p -> new Core(p.n, p.start(), StepSize.constant(0.05), 3),
+            (plain, schedule) -> plain.uplink().core(0.05, 3, schedule)),
     BI_QSGD(
             p -> new Artemis(p.n, p.start(), StepSize.constant(0.1), 0, qsgd(), qsgd(), Artemis.Correction.PP2, false),
             (plain, schedule) -> plain.downlink().artemis(0.1, 0, qsgd(), qsgd(), schedule)),

@@ -61,13 +61,12 @@ final class Swarm {
             long at = 0;
             for (int k = random.nextInt(5); k > 0; k--) {
                 at += random.nextLong((random.nextInt(3) == 0 ? 20 : 800) * MILLI);
-                long away =
-                        switch (random.nextInt(4)) {
-                            case 0 -> 1;
-                            case 1 -> random.nextLong(4 * MILLI);
-                            case 2 -> random.nextLong(60 * MILLI);
-                            default -> random.nextLong(3000 * MILLI);
-                        };
+                long away = switch (random.nextInt(4)) {
+                    case 0 -> 1;
+                    case 1 -> random.nextLong(4 * MILLI);
+                    case 2 -> random.nextLong(60 * MILLI);
+                    default -> random.nextLong(3000 * MILLI);
+                };
                 drawn.add(new Crash(i, at, at + away));
                 at += away + 1;
             }
@@ -91,12 +90,11 @@ final class Swarm {
 
     /** Runs it; the first thing that is wrong, or null. */
     String violation() {
-        Participation.Deadline deadline =
-                switch (faults ? random.nextInt(3) : 0) {
-                    case 0 -> Participation.Deadline.NONE;
-                    case 1 -> Participation.Deadline.AUTO;
-                    default -> new Participation.Deadline(30 * MILLI);
-                };
+        Participation.Deadline deadline = switch (faults ? random.nextInt(3) : 0) {
+            case 0 -> Participation.Deadline.NONE;
+            case 1 -> Participation.Deadline.AUTO;
+            default -> new Participation.Deadline(30 * MILLI);
+        };
         Network network = faults
                 ? CALM.withFaults(0.3 * random.nextDouble(), 0.5 * random.nextDouble(), 0.3 * random.nextDouble())
                 : CALM;

@@ -410,9 +410,8 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     private void sendStatus() {
         plan.live()
                 .hosted(placement.tasks().stream()
-                        .collect(Collectors.toMap(task -> Addresses.name(task.member()), task -> new int[] {
-                            task.slots().get(0), task.slots().get(task.slots().size() - 1)
-                        })));
+                        .collect(Collectors.toMap(task -> Addresses.name(task.member()), task ->
+                                new int[] {task.slots().get(0), task.slots().getLast()})));
         if (!sharesPage && ++ticks % TICKS_WITHOUT_PAGE != 0) {
             return;
         }

@@ -240,10 +240,16 @@ final class MemberActor extends AbstractBehavior<Commands.Member>
             declined(host.stage(), host.process(), reason);
             return;
         }
-        hosting.host(host.session(), host.process(), host.kept(), host.stage(), () -> getContext()
-                .pipeToSelf(
-                        CompletableFuture.supplyAsync(() -> prepared(host), blocking()),
-                        (prepared, e) -> prepared != null ? prepared : Prepared.declined(host, whyUnprepared(e))));
+        hosting.host(
+                host.session(),
+                host.process(),
+                host.kept(),
+                host.stage(),
+                () -> getContext()
+                        .pipeToSelf(
+                                CompletableFuture.supplyAsync(() -> prepared(host), blocking()),
+                                (prepared, e) ->
+                                        prepared != null ? prepared : Prepared.declined(host, whyUnprepared(e))));
     }
 
     private static String whyUnprepared(Throwable failure) {

@@ -20,19 +20,20 @@ final class MembershipListener {
                     .subscriptions()
                     .tell(Subscribe.create(context.getSelf(), ClusterEvent.ClusterDomainEvent.class));
             return Behaviors.receiveMessage(event -> {
-                if (event instanceof ClusterEvent.UnreachableMember unreachable) {
-                    page.away(unreachable.member(), LivePage.Away.UNREACHABLE);
-                } else if (event instanceof ClusterEvent.MemberRemoved removed) {
-                    DirectPort port = DirectPort.of(context.getSystem());
-                    if (port != null) {
-                        port.disconnect(removed.member().address());
+                switch (event) {
+                    case ClusterEvent.UnreachableMember unreachable ->
+                        page.away(unreachable.member(), LivePage.Away.UNREACHABLE);
+                    case ClusterEvent.MemberRemoved removed -> {
+                        DirectPort port = DirectPort.of(context.getSystem());
+                        if (port != null) {
+                            port.disconnect(removed.member().address());
+                        }
+                        boolean left = removed.previousStatus().equals(MemberStatus.exiting());
+                        page.away(removed.member(), left ? LivePage.Away.LEFT : LivePage.Away.LOST);
                     }
-                    boolean left = removed.previousStatus().equals(MemberStatus.exiting());
-                    page.away(removed.member(), left ? LivePage.Away.LEFT : LivePage.Away.LOST);
-                } else if (event instanceof ClusterEvent.ReachableMember reachable) {
-                    page.back(reachable.member());
-                } else if (event instanceof ClusterEvent.MemberUp up) {
-                    page.joined(up.member());
+                    case ClusterEvent.ReachableMember reachable -> page.back(reachable.member());
+                    case ClusterEvent.MemberUp up -> page.joined(up.member());
+                    default -> {}
                 }
                 return Behaviors.same();
             });

@@ -153,9 +153,11 @@ final class ServerActor extends AbstractBehavior<Commands.Server> {
             }
             long session = new SecureRandom().nextLong();
             Path states = submit.tied() ? null : host.states();
-            known = enqueue(session, Instant.now(), () -> PersistentRun.create(
-                            session, submit.experiment(), submit.members(), states)
-                    .beginningAt(submit.first()));
+            known = enqueue(
+                    session,
+                    Instant.now(),
+                    () -> PersistentRun.create(session, submit.experiment(), submit.members(), states)
+                            .beginningAt(submit.first()));
             known.submitter = submit.client();
         }
         known.run.tell(new RunActor.Follow(submit.client(), -1, submit.wires()));

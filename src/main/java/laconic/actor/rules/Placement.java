@@ -263,9 +263,10 @@ public final class Placement<M, N> {
     private void hostUnhosted() {
         roster.assignUnhosted((member, slot) -> formerHosts.wasOnMachineOf(name.apply(member), slot))
                 .forEach(this::host);
-        IntStream.iterate(Seating.BEST, fit -> fit >= 0, fit -> fit - 1).forEach(fit -> roster.assignUnhosted(
-                        (member, slot) -> effects.seating().fit(name.apply(member), slot) >= fit)
-                .forEach(this::host));
+        IntStream.iterate(Seating.BEST, fit -> fit >= 0, fit -> fit - 1)
+                .forEach(fit -> roster.assignUnhosted(
+                                (member, slot) -> effects.seating().fit(name.apply(member), slot) >= fit)
+                        .forEach(this::host));
     }
 
     private void host(Roster.Task<M> task) {

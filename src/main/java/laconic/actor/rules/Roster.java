@@ -117,7 +117,7 @@ public final class Roster<M> {
             addGap(next, task.slots.get(0), bounds(n, members), starts);
             hosts.add(task.member);
             starts.add(task.slots.get(0));
-            next = task.slots.get(task.slots.size() - 1) + 1;
+            next = task.slots.getLast() + 1;
         }
         addGap(next, n, bounds(n, members), starts);
         starts.add(n);

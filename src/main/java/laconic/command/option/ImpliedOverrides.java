@@ -29,6 +29,6 @@ public final class ImpliedOverrides {
             return text;
         }
         List<String> values = typed.matchedOption(option).originalStringValues();
-        return text.replaceAll("--set (" + overrides + ")", option + " " + values.get(values.size() - 1));
+        return text.replaceAll("--set (" + overrides + ")", option + " " + values.getLast());
     }
 }

@@ -156,6 +156,10 @@ public final class TryCommand extends Subcommand {
     /** Makes the last checks and the run directory, and says what begins. */
     private RunFolder begin(JoinTraining training, String title, LinkRate link) {
         Experiment experiment = training.read();
+        Optional<String> old = PythonChecks.oldVersion(experiment.scripts());
+        if (old.isPresent()) {
+            throw new BadInputException(old.get());
+        }
         Optional<String> lack = PythonChecks.missingImports(experiment.scriptIn(experiment.scripts()));
         if (lack.isPresent()) {
             throw new BadInputException(title + lack.get().substring(lack.get().lastIndexOf(" needs ")));

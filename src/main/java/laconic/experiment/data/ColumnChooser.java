@@ -51,7 +51,7 @@ final class ColumnChooser {
                     + "; one of labels and at least one of features are needed");
         }
         int usual = specified >= 0 ? -1 : usual(rest);
-        int label = specified >= 0 ? specified : usual >= 0 ? usual : rest.get(rest.size() - 1);
+        int label = specified >= 0 ? specified : usual >= 0 ? usual : rest.getLast();
         List<Integer> words = reading.words().stream().map(this::column).toList();
         List<Field> features = rest.stream()
                 .filter(i -> i != label)

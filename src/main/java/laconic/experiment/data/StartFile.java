@@ -22,7 +22,7 @@ public final class StartFile {
      * @throws DataException if the file has another one
      */
     public static double[] read(Path file, List<Layer> layers) {
-        Layer last = layers.get(layers.size() - 1);
+        Layer last = layers.getLast();
         double[] x = new double[last.offset() + last.size()];
         try (ZipFile zip = new ZipFile(file.toFile())) {
             List<Npy> arrays = Npy.all(zip);

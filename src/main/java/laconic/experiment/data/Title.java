@@ -36,7 +36,7 @@ final class Title extends CellReader {
     }
 
     private int width() {
-        return lines.get(lines.size() - 1).cells;
+        return lines.getLast().cells;
     }
 
     /** Whether this line is a header: it has a name for nearly every column, and the lines above it do not. */

@@ -33,6 +33,7 @@ public final class ProjectEnvironment {
             import sys
             sys.stdout.reconfigure(encoding="utf-8", errors="replace", line_buffering=True)
             sys.path.append(sys.argv.pop(1))
+            import _python_version
             from _environment.command import main
             main()
             """;
@@ -96,7 +97,7 @@ public final class ProjectEnvironment {
             return builder.start();
         } catch (IOException e) {
             throw new BadInputException(
-                    command.get(0) + " cannot be started; LACONIC_PYTHON may name a Python 3.9 or newer", e);
+                    command.get(0) + " cannot be started; LACONIC_PYTHON may name a Python 3.15 or newer", e);
         }
     }
 

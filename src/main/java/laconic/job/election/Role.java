@@ -18,15 +18,14 @@ public enum Role {
     LEAVING;
 
     Role to(Role next) {
-        Set<Role> allowed =
-                switch (this) {
-                    case FOLLOWER -> Set.of(STANDBY, LEAVING);
-                    case STANDBY -> Set.of(CANDIDATE, FOLLOWER, LEAVING);
-                    case CANDIDATE -> Set.of(ELECTED, STANDBY, FOLLOWER, LEAVING);
-                    case ELECTED -> Set.of(LEADER, STANDBY, FOLLOWER, LEAVING);
-                    case LEADER -> Set.of(STANDBY, FOLLOWER, LEAVING);
-                    case LEAVING -> Set.of(LEAVING);
-                };
+        Set<Role> allowed = switch (this) {
+            case FOLLOWER -> Set.of(STANDBY, LEAVING);
+            case STANDBY -> Set.of(CANDIDATE, FOLLOWER, LEAVING);
+            case CANDIDATE -> Set.of(ELECTED, STANDBY, FOLLOWER, LEAVING);
+            case ELECTED -> Set.of(LEADER, STANDBY, FOLLOWER, LEAVING);
+            case LEADER -> Set.of(STANDBY, FOLLOWER, LEAVING);
+            case LEAVING -> Set.of(LEAVING);
+        };
         if (!allowed.contains(next)) {
             throw new IllegalStateException("a machine cannot go from " + this + " to " + next);
         }

@@ -81,11 +81,13 @@ final class ServerScripts {
             Function<LoopHub, CompletableFuture<T>> request, Notice.Wait wait, long usualSeconds, String what) {
         long nanos = Notice.current().limit(wait, TimeUnit.SECONDS.toNanos(usualSeconds));
         long seconds = Math.round(nanos / 1e9);
-        return hub.map(request).map(answer -> answer.orTimeout(nanos, TimeUnit.NANOSECONDS)
-                .exceptionally(late -> {
-                    notices.accept("this machine has waited in vain for " + what + ", for up to " + seconds + " s");
-                    return null;
-                })
-                .join());
+        return hub.map(request)
+                .map(answer -> answer.orTimeout(nanos, TimeUnit.NANOSECONDS)
+                        .exceptionally(late -> {
+                            notices.accept(
+                                    "this machine has waited in vain for " + what + ", for up to " + seconds + " s");
+                            return null;
+                        })
+                        .join());
     }
 }

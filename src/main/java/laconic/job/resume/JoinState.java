@@ -65,8 +65,9 @@ public record JoinState(RunFolder folder, boolean isResumed, LockFile lock) impl
             if (choice.continues()) {
                 meant.continuation().store(experiment, meant.asked().members(), state);
             } else {
-                meant.replaced().stream().filter(JoinState::hasBegun).forEach(each -> each.record()
-                        .replaceBy(folder.path()));
+                meant.replaced().stream()
+                        .filter(JoinState::hasBegun)
+                        .forEach(each -> each.record().replaceBy(folder.path()));
             }
             return state;
         } catch (Exception e) {

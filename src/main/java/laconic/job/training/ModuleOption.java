@@ -46,7 +46,9 @@ public final class ModuleOption implements IParameterPreprocessor {
         Path here = Path.of("").toAbsolutePath();
         Path file = Modules.fileIn(here, module)
                 .or(() -> PythonChecks.fileOfModule(Scripts.beside(here), module))
-                .orElseThrow(() -> unknown(module, here));
+                .orElseThrow(() -> PythonChecks.oldVersion(Scripts.beside(here))
+                        .map(BadInputException::new)
+                        .orElseGet(() -> unknown(module, here)));
         if (Modules.pathOf(module, file).isEmpty()) {
             throw new BadInputException("-m " + module + " is the file " + file
                     + ", but only a .py file in folders with the names of its packages is allowed");

@@ -105,9 +105,10 @@ public final class JoinWorkers extends ClusterProgram {
         run.map(KeptRun::folder).ifPresent(RunLocks::hold);
         kept = run.map(each -> new Kept(each, isSliced, trial.keepsLastCheckpoint()));
         hosted = new WeakReference<>(trial);
-        members.endpoint().ifPresent(endpoint -> trial.processes()
-                .map(ModelProcesses::automatic)
-                .ifPresent(each -> each.expectLinks(endpoint::measuredLinks)));
+        members.endpoint()
+                .ifPresent(endpoint -> trial.processes()
+                        .map(ModelProcesses::automatic)
+                        .ifPresent(each -> each.expectLinks(endpoint::measuredLinks)));
         if (!setting.isBesideServer) {
             FaultSummary.planned(trial.experiment().faults(), nodes::contains).stream()
                     .filter(toldFaults::add)

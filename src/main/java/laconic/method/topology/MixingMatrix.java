@@ -158,9 +158,11 @@ public final class MixingMatrix implements Mixing {
             int[] members = part.stream().toArray();
             if (members.length > 1) {
                 double[][] block = new double[members.length][];
-                Arrays.setAll(block, i -> Arrays.stream(members)
-                        .mapToDouble(j -> w[members[i]][j])
-                        .toArray());
+                Arrays.setAll(
+                        block,
+                        i -> Arrays.stream(members)
+                                .mapToDouble(j -> w[members[i]][j])
+                                .toArray());
                 least = Math.min(least, value.applyAsDouble(listed(block)));
             }
         }

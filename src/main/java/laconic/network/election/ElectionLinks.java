@@ -306,16 +306,18 @@ public final class ElectionLinks {
     }
 
     private void checkPlace(String address, long pause) {
-        lifetime.after(pause, () -> answersAnotherAt(address)
-                .thenAccept(isTaken -> lifetime.execute(() -> {
-                    if (isTaken) {
-                        notices.accept(
-                                "another machine answers at " + address + ", so this machine gives up that address");
-                        losePlace();
-                    } else {
-                        checkPlace(address, Math.min(2 * pause, CHECK_MILLIS_MAX));
-                    }
-                })));
+        lifetime.after(
+                pause,
+                () -> answersAnotherAt(address)
+                        .thenAccept(isTaken -> lifetime.execute(() -> {
+                            if (isTaken) {
+                                notices.accept("another machine answers at " + address
+                                        + ", so this machine gives up that address");
+                                losePlace();
+                            } else {
+                                checkPlace(address, Math.min(2 * pause, CHECK_MILLIS_MAX));
+                            }
+                        })));
     }
 
     /** No answer means nothing: behind a router without hairpinning, a machine cannot reach its own address. */

@@ -148,70 +148,66 @@ public final class FrameCodec {
     }
 
     private FrameWriter content(int from, Message message, FrameWriter out) {
-        if (message instanceof Message.Downlink downlink) {
-            ServerFrames.downlink(downlink, start(out, Kind.DOWNLINK, from));
-        } else if (message instanceof Message.Uplink uplink) {
-            ServerFrames.uplink(uplink, start(out, Kind.UPLINK, from));
-        } else if (message instanceof Message.Exchange exchange) {
-            PeerFrames.exchange(exchange, start(out, Kind.EXCHANGE, from));
-        } else if (message instanceof Message.Join join) {
-            start(out, Kind.JOIN, from).fixed64(join.nonce());
-        } else if (message instanceof Message.Welcome welcome) {
-            start(out, Kind.WELCOME, from).fixed64(welcome.nonce());
-            out.varint(welcome.term()).varint(welcome.incarnation());
-        } else if (message instanceof Message.Grant grant) {
-            PeerFrames.grant(grant, start(out, Kind.GRANT, from));
-        } else if (message instanceof Message.PeerStatus status) {
-            PeerFrames.status(status, start(out, Kind.PEER_STATUS, from));
-        } else if (message instanceof Message.AsyncExchange meeting) {
-            PeerFrames.meeting(meeting, start(out, Kind.MEETING, from));
-        } else if (message instanceof Message.Ask ask) {
-            PeerFrames.ask(ask, start(out, Kind.ASK, from));
-        } else if (message instanceof Message.Progress progress) {
-            PeerFrames.progress(progress, start(out, Kind.PROGRESS, from));
-        } else if (message instanceof Message.Recall recall) {
-            PeerFrames.recall(recall, start(out, Kind.RECALL, from));
-        } else if (message instanceof Message.RecallReply held) {
-            PeerFrames.recollection(held, start(out, Kind.RECOLLECTION, from));
-        } else if (message instanceof Message.NodeFailure broken) {
-            start(out, Kind.BROKEN, from).varint(broken.outcome().ordinal()).text(broken.reason());
-        } else if (message instanceof Message.Heartbeat working) {
-            start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.nextHeartbeatNanos());
-        } else if (message instanceof Message.EvaluationRequest request) {
-            start(out, Kind.EVALUATION_REQUEST, from).varint(request.round()).floats(request.x());
-            if (request.wide().length > 0) {
-                out.vector(request.wide());
+        switch (message) {
+            case Message.Downlink downlink -> ServerFrames.downlink(downlink, start(out, Kind.DOWNLINK, from));
+            case Message.Uplink uplink -> ServerFrames.uplink(uplink, start(out, Kind.UPLINK, from));
+            case Message.Exchange exchange -> PeerFrames.exchange(exchange, start(out, Kind.EXCHANGE, from));
+            case Message.Join join -> start(out, Kind.JOIN, from).fixed64(join.nonce());
+            case Message.Welcome welcome -> {
+                start(out, Kind.WELCOME, from).fixed64(welcome.nonce());
+                out.varint(welcome.term()).varint(welcome.incarnation());
             }
-        } else if (message instanceof Message.EvaluationResult result) {
-            ReportFrames.result(result, start(out, Kind.EVALUATION_RESULT, from));
-        } else if (message instanceof Message.Part part) {
-            ReportFrames.part(part, start(out, Kind.PART, from));
-        } else if (message instanceof Message.Update update) {
-            ServerFrames.downlink(update.downlink(), start(out, Kind.UPDATE, from));
-        } else if (message instanceof Message.Updated updated) {
-            start(out, Kind.UPDATED, from).varint(updated.incarnation()).zigzag(updated.round());
-        } else if (message instanceof Message.Fetch fetch) {
-            start(out, Kind.FETCH, from).zigzag(fetch.round()).varint(fetch.index());
-        } else if (message instanceof Message.FileChunk chunk) {
-            start(out, Kind.FILE_CHUNK, from)
-                    .zigzag(chunk.round())
-                    .varint(chunk.index())
-                    .varint(chunk.count());
-            out.blob(new Chunks(List.of(chunk.chunk())));
-        } else if (message instanceof Message.EvaluationFailure failure) {
-            start(out, Kind.EVALUATION_FAILURE, from).varint(failure.round()).text(failure.why());
-        } else if (message instanceof Message.Call call) {
-            start(out, Kind.CALL, from).fixed64(call.id()).varint(call.peer());
-            out.blob(call.request()).varint(call.index());
-        } else if (message instanceof Message.Reply reply) {
-            start(out, Kind.REPLY, from).fixed64(reply.id()).varint(reply.peer());
-            out.varint((long) reply.count() - Message.Reply.PENDING)
-                    .varint(reply.index())
-                    .blob(reply.piece());
-        } else if (message instanceof SliceMessage ofSlices) {
-            SliceFrames.write(ofSlices, start(out, Kind.SLICES, from), inner -> content(from, inner, out));
-        } else {
-            throw new IllegalArgumentException("no frame for " + message);
+            case Message.Grant grant -> PeerFrames.grant(grant, start(out, Kind.GRANT, from));
+            case Message.PeerStatus status -> PeerFrames.status(status, start(out, Kind.PEER_STATUS, from));
+            case Message.AsyncExchange meeting -> PeerFrames.meeting(meeting, start(out, Kind.MEETING, from));
+            case Message.Ask ask -> PeerFrames.ask(ask, start(out, Kind.ASK, from));
+            case Message.Progress progress -> PeerFrames.progress(progress, start(out, Kind.PROGRESS, from));
+            case Message.Recall recall -> PeerFrames.recall(recall, start(out, Kind.RECALL, from));
+            case Message.RecallReply held -> PeerFrames.recollection(held, start(out, Kind.RECOLLECTION, from));
+            case Message.NodeFailure broken ->
+                start(out, Kind.BROKEN, from).varint(broken.outcome().ordinal()).text(broken.reason());
+            case Message.Heartbeat working ->
+                start(out, Kind.WORKING, from).zigzag(working.round()).varint(working.nextHeartbeatNanos());
+            case Message.EvaluationRequest request -> {
+                start(out, Kind.EVALUATION_REQUEST, from)
+                        .varint(request.round())
+                        .floats(request.x());
+                if (request.wide().length > 0) {
+                    out.vector(request.wide());
+                }
+            }
+            case Message.EvaluationResult result ->
+                ReportFrames.result(result, start(out, Kind.EVALUATION_RESULT, from));
+            case Message.Part part -> ReportFrames.part(part, start(out, Kind.PART, from));
+            case Message.Update update -> ServerFrames.downlink(update.downlink(), start(out, Kind.UPDATE, from));
+            case Message.Updated updated ->
+                start(out, Kind.UPDATED, from).varint(updated.incarnation()).zigzag(updated.round());
+            case Message.Fetch fetch ->
+                start(out, Kind.FETCH, from).zigzag(fetch.round()).varint(fetch.index());
+            case Message.FileChunk chunk -> {
+                start(out, Kind.FILE_CHUNK, from)
+                        .zigzag(chunk.round())
+                        .varint(chunk.index())
+                        .varint(chunk.count());
+                out.blob(new Chunks(List.of(chunk.chunk())));
+            }
+            case Message.EvaluationFailure failure ->
+                start(out, Kind.EVALUATION_FAILURE, from)
+                        .varint(failure.round())
+                        .text(failure.why());
+            case Message.Call call -> {
+                start(out, Kind.CALL, from).fixed64(call.id()).varint(call.peer());
+                out.blob(call.request()).varint(call.index());
+            }
+            case Message.Reply reply -> {
+                start(out, Kind.REPLY, from).fixed64(reply.id()).varint(reply.peer());
+                out.varint((long) reply.count() - Message.Reply.PENDING)
+                        .varint(reply.index())
+                        .blob(reply.piece());
+            }
+            case SliceMessage ofSlices ->
+                SliceFrames.write(ofSlices, start(out, Kind.SLICES, from), inner -> content(from, inner, out));
+            default -> throw new IllegalArgumentException("no frame for " + message);
         }
         return out;
     }
@@ -223,20 +219,15 @@ public final class FrameCodec {
 
     private FrameWriter content(int from, Report report) {
         FrameWriter out = new FrameWriter();
-        if (report instanceof Report.RoundClosed closed) {
-            ReportFrames.closed(closed, start(out, Kind.ROUND_CLOSED, from));
-        } else if (report instanceof Report.Evaluated evaluated) {
-            ReportFrames.row(evaluated.row(), start(out, Kind.EVALUATED, from));
-        } else if (report instanceof Report.Incident incident) {
-            ReportFrames.incident(incident, start(out, Kind.INCIDENT, from));
-        } else if (report instanceof Report.ModelFile model) {
-            start(out, Kind.MODEL_FILE, from).varint(model.round()).blob(model.content());
-        } else if (report instanceof Report.Finished finished) {
-            ReportFrames.finished(finished, start(out, Kind.FINISHED, from));
-        } else if (report instanceof Report.Script script) {
-            ReportFrames.script(script, start(out, Kind.SCRIPT, from));
-        } else {
-            throw new IllegalArgumentException("no frame for " + report);
+        switch (report) {
+            case Report.RoundClosed closed -> ReportFrames.closed(closed, start(out, Kind.ROUND_CLOSED, from));
+            case Report.Evaluated evaluated -> ReportFrames.row(evaluated.row(), start(out, Kind.EVALUATED, from));
+            case Report.Incident incident -> ReportFrames.incident(incident, start(out, Kind.INCIDENT, from));
+            case Report.ModelFile model ->
+                start(out, Kind.MODEL_FILE, from).varint(model.round()).blob(model.content());
+            case Report.Finished finished -> ReportFrames.finished(finished, start(out, Kind.FINISHED, from));
+            case Report.Script script -> ReportFrames.script(script, start(out, Kind.SCRIPT, from));
+            default -> throw new IllegalArgumentException("no frame for " + report);
         }
         return out;
     }

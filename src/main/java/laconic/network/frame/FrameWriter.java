@@ -101,14 +101,21 @@ final class FrameWriter {
     }
 
     private FrameWriter doubles(double[] value) {
-        return numbers(value, value.length, 8, (from, count, into) -> into.asDoubleBuffer()
-                .put(value, from, count));
+        return numbers(
+                value,
+                value.length,
+                8,
+                (from, count, into) -> into.asDoubleBuffer().put(value, from, count));
     }
 
     /** A count and that many float32 numbers. */
     FrameWriter floats(float[] value) {
-        return varint(value.length).numbers(value, value.length, 4, (from, count, into) -> into.asFloatBuffer()
-                .put(value, from, count));
+        return varint(value.length)
+                .numbers(
+                        value,
+                        value.length,
+                        4,
+                        (from, count, into) -> into.asFloatBuffer().put(value, from, count));
     }
 
     private FrameWriter numbers(Object origin, int count, int width, CompositeBuffer.Numbers numbers) {

@@ -55,8 +55,7 @@ public final class Segments {
                     free = room;
                 }
                 int length = Math.min(free, part.length() - at);
-                frames.get(frames.size() - 1)
-                        .part(length == part.length() ? part : new CompositeBuffer.Section(part, at, length));
+                frames.getLast().part(length == part.length() ? part : new CompositeBuffer.Section(part, at, length));
                 at += length;
                 free -= length;
             }

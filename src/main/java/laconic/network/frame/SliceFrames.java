@@ -32,56 +32,65 @@ final class SliceFrames {
 
     /** @param inner writes the message inside an {@link SliceMessage.Addressed} */
     static void write(SliceMessage message, FrameWriter out, Consumer<Message> inner) {
-        if (message instanceof SliceMessage.Addressed addressed) {
-            Kind kind = addressed.message() instanceof SliceMessage.Transfer ? Kind.ADDRESSED_TRANSFER : Kind.ADDRESSED;
-            out.varint(kind.ordinal()).varint(addressed.slice()).varint(addressed.term());
-            if (addressed.message() instanceof SliceMessage.Transfer transfer) {
-                transfer(transfer, out);
-            } else {
-                inner.accept(addressed.message());
+        switch (message) {
+            case SliceMessage.Addressed addressed -> {
+                Kind kind =
+                        addressed.message() instanceof SliceMessage.Transfer ? Kind.ADDRESSED_TRANSFER : Kind.ADDRESSED;
+                out.varint(kind.ordinal()).varint(addressed.slice()).varint(addressed.term());
+                if (addressed.message() instanceof SliceMessage.Transfer transfer) {
+                    transfer(transfer, out);
+                } else {
+                    inner.accept(addressed.message());
+                }
             }
-        } else if (message instanceof SliceMessage.Transfer transfer) {
-            transfer(transfer, out.varint(Kind.TRANSFER.ordinal()));
-        } else if (message instanceof SliceMessage.Presence presence) {
-            out.varint(Kind.PRESENCE.ordinal()).varint(presence.number()).varint(presence.takesPart() ? 1 : 0);
-        } else if (message instanceof SliceMessage.Assignment assignment) {
-            Kind kind = assignment.frozen().isEmpty() ? Kind.ASSIGNMENT : Kind.FREEZING_ASSIGNMENT;
-            out.varint(kind.ordinal()).varint(assignment.number()).zigzag(assignment.round());
-            out.varint(assignment.processes().size());
-            assignment.processes().forEach(out::zigzag);
-            PeerFrames.set(assignment.reachable(), out);
-            out.varint(assignment.hosts().size());
-            assignment.hosts().forEach(host -> out.varint(host.worker()).varint(host.term()));
-            if (kind == Kind.FREEZING_ASSIGNMENT) {
-                PeerFrames.set(assignment.frozen(), out);
+            case SliceMessage.Transfer transfer -> transfer(transfer, out.varint(Kind.TRANSFER.ordinal()));
+            case SliceMessage.Presence presence ->
+                out.varint(Kind.PRESENCE.ordinal()).varint(presence.number()).varint(presence.takesPart() ? 1 : 0);
+            case SliceMessage.Assignment assignment -> {
+                Kind kind = assignment.frozen().isEmpty() ? Kind.ASSIGNMENT : Kind.FREEZING_ASSIGNMENT;
+                out.varint(kind.ordinal()).varint(assignment.number()).zigzag(assignment.round());
+                out.varint(assignment.processes().size());
+                assignment.processes().forEach(out::zigzag);
+                PeerFrames.set(assignment.reachable(), out);
+                out.varint(assignment.hosts().size());
+                assignment.hosts().forEach(host -> out.varint(host.worker()).varint(host.term()));
+                if (kind == Kind.FREEZING_ASSIGNMENT) {
+                    PeerFrames.set(assignment.frozen(), out);
+                }
             }
-        } else if (message instanceof SliceMessage.Status status) {
-            out.varint(Kind.STATUS.ordinal())
-                    .varint(status.number())
-                    .varint(status.slices().size());
-            status.slices().forEach(each -> out.zigzag(each.replicaRound())
-                    .varint(each.live() ? 1 : 0)
-                    .zigzag(each.serverRound()));
-        } else if (message instanceof SliceMessage.Ahead ahead) {
-            out.varint(Kind.AHEAD.ordinal()).varint(ahead.number()).zigzag(ahead.round());
+            case SliceMessage.Status status -> {
+                out.varint(Kind.STATUS.ordinal())
+                        .varint(status.number())
+                        .varint(status.slices().size());
+                status.slices()
+                        .forEach(each -> out.zigzag(each.replicaRound())
+                                .varint(each.live() ? 1 : 0)
+                                .zigzag(each.serverRound()));
+            }
+            case SliceMessage.Ahead ahead ->
+                out.varint(Kind.AHEAD.ordinal()).varint(ahead.number()).zigzag(ahead.round());
         }
     }
 
     private static void transfer(SliceMessage.Transfer transfer, FrameWriter out) {
-        if (transfer instanceof SliceMessage.RangesRequest request) {
-            out.varint(TransferKind.RANGES_REQUEST.ordinal()).varint(request.number());
-            out.varint(request.incarnation())
-                    .varint(request.held())
-                    .varint(request.versions().size());
-            request.versions().forEach(out::varint);
-        } else if (transfer instanceof SliceMessage.RangesReply reply) {
-            ServerFrames.downlink(
-                    reply.downlink(),
-                    out.varint(TransferKind.RANGES_REPLY.ordinal()).varint(reply.number()));
-        } else if (transfer instanceof SliceMessage.Residual residual) {
-            out.varint(TransferKind.RESIDUAL.ordinal()).varint(residual.index()).floats(residual.values());
-        } else if (transfer instanceof SliceMessage.ResidualReply reply) {
-            out.varint(TransferKind.RESIDUAL_REPLY.ordinal()).varint(reply.count());
+        switch (transfer) {
+            case SliceMessage.RangesRequest request -> {
+                out.varint(TransferKind.RANGES_REQUEST.ordinal()).varint(request.number());
+                out.varint(request.incarnation())
+                        .varint(request.held())
+                        .varint(request.versions().size());
+                request.versions().forEach(out::varint);
+            }
+            case SliceMessage.RangesReply reply ->
+                ServerFrames.downlink(
+                        reply.downlink(),
+                        out.varint(TransferKind.RANGES_REPLY.ordinal()).varint(reply.number()));
+            case SliceMessage.Residual residual ->
+                out.varint(TransferKind.RESIDUAL.ordinal())
+                        .varint(residual.index())
+                        .floats(residual.values());
+            case SliceMessage.ResidualReply reply ->
+                out.varint(TransferKind.RESIDUAL_REPLY.ordinal()).varint(reply.count());
         }
     }
 

@@ -229,12 +229,11 @@ public final class Link {
     /** The machine's log gets a line for each change. */
     private void follow(Presence.Verdict now) {
         if (now != verdict) {
-            String state =
-                    switch (now) {
-                        case HEARD -> "back";
-                        case INTERRUPTED -> "interrupted";
-                        case LOST -> "lost";
-                    };
+            String state = switch (now) {
+                case HEARD -> "back";
+                case INTERRUPTED -> "interrupted";
+                case LOST -> "lost";
+            };
             Filler.LOG.debug("the link to {} is {}", peer, state);
         }
         verdict = now;
@@ -325,21 +324,17 @@ public final class Link {
         if (!(message instanceof Signal.Unnumbered) && !small.isNew(message)) {
             return;
         }
-        if (message instanceof Packet packet) {
-            onSmall(packet);
-        } else if (message instanceof Signal.Start start) {
-            small.onStart(start);
-        } else if (message instanceof Signal.Acknowledgement counts) {
-            small.onAcknowledgement(counts.messages());
-            large.onAcknowledgement(counts.chunks(), counts.room());
-        } else if (message instanceof Signal.Ping) {
-            signal(new Signal.Pong());
-        } else if (message instanceof Signal.Pong) {
-            large.onPong();
-        } else if (message instanceof Signal.FillerReceipt receipt) {
-            filler.onReceipt(receipt);
-        } else {
-            lifetime.end("the other end has said goodbye");
+        switch (message) {
+            case Packet packet -> onSmall(packet);
+            case Signal.Start start -> small.onStart(start);
+            case Signal.Acknowledgement counts -> {
+                small.onAcknowledgement(counts.messages());
+                large.onAcknowledgement(counts.chunks(), counts.room());
+            }
+            case Signal.Ping _ -> signal(new Signal.Pong());
+            case Signal.Pong _ -> large.onPong();
+            case Signal.FillerReceipt receipt -> filler.onReceipt(receipt);
+            default -> lifetime.end("the other end has said goodbye");
         }
     }
 

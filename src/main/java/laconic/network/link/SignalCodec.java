@@ -21,16 +21,15 @@ final class SignalCodec {
     private SignalCodec() {}
 
     static void write(Signal signal, DataOutputStream out) throws IOException {
-        if (signal instanceof Signal.Start start) {
-            write(out, Kind.START, start.next(), start.ends());
-        } else if (signal instanceof Signal.Acknowledgement counts) {
-            write(out, Kind.ACKNOWLEDGEMENT, counts.messages(), counts.chunks(), counts.room());
-        } else if (signal instanceof Signal.FillerReceipt receipt) {
-            write(out, Kind.FILLER_RECEIPT, receipt.length(), receipt.sentNanos(), receipt.queuedNanos());
-        } else if (signal instanceof Signal.Goodbye) {
-            write(out, Kind.GOODBYE);
-        } else {
-            write(out, signal instanceof Signal.Ping ? Kind.PING : Kind.PONG);
+        switch (signal) {
+            case Signal.Start start -> write(out, Kind.START, start.next(), start.ends());
+            case Signal.Acknowledgement counts ->
+                write(out, Kind.ACKNOWLEDGEMENT, counts.messages(), counts.chunks(), counts.room());
+            case Signal.FillerReceipt receipt ->
+                write(out, Kind.FILLER_RECEIPT, receipt.length(), receipt.sentNanos(), receipt.queuedNanos());
+            case Signal.Goodbye _ -> write(out, Kind.GOODBYE);
+            case Signal.Ping _ -> write(out, Kind.PING);
+            case Signal.Pong _ -> write(out, Kind.PONG);
         }
     }
 

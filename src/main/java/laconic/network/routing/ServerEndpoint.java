@@ -311,11 +311,13 @@ public final class ServerEndpoint extends Endpoint {
             sendLimit(link);
         }
         measureNewcomer(link);
-        link.lifetime().ended().thenAccept(reason -> lifetime().execute(() -> {
-            LOG.debug("the link to {} has ended: {}", link.peer(), reason);
-            links().remove(link.peer(), link);
-            publish();
-        }));
+        link.lifetime()
+                .ended()
+                .thenAccept(reason -> lifetime().execute(() -> {
+                    LOG.debug("the link to {} has ended: {}", link.peer(), reason);
+                    links().remove(link.peer(), link);
+                    publish();
+                }));
         return new Welcome(link.peer(), terms);
     }
 

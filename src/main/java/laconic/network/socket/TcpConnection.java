@@ -285,7 +285,7 @@ public final class TcpConnection implements AutoCloseable {
         });
         Runnable writing = () -> {
             pieces.subList(0, pieces.size() - 1).forEach(piece -> channel.write(Unpooled.wrappedBuffer(piece)));
-            channel.writeAndFlush(Unpooled.wrappedBuffer(pieces.get(pieces.size() - 1)), written);
+            channel.writeAndFlush(Unpooled.wrappedBuffer(pieces.getLast()), written);
         };
         if (loop().inEventLoop()) {
             writing.run();

@@ -247,16 +247,15 @@ public final class Hub {
             evaluation = null;
             return true;
         }
-        boolean wanted =
-                switch (schedule.remote().files()) {
-                    case ATTACHED -> false;
-                    case KEPT ->
-                        met
-                                || row.round() == evaluated
-                                || schedule.retention().isPeriodic(row.round())
-                                || stopCheck.isBest(row);
-                    case ALL -> true;
-                };
+        boolean wanted = switch (schedule.remote().files()) {
+            case ATTACHED -> false;
+            case KEPT ->
+                met
+                        || row.round() == evaluated
+                        || schedule.retention().isPeriodic(row.round())
+                        || stopCheck.isBest(row);
+            case ALL -> true;
+        };
         if (wanted) {
             evaluation.fetch(node, result, out);
             return false;

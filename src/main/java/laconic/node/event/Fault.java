@@ -63,12 +63,11 @@ public record Fault(Kind kind, List<Integer> workers, long atNanos, long backNan
 
     /** Such as "a crash of worker 3 from 20 s to 40 s". */
     public String description() {
-        String what =
-                switch (kind) {
-                    case SPOIL -> "spoiled updates";
-                    case BANDWIDTH -> "a limited bandwidth";
-                    case CRASH, PARTITION, PAUSE -> "a " + kind.start();
-                };
+        String what = switch (kind) {
+            case SPOIL -> "spoiled updates";
+            case BANDWIDTH -> "a limited bandwidth";
+            case CRASH, PARTITION, PAUSE -> "a " + kind.start();
+        };
         return what + " of " + names(workers) + " from " + time(atNanos) + (heals() ? " to " + time(backNanos) : " on");
     }
 

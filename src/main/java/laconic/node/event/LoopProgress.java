@@ -356,8 +356,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
         int behind = isDealt() ? -1 : 1;
         // A worker that has just come, or has no position, has no pace. The next one in line then gives the time.
         return where(line -> line.get(Field.DONE) >= 0).byWorker().values().stream()
-                .sorted(Comparator.comparingDouble(
-                        own -> behind * own.get(own.size() - 1).get(Field.DONE)))
+                .sorted(Comparator.comparingDouble(own -> behind * own.getLast().get(Field.DONE)))
                 .map(LoopProgress::secondsLeft)
                 .filter(Double::isFinite)
                 .findFirst()
@@ -366,7 +365,7 @@ public record LoopProgress(List<Line> lines) implements RunEvent {
 
     private static double secondsLeft(List<Line> own) {
         Line first = own.get(0);
-        Line last = own.get(own.size() - 1);
+        Line last = own.getLast();
         double pace =
                 (last.get(Field.DONE) - first.get(Field.DONE)) / (last.get(Field.TIME_S) - first.get(Field.TIME_S));
         return pace > 0 ? Math.max(0, 1 - last.get(Field.DONE)) / pace : Double.NaN;

@@ -125,21 +125,22 @@ public final class AsynchronousPeerNode extends Peer<AsynchronousEdge> {
 
     @Override
     public void onMessage(int from, Message message, Outbox out) {
-        if (message instanceof Message.Ask ask) {
-            if (ask.grant().epoch().processes()[peer] == process && ask.number() > requestNumber) {
-                requestNumber = ask.number();
-                pendingRequest = ask;
-                proceed(out);
+        switch (message) {
+            case Message.Ask ask -> {
+                if (ask.grant().epoch().processes()[peer] == process && ask.number() > requestNumber) {
+                    requestNumber = ask.number();
+                    pendingRequest = ask;
+                    proceed(out);
+                }
             }
-        } else if (message instanceof Message.Gossip gossip) {
-            AsynchronousEdge edge = edge(from);
-            if (epoch != NONE && edge != null) {
-                gossip(edge, gossip, out);
+            case Message.Gossip gossip -> {
+                AsynchronousEdge edge = edge(from);
+                if (epoch != NONE && edge != null) {
+                    gossip(edge, gossip, out);
+                }
             }
-        } else if (message instanceof Message.Heartbeat working) {
-            onHeartbeat(from, working, out);
-        } else {
-            throw new IllegalStateException("a peer without a global round does not expect " + message);
+            case Message.Heartbeat working -> onHeartbeat(from, working, out);
+            default -> throw new IllegalStateException("a peer without a global round does not expect " + message);
         }
     }
 

@@ -231,21 +231,22 @@ public abstract class Coordinator implements Node {
         if (hub.finished()) {
             return;
         }
-        if (message instanceof Message.NodeFailure broken) {
-            if (broken.outcome() == Report.Outcome.STOPPED) {
-                onPeerLeft(from, broken.reason(), out);
-            } else {
-                hub.finish(broken.outcome(), broken.reason(), out);
+        switch (message) {
+            case Message.NodeFailure broken -> {
+                if (broken.outcome() == Report.Outcome.STOPPED) {
+                    onPeerLeft(from, broken.reason(), out);
+                } else {
+                    hub.finish(broken.outcome(), broken.reason(), out);
+                }
             }
-        } else if (message instanceof Message.Heartbeat working) {
-            hub.onHeartbeat(from, working, out);
-        } else if (message instanceof Message.Join join) {
-            hub.onJoin(from, evaluators(), out);
-            if (!hub.isEnding()) {
-                onPeerJoined(from, join.nonce(), out);
+            case Message.Heartbeat working -> hub.onHeartbeat(from, working, out);
+            case Message.Join join -> {
+                hub.onJoin(from, evaluators(), out);
+                if (!hub.isEnding()) {
+                    onPeerJoined(from, join.nonce(), out);
+                }
             }
-        } else {
-            onPeerMessage(from, message, out);
+            default -> onPeerMessage(from, message, out);
         }
     }
 

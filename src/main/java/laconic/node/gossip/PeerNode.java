@@ -186,17 +186,16 @@ public sealed class PeerNode extends Peer<TickingEdge> permits LoopPeerNode {
 
     @Override
     public void onMessage(int from, Message message, Outbox out) {
-        if (message instanceof Message.Grant grant) {
-            grant(grant, out);
-        } else if (message instanceof Message.Gossip gossip) {
-            TickingEdge edge = edge(from);
-            if (edge != null) {
-                gossip(edge, gossip, out);
+        switch (message) {
+            case Message.Grant grant -> grant(grant, out);
+            case Message.Gossip gossip -> {
+                TickingEdge edge = edge(from);
+                if (edge != null) {
+                    gossip(edge, gossip, out);
+                }
             }
-        } else if (message instanceof Message.Heartbeat working) {
-            onHeartbeat(from, working, out);
-        } else {
-            throw new IllegalStateException("a peer does not expect " + message);
+            case Message.Heartbeat working -> onHeartbeat(from, working, out);
+            default -> throw new IllegalStateException("a peer does not expect " + message);
         }
     }
 

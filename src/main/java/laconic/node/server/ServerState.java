@@ -75,8 +75,9 @@ final class ServerState {
         int participants = answered.length;
         if (!policy.isAsynchronous()) {
             participants = round.open().cardinality();
-            round.open().stream().filter(i -> !attendance.isLost(i)).forEach(i -> uplinks.link(i)
-                    .recordResponse(uplinks.counts(i)));
+            round.open().stream()
+                    .filter(i -> !attendance.isLost(i))
+                    .forEach(i -> uplinks.link(i).recordResponse(uplinks.counts(i)));
             round.dropMissing();
         }
         uplinks.fold(Arrays.stream(workers).distinct().toArray());

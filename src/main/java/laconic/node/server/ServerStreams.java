@@ -234,7 +234,7 @@ public final class ServerStreams implements ServerMethod.ServerEnds {
     @Override
     public StateVector packedZeros(int length) {
         vectors.add(StateVector.packedZeros(length));
-        return vectors.get(vectors.size() - 1);
+        return vectors.getLast();
     }
 
     @Override

@@ -99,8 +99,9 @@ final class Uplinks {
         out.workers(workers);
         for (int i : workers) {
             out.number(buffered[i].round()).count(buffered[i].increments().size());
-            buffered[i].increments().forEach(each -> (payloads ? each : new Increment(each.round(), new byte[0]))
-                    .save(out));
+            buffered[i]
+                    .increments()
+                    .forEach(each -> (payloads ? each : new Increment(each.round(), new byte[0])).save(out));
         }
         bitCounter.save(out);
         out.count(changed.cardinality());

@@ -298,23 +298,26 @@ public final class WorkerNode implements Node {
 
     @Override
     public void onMessage(int from, Message message, Outbox out) {
-        if (message instanceof Message.Downlink downlink) {
-            boolean newTerm = downlink.term() > term;
-            if (admits(downlink, out)) {
-                onDownlink(downlink, newTerm, out);
+        switch (message) {
+            case Message.Downlink downlink -> {
+                boolean newTerm = downlink.term() > term;
+                if (admits(downlink, out)) {
+                    onDownlink(downlink, newTerm, out);
+                }
             }
-        } else if (message instanceof Message.Update update) {
-            if (admits(update.downlink(), out)) {
-                update(update.downlink(), out);
+            case Message.Update update -> {
+                if (admits(update.downlink(), out)) {
+                    update(update.downlink(), out);
+                }
             }
-        } else if (message instanceof Message.Welcome welcome) {
-            if (joining && welcome.nonce() == nonce && welcome.term() >= term) {
-                joining = false;
-                term = welcome.term();
-                incarnation = welcome.incarnation();
+            case Message.Welcome welcome -> {
+                if (joining && welcome.nonce() == nonce && welcome.term() >= term) {
+                    joining = false;
+                    term = welcome.term();
+                    incarnation = welcome.incarnation();
+                }
             }
-        } else {
-            throw new IllegalStateException("a worker does not expect " + message);
+            default -> throw new IllegalStateException("a worker does not expect " + message);
         }
     }
 

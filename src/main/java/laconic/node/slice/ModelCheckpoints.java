@@ -55,7 +55,7 @@ final class ModelCheckpoints {
             List<List<Replica>> loaded = new ArrayList<>();
             for (SliceWorker slice : slices) {
                 loaded.add(setup.fetchesInPlace() ? slice.node.replicas() : slice.initialReplicas.get());
-                for (Replica replica : SliceWorker.model(loaded.get(loaded.size() - 1))) {
+                for (Replica replica : SliceWorker.model(loaded.getLast())) {
                     replica.load(in);
                 }
             }

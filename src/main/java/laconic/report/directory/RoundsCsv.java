@@ -199,8 +199,7 @@ public final class RoundsCsv implements Closeable {
                             + header.size() + " columns");
                 } else {
                     Row row = row(header, line.getFields(), where);
-                    double before =
-                            rows.isEmpty() ? -1 : rows.get(rows.size() - 1).get(Column.ROUND);
+                    double before = rows.isEmpty() ? -1 : rows.getLast().get(Column.ROUND);
                     checkRound(row.get(Column.ROUND), before, where);
                     rows.add(row);
                 }

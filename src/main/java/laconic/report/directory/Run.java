@@ -67,13 +67,12 @@ public record Run(
 
     /** The values of a standard, problem-specific or derived column. */
     public double[] column(String key) {
-        ToDoubleFunction<Row> value =
-                switch (key) {
-                    case TOTAL_BITS -> Row::totalBits;
-                    case BITS_PER_WORKER -> row -> row.totalBits() / number("workers");
-                    case EPOCHS -> row -> row.round() * number("epochs_per_round");
-                    default -> row -> row.get(key);
-                };
+        ToDoubleFunction<Row> value = switch (key) {
+            case TOTAL_BITS -> Row::totalBits;
+            case BITS_PER_WORKER -> row -> row.totalBits() / number("workers");
+            case EPOCHS -> row -> row.round() * number("epochs_per_round");
+            default -> row -> row.get(key);
+        };
         return rounds.stream().mapToDouble(value).toArray();
     }
 

@@ -19,8 +19,9 @@ final class LiveNumbers {
     void accept(Logged.Lines report) {
         Map<String, List<Point>> news = new TreeMap<>();
         for (Logged.Line line : report.lines()) {
-            line.numbers().forEach((name, value) -> news.computeIfAbsent(name, absent -> new ArrayList<>())
-                    .add(new Point(line.step(), line.seconds(), value)));
+            line.numbers()
+                    .forEach((name, value) -> news.computeIfAbsent(name, absent -> new ArrayList<>())
+                            .add(new Point(line.step(), line.seconds(), value)));
         }
         news.forEach(this::add);
     }

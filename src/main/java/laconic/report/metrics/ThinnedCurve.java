@@ -18,7 +18,7 @@ final class ThinnedCurve<T> {
 
     void add(T point) {
         if (count > 0 && (count - 1) % stride != 0) {
-            points.remove(points.size() - 1);
+            points.removeLast();
         }
         points.add(point);
         count++;

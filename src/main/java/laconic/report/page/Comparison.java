@@ -140,9 +140,10 @@ public final class Comparison {
         }
         boolean seedsDiffer =
                 SeedGroup.of(runs).stream().anyMatch(group -> group.members().size() > 1)
-                        && runs.stream().allMatch(run -> runs.stream()
-                                .filter(other -> other.seed() == run.seed())
-                                .allMatch(other -> isSame(other.number("optimum"), run.number("optimum"))));
+                        && runs.stream()
+                                .allMatch(run -> runs.stream()
+                                        .filter(other -> other.seed() == run.seed())
+                                        .allMatch(other -> isSame(other.number("optimum"), run.number("optimum"))));
         return "These runs do not minimise one function: its least value goes from " + NumberText.number(optima[0], 4)
                 + " to " + NumberText.number(optima[optima.length - 1], 4)
                 + (seedsDiffer

@@ -53,7 +53,7 @@ final class LoopSection {
     String tiles() {
         Validation last = validations.isEmpty()
                 ? new Validation(0, workers.mean(Field.VALIDATION_LOSS), Double.NaN)
-                : validations.get(validations.size() - 1);
+                : validations.getLast();
         return tile("Validation loss", last.loss(), value -> NumberText.number(value, 4))
                 // A trainer may report a share, or percent.
                 + tile(

@@ -185,18 +185,21 @@ public final class ProgressLine implements Consumer<Report> {
         long now = clock.getAsLong();
         boolean first = started == 0;
         approach.accept(report);
-        if (report instanceof Report.RoundClosed) {
-            closed = now;
-        } else if (report instanceof Report.Evaluated evaluated) {
-            first |= row == null;
-            rowCame = now;
-            row = evaluated.row();
-        } else if (report instanceof Report.Incident incident) {
-            declined = declined == null && incident.kind() == Report.Incident.Kind.DECLINED ? incident : declined;
-            if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
-                onStalledRound(incident);
+        switch (report) {
+            case Report.RoundClosed _ -> closed = now;
+            case Report.Evaluated evaluated -> {
+                first |= row == null;
+                rowCame = now;
+                row = evaluated.row();
             }
-            return;
+            case Report.Incident incident -> {
+                declined = declined == null && incident.kind() == Report.Incident.Kind.DECLINED ? incident : declined;
+                if (incident.kind() == Report.Incident.Kind.ASKED_AGAIN) {
+                    onStalledRound(incident);
+                }
+                return;
+            }
+            default -> {}
         }
         if (first) {
             started = started == 0 ? now : started;

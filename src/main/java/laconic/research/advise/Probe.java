@@ -164,14 +164,16 @@ public record Probe(
                     return i < trial.n() ? roundTimer.watching(node) : node;
                 })
                 .toList();
-        RunHistory history = RunHistory.of(trial, (same, reports) -> new PlainLoop(nodes, report -> {
-                    roundTimer.onReport(report);
-                    if (report instanceof Report.RoundClosed round) {
-                        closed.add(round);
-                    }
-                    reports.accept(report);
-                })
-                .run());
+        RunHistory history = RunHistory.of(
+                trial,
+                (same, reports) -> new PlainLoop(nodes, report -> {
+                            roundTimer.onReport(report);
+                            if (report instanceof Report.RoundClosed round) {
+                                closed.add(round);
+                            }
+                            reports.accept(report);
+                        })
+                        .run());
         long sampled =
                 closed.stream().mapToLong(Report.RoundClosed::participants).sum();
         long answered =
@@ -192,7 +194,7 @@ public record Probe(
     }
 
     public Row last() {
-        return rows.get(rows.size() - 1);
+        return rows.getLast();
     }
 
     /**

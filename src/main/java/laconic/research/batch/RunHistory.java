@@ -51,7 +51,7 @@ public record RunHistory(Experiment experiment, double optimum, List<Row> rows, 
     }
 
     public Row last() {
-        return rows.get(rows.size() - 1);
+        return rows.getLast();
     }
 
     public boolean diverged() {

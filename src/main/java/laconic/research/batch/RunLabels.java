@@ -49,7 +49,7 @@ final class RunLabels {
     }
 
     private static String last(List<String> path) {
-        return path.get(path.size() - 1);
+        return path.getLast();
     }
 
     /** Flattens sections into single values by path. */

@@ -102,7 +102,7 @@ final class CpuProfile {
 
     private static Map<Thread, Long> threadTimes() {
         return Thread.getAllStackTraces().keySet().stream()
-                .collect(Collectors.toMap(thread -> thread, thread -> THREADS.getThreadCpuTime(thread.getId())));
+                .collect(Collectors.toMap(thread -> thread, thread -> THREADS.getThreadCpuTime(thread.threadId())));
     }
 
     /** The first call begins the measurement, the second one ends it. */

@@ -40,9 +40,10 @@ public record FragmentBench(boolean json, PrintStream out) {
             print(pass.text, settings -> times[settings.ordinal()][pass.ordinal()]);
         }
         print("script: adds the window to its model", settings -> script[1]);
-        print("all passes of the first JVM", settings -> Arrays.stream(
-                        times[settings.ordinal()], 0, Pass.COPY.ordinal())
-                .sum());
+        print(
+                "all passes of the first JVM",
+                settings -> Arrays.stream(times[settings.ordinal()], 0, Pass.COPY.ordinal())
+                        .sum());
         print(Pass.COPY.text, settings -> times[settings.ordinal()][Pass.COPY.ordinal()]);
     }
 

@@ -231,8 +231,9 @@ public final class KernelBench {
         Compressor.Encoder encoder = compressor.encoder(d, Wire.FLOAT32);
         Payload payload = encoder.encode(x, draw);
         print(name + " encode", time(d, () -> encoder.encode(x, draw).bytes().length));
-        print(name + " decode", time(d, () -> Payload.decode(payload.bytes(), d, draw)
-                .dimension()));
+        print(
+                name + " decode",
+                time(d, () -> Payload.decode(payload.bytes(), d, draw).dimension()));
         int[] position = touched(payload);
         double floor = position.length == d
                 ? memcpy

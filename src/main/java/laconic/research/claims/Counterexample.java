@@ -53,7 +53,7 @@ final class Counterexample {
                 error = Math.max(error, Math.abs(ratio / factor - 1));
             }
             String label = "eta " + steps[s];
-            double f = Math.pow(rows.get(rows.size() - 1).loss() / rows.get(0).loss(), 1.0 / (rows.size() - 1));
+            double f = Math.pow(rows.getLast().loss() / rows.get(0).loss(), 1.0 / (rows.size() - 1));
             measured.add(Measured.near(label + ": f times", factor * factor, f, 1e-6, "%.6f"));
             measured.add(Measured.atMost("its root off in any step by", 1e-12, error));
             curves.add(Laboratory.curve(label, histories.get(s), Row::round, Row::loss));

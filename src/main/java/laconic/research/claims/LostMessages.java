@@ -158,7 +158,7 @@ final class LostMessages {
     private record Outcome(List<Point> points, double repair) {
 
         double end() {
-            return points.get(points.size() - 1).error();
+            return points.getLast().error();
         }
     }
 

@@ -40,8 +40,9 @@ record PlotLayout(Plot plot, double width, double height, double em, List<Shape>
                 AxisScale.of(plot.x(), plot.curves().stream().flatMapToDouble(curve -> DoubleStream.of(curve.x())), 0);
         AxisScale up = AxisScale.of(
                 plot.y(),
-                plot.curves().stream().flatMapToDouble(curve -> Stream.of(curve.y(), curve.low(), curve.high())
-                        .flatMapToDouble(DoubleStream::of)),
+                plot.curves().stream()
+                        .flatMapToDouble(curve ->
+                                Stream.of(curve.y(), curve.low(), curve.high()).flatMapToDouble(DoubleStream::of)),
                 0.04);
         double top = legend() + 0.6 * em;
         double bottom = height - 2.9 * em;

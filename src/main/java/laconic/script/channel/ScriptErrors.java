@@ -55,7 +55,7 @@ public final class ScriptErrors {
         String how = source.describeExit();
         if (source.exitCode() != 0) {
             List<String> output = source.output();
-            String error = output.isEmpty() ? how : how + ": " + output.get(output.size() - 1);
+            String error = output.isEmpty() ? how : how + ": " + output.getLast();
             last = new ProcessException(error, output, source.exitCode());
             noteCode(source.exitCode());
         }

@@ -59,9 +59,7 @@ final class RecentTimes {
                 median(Arrays.stream(exchanges)),
                 exchanges.length == 0 ? Double.NaN : exchanges[0],
                 last(medians(workers, Times::pause)),
-                workers.stream()
-                        .allMatch(
-                                own -> own.isEmpty() || own.get(own.size() - 1).steps() == 0));
+                workers.stream().allMatch(own -> own.isEmpty() || own.getLast().steps() == 0));
     }
 
     /**

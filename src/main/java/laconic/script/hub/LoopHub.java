@@ -254,13 +254,14 @@ public final class LoopHub extends NodeWrapper {
         if (report instanceof Report.ModelFile && isPinned) {
             return;
         }
-        if (report instanceof Report.ModelFile file) {
-            modelRound = file.round();
-        } else if (report instanceof Report.Evaluated evaluated) {
-            meter.fill(evaluated.row());
-        } else if (report instanceof Report.RoundClosed closed) {
-            rounds = closed.round() + 1;
-            turnout.onRound(closed);
+        switch (report) {
+            case Report.ModelFile file -> modelRound = file.round();
+            case Report.Evaluated evaluated -> meter.fill(evaluated.row());
+            case Report.RoundClosed closed -> {
+                rounds = closed.round() + 1;
+                turnout.onRound(closed);
+            }
+            default -> {}
         }
         host().report(report);
     }
@@ -387,10 +388,11 @@ public final class LoopHub extends NodeWrapper {
 
     /** Empty unless a script has made the run fail. */
     private Optional<ScriptFailure> failure(Map<Integer, String> errors) {
-        return Optional.ofNullable(refusal).or(() -> errors.keySet().stream()
-                .filter(worker -> end.hasFailed() && end.reason().contains(errors.get(worker)))
-                .findFirst()
-                .map(worker -> new ScriptFailure(worker, end.reason())));
+        return Optional.ofNullable(refusal)
+                .or(() -> errors.keySet().stream()
+                        .filter(worker -> end.hasFailed() && end.reason().contains(errors.get(worker)))
+                        .findFirst()
+                        .map(worker -> new ScriptFailure(worker, end.reason())));
     }
 
     private Report.Finished withError(SortedMap<Integer, String> errors) {
@@ -439,7 +441,7 @@ public final class LoopHub extends NodeWrapper {
 
     @Override
     public void recall(List<Row> rows) {
-        rounds = rows.isEmpty() ? 0 : rows.get(rows.size() - 1).round();
+        rounds = rows.isEmpty() ? 0 : rows.getLast().round();
         modelRound = everyModel ? rounds : 0;
         node.recall(rows);
     }

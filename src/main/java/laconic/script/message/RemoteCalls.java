@@ -188,8 +188,11 @@ public final class RemoteCalls {
         Bulk numbers = vector(model.length(), size, span -> {
             ByteBuffer bytes = ByteBuffer.allocate(size * span.length()).order(ByteOrder.LITTLE_ENDIAN);
             DoubleConsumer put = isFloat64 ? bytes::putDouble : value -> bytes.putFloat((float) value);
-            model.each(span.from(), span.to(), (array, first, some, at) -> Arrays.stream(array, first, first + some)
-                    .forEach(put));
+            model.each(
+                    span.from(),
+                    span.to(),
+                    (array, first, some, at) ->
+                            Arrays.stream(array, first, first + some).forEach(put));
             return bytes.array();
         });
         return new Bulk(round, numbers.pieces());

@@ -197,7 +197,7 @@ public final class LoopVector {
     private List<int[]> described(List<Span> spans) {
         List<int[]> triples = new ArrayList<>();
         spans.stream().flatMap(span -> place(span).stream()).forEach(each -> {
-            int[] last = triples.isEmpty() ? null : triples.get(triples.size() - 1);
+            int[] last = triples.isEmpty() ? null : triples.getLast();
             if (last != null && last[1] == each.span().from() && last[2] + last[1] - last[0] == each.at()) {
                 last[1] = each.span().to();
             } else {
@@ -369,8 +369,10 @@ public final class LoopVector {
         for (Span piece : storedPieces()) {
             out.vector(piece.length(), () -> {
                 double[] exact = new double[piece.length()];
-                inWindow(piece, (block, from, count, memory, at) -> memory.from(at, precision)
-                        .read(0, count, exact, from - piece.from()));
+                inWindow(
+                        piece,
+                        (block, from, count, memory, at) ->
+                                memory.from(at, precision).read(0, count, exact, from - piece.from()));
                 return exact;
             });
         }

@@ -72,7 +72,7 @@ public record ModelDescription(
 
     /** The number of coordinates d of x. */
     public int dimension() {
-        Layer last = layers.get(layers.size() - 1);
+        Layer last = layers.getLast();
         return last.offset() + last.size();
     }
 

@@ -74,8 +74,8 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
             return Math.min(requested, workers);
         }
         long fit = model.memory() == 0 ? workers : MachineResources.MEMORY / 2 / model.memory();
-        return (int)
-                Math.max(1, Math.min(fit, Math.min(workers, Runtime.getRuntime().availableProcessors())));
+        return (int) Math.max(
+                1, Math.min(fit, Math.min(workers, Runtime.getRuntime().availableProcessors())));
     }
 
     /** Deletes the loops' saved states, unless they are in the run directory. No further process will start. */

@@ -34,23 +34,31 @@ public sealed class Numbers permits SharedMemory {
     }
 
     public void put(long position, float[] from, int at, int count) {
-        copy(position, count, (buffer, index, done, some) -> buffer.asFloatBuffer()
-                .put(index, from, at + done, some));
+        copy(
+                position,
+                count,
+                (buffer, index, done, some) -> buffer.asFloatBuffer().put(index, from, at + done, some));
     }
 
     public void get(long position, float[] into, int at, int count) {
-        copy(position, count, (buffer, index, done, some) -> buffer.asFloatBuffer()
-                .get(index, into, at + done, some));
+        copy(
+                position,
+                count,
+                (buffer, index, done, some) -> buffer.asFloatBuffer().get(index, into, at + done, some));
     }
 
     public void put(long position, double[] from, int at, int count) {
-        copy(position, count, (buffer, index, done, some) -> buffer.asDoubleBuffer()
-                .put(index, from, at + done, some));
+        copy(
+                position,
+                count,
+                (buffer, index, done, some) -> buffer.asDoubleBuffer().put(index, from, at + done, some));
     }
 
     public void get(long position, double[] into, int at, int count) {
-        copy(position, count, (buffer, index, done, some) -> buffer.asDoubleBuffer()
-                .get(index, into, at + done, some));
+        copy(
+                position,
+                count,
+                (buffer, index, done, some) -> buffer.asDoubleBuffer().get(index, into, at + done, some));
     }
 
     /** A view of float32 or float64 numbers from {@code position} on. */

@@ -129,8 +129,11 @@ public final class StoredVector {
         }
         return (from, count, into, at) -> ParallelPasses.each(count, (start, end) -> {
             readFloats(from + start, end - start, into, at + start);
-            z.each(from + start, from + end, (array, first, some, coordinate) -> Kernels.of(length)
-                    .addRounded(array, first, some, into, at + coordinate - from));
+            z.each(
+                    from + start,
+                    from + end,
+                    (array, first, some, coordinate) ->
+                            Kernels.of(length).addRounded(array, first, some, into, at + coordinate - from));
         });
     }
 

@@ -99,10 +99,11 @@ public final class Peers {
 
     /** All workers' present values, as a JSON list. */
     public CompletableFuture<byte[]> values(LoopRequest.Value request) {
-        return all(request).thenApply(values -> values.stream()
-                .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
-                .collect(Collectors.joining(",", "[", "]"))
-                .getBytes(StandardCharsets.UTF_8));
+        return all(request)
+                .thenApply(values -> values.stream()
+                        .map(each -> each == null ? "null" : new String(each, StandardCharsets.UTF_8))
+                        .collect(Collectors.joining(",", "[", "]"))
+                        .getBytes(StandardCharsets.UTF_8));
     }
 
     private synchronized CompletableFuture<byte[]> gather(LoopRequest.Gather request) {

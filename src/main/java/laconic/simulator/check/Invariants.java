@@ -154,54 +154,60 @@ public final class Invariants implements NodeFactory, Consumer<Report> {
 
     @Override
     public void accept(Report report) {
-        if (report instanceof Report.RoundClosed closed) {
-            round = closed.round();
-            this.closed = now;
-            if (returning) {
-                knows = true;
-                backTo(round);
-            } else if (sliced == null) {
-                follow(closed);
-                checkQuorum(closed);
+        switch (report) {
+            case Report.RoundClosed closed -> {
+                round = closed.round();
+                this.closed = now;
+                if (returning) {
+                    knows = true;
+                    backTo(round);
+                } else if (sliced == null) {
+                    follow(closed);
+                    checkQuorum(closed);
+                }
             }
-        } else if (report instanceof Report.Incident incident) {
-            if (plain != null) {
-                plain.happened(incident);
+            case Report.Incident incident -> {
+                if (plain != null) {
+                    plain.happened(incident);
+                }
+                joined += incident.kind() == Report.Incident.Kind.JOINED ? 1 : 0;
+                if (incident.kind() == Report.Incident.Kind.PEER_LOST) {
+                    lost++;
+                    away.set(incident.node());
+                } else if (incident.kind() == Report.Incident.Kind.PEER_RETURNED) {
+                    away.clear(incident.node());
+                }
+                returned += incident.kind() == Report.Incident.Kind.PEER_RETURNED ? 1 : 0;
+                askedAgain += incident.kind() == Report.Incident.Kind.ASKED_AGAIN ? 1 : 0;
+                boolean wrong = incident.kind() == Report.Incident.Kind.DIGEST_MISMATCH
+                        || incident.kind() == Report.Incident.Kind.GAP
+                        || incident.kind() == Report.Incident.Kind.UNDECODABLE
+                                && config.odds().corrupt() == 0;
+                if (!faults || wrong) {
+                    violations.add("round " + incident.round() + ", node " + incident.node() + ": " + incident.kind()
+                            + " (" + incident.detail() + ")" + (faults ? "" : " without a fault"));
+                }
             }
-            joined += incident.kind() == Report.Incident.Kind.JOINED ? 1 : 0;
-            if (incident.kind() == Report.Incident.Kind.PEER_LOST) {
-                lost++;
-                away.set(incident.node());
-            } else if (incident.kind() == Report.Incident.Kind.PEER_RETURNED) {
-                away.clear(incident.node());
+            case Report.Evaluated evaluated -> {
+                resyncs = evaluated.row().resyncs();
+                boolean known = plain != null && (!returning || knows);
+                if (known && evaluated.row().stalenessMax() != plain.stalenessMax()) {
+                    violations.add("round " + evaluated.row().round() + ": a staleness of "
+                            + evaluated.row().stalenessMax() + ", not " + plain.stalenessMax());
+                }
+                if (!faults && (resyncs > 0 || evaluated.row().resyncBits() > 0)) {
+                    violations.add("round " + evaluated.row().round() + ": "
+                            + evaluated.row().resyncs() + " repairs without a fault");
+                }
             }
-            returned += incident.kind() == Report.Incident.Kind.PEER_RETURNED ? 1 : 0;
-            askedAgain += incident.kind() == Report.Incident.Kind.ASKED_AGAIN ? 1 : 0;
-            boolean wrong = incident.kind() == Report.Incident.Kind.DIGEST_MISMATCH
-                    || incident.kind() == Report.Incident.Kind.GAP
-                    || incident.kind() == Report.Incident.Kind.UNDECODABLE
-                            && config.odds().corrupt() == 0;
-            if (!faults || wrong) {
-                violations.add("round " + incident.round() + ", node " + incident.node() + ": " + incident.kind() + " ("
-                        + incident.detail() + ")" + (faults ? "" : " without a fault"));
+            case Report.Finished end -> {
+                finished = end;
+                if (gossip != null) {
+                    end.absent().forEach(each -> away.set(each.node()));
+                    gossip.compare(away);
+                }
             }
-        } else if (report instanceof Report.Evaluated evaluated) {
-            resyncs = evaluated.row().resyncs();
-            boolean known = plain != null && (!returning || knows);
-            if (known && evaluated.row().stalenessMax() != plain.stalenessMax()) {
-                violations.add("round " + evaluated.row().round() + ": a staleness of "
-                        + evaluated.row().stalenessMax() + ", not " + plain.stalenessMax());
-            }
-            if (!faults && (resyncs > 0 || evaluated.row().resyncBits() > 0)) {
-                violations.add("round " + evaluated.row().round() + ": "
-                        + evaluated.row().resyncs() + " repairs without a fault");
-            }
-        } else if (report instanceof Report.Finished end) {
-            finished = end;
-            if (gossip != null) {
-                end.absent().forEach(each -> away.set(each.node()));
-                gossip.compare(away);
-            }
+            default -> {}
         }
     }
 

@@ -91,7 +91,7 @@ final class ServerShadow {
         done.add(new Closed(closed.round(), List.copyOf(joined), List.copyOf(lost), closed.responders(), steps));
         joined.clear();
         lost.clear();
-        follow(done.get(done.size() - 1));
+        follow(done.getLast());
     }
 
     private void follow(Closed closed) throws DecodeException {

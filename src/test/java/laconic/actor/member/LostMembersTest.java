@@ -69,8 +69,9 @@ class LostMembersTest {
                 new MemberConfig.Recovery(states, -1, Duration.ZERO, WorkerFolders.NONE),
                 ConfigFactory.empty());
         ClusterMember worker = members.worker();
-        Awaitility.await().atMost(Duration.ofMinutes(2)).until(() -> !server.workerMembers(List.of())
-                .isEmpty());
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(2))
+                .until(() -> !server.workerMembers(List.of()).isEmpty());
         List<Report> reports = new ArrayList<>();
         AtomicBoolean hasLeft = new AtomicBoolean();
 

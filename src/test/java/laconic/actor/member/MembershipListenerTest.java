@@ -29,13 +29,15 @@ class MembershipListenerTest {
         members.worker();
         first.leave();
         first.await();
-        Awaitility.await().atMost(Duration.ofMinutes(5)).until(() -> states(server)
-                .contains("left"));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .until(() -> states(server).contains("left"));
         assertThat(states(server)).containsExactlyInAnyOrder("up", "up", "left");
 
         members.worker();
-        Awaitility.await().atMost(Duration.ofMinutes(5)).until(() -> !states(server)
-                .contains("left"));
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(5))
+                .until(() -> !states(server).contains("left"));
         assertThat(states(server)).hasSize(3);
     }
 

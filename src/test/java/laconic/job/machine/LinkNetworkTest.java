@@ -121,8 +121,12 @@ class LinkNetworkTest {
             Dialer holder = new Access(TlsIdentity.create(), token, new ProxySettings(Map.of())).dialer(address);
             assertThatThrownBy(() -> Failures.await(holder.ask(address, holder.call(Hello.Purpose.STOP))))
                     .isInstanceOf(IOException.class);
-            Caller.of(invitation).call(RunCall.STOP, address, PATIENCE, (in, out) -> assertThat(in.readUTF())
-                    .isEqualTo("stopped"));
+            Caller.of(invitation)
+                    .call(
+                            RunCall.STOP,
+                            address,
+                            PATIENCE,
+                            (in, out) -> assertThat(in.readUTF()).isEqualTo("stopped"));
 
             assertThat(leader.voting.commit(1, new byte[] {7})).isTrue();
             await().atMost(PATIENCE)

@@ -72,9 +72,12 @@ class DamagedRunDirectoryTest {
     @ValueSource(strings = {"record", OF_SERVER + "term", OF_SERVER + "run", "cluster"})
     void aRunThatCannotBeMendedIsRefusedByItsFile(String name) throws Exception {
         Path file = run.checkpoint().resolve(name);
-        Damages.each(file, DRAWN, damage -> assertThatThrownBy(() -> first.type(COMMAND, 0))
-                .isInstanceOf(BadInputException.class)
-                .hasMessageStartingWith(file.toString()));
+        Damages.each(
+                file,
+                DRAWN,
+                damage -> assertThatThrownBy(() -> first.type(COMMAND, 0))
+                        .isInstanceOf(BadInputException.class)
+                        .hasMessageStartingWith(file.toString()));
         assertThat(first.type(COMMAND, 0)).startsWith("continuing the run in " + run.path());
         assertThat(ClusterRun.of(run).session()).isEqualTo(SESSION);
         first.end(RunRecord.State.STOPPED);
@@ -90,8 +93,10 @@ class DamagedRunDirectoryTest {
     @Test
     void aDamagedInvitationGivesNoToken() throws Exception {
         Path file = run.checkpoint().resolve("invitation");
-        Damages.each(file, 20, damage -> assertThatThrownBy(() -> Invitation.read(file))
-                .hasMessageStartingWith(file.toString()));
+        Damages.each(
+                file,
+                20,
+                damage -> assertThatThrownBy(() -> Invitation.read(file)).hasMessageStartingWith(file.toString()));
     }
 
     @Test

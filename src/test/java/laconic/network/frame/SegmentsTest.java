@@ -58,9 +58,10 @@ class SegmentsTest {
 
     @Test
     void aMessageThatFitsIsTheFrameThatEarlierReleasesRead() {
-        assertThat(codec.frames(2, 0, downlink(1), 1 << 20)).singleElement().satisfies(frame -> assertThat(
-                        frame.toBytes())
-                .isEqualTo(codec.encode(2, 0, downlink(1)).toBytes()));
+        assertThat(codec.frames(2, 0, downlink(1), 1 << 20))
+                .singleElement()
+                .satisfies(frame -> assertThat(frame.toBytes())
+                        .isEqualTo(codec.encode(2, 0, downlink(1)).toBytes()));
     }
 
     @Test

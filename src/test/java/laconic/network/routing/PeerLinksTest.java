@@ -85,10 +85,11 @@ class PeerLinksTest {
         awaitAllLinks();
 
         assertThat(greetings).extracting(Hello::purpose).contains(Hello.Purpose.PROBE, Hello.Purpose.CONTROL);
-        assertThat(greetings).allSatisfy(hello -> assertThat(hello.pass().secret())
-                .isNotEqualTo(common.pass().secret())
-                .isNotEqualTo(lima.pass().secret())
-                .isNotEqualTo(oslo.pass().secret()));
+        assertThat(greetings)
+                .allSatisfy(hello -> assertThat(hello.pass().secret())
+                        .isNotEqualTo(common.pass().secret())
+                        .isNotEqualTo(lima.pass().secret())
+                        .isNotEqualTo(oslo.pass().secret()));
     }
 
     @Test

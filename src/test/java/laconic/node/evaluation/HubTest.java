@@ -51,8 +51,9 @@ class HubTest {
                     .isTrue();
             assertThat(hub.continues(round, new Row(), nodes(0), out)).isEqualTo(round == 0);
         }
-        assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())
-                .isEqualTo("gap"));
+        assertThat(out.of(Report.Finished.class))
+                .singleElement()
+                .satisfies(end -> assertThat(end.reason()).isEqualTo("gap"));
     }
 
     /** Whoever is asked has the whole time to answer, however often others were asked before. */
@@ -121,7 +122,8 @@ class HubTest {
             running = next.continues(round, new Row(), nodes(), out);
         }
 
-        assertThat(out.of(Report.Finished.class)).singleElement().satisfies(end -> assertThat(end.reason())
-                .isEqualTo("patience (loss was best after round 2: 2.0)"));
+        assertThat(out.of(Report.Finished.class))
+                .singleElement()
+                .satisfies(end -> assertThat(end.reason()).isEqualTo("patience (loss was best after round 2: 2.0)"));
     }
 }

@@ -12,8 +12,10 @@ class RemoteProgressTest {
     private long seconds;
 
     private RemoteProgress progress(boolean terminal) {
-        return new RemoteProgress(new PrintWriter(printed), terminal, () -> Duration.ofSeconds(seconds)
-                .toNanos());
+        return new RemoteProgress(
+                new PrintWriter(printed),
+                terminal,
+                () -> Duration.ofSeconds(seconds).toNanos());
     }
 
     @Test

@@ -58,8 +58,9 @@ final class TwoMachines {
                 instanceof RunEvent.Chosen chosen) {
             announced.add(chosen.keys());
         }
-        IntStream.of(0, 1).filter(each -> !lost.get(each)).forEach(each -> machines.get(each)
-                .follow(hub.decision()));
+        IntStream.of(0, 1)
+                .filter(each -> !lost.get(each))
+                .forEach(each -> machines.get(each).follow(hub.decision()));
     }
 
     void expectLink(double measured) {

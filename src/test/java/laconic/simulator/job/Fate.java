@@ -43,19 +43,17 @@ record Fate(Kind kind, int victim, double at, double outageSeconds) {
         if (kind == Kind.OUTAGE && random.nextBoolean()) {
             return "partition = [{ nodes = [worker-" + victim + "], " + times(random, at, true) + " }]";
         }
-        Stream<String> crashes =
-                switch (kind) {
-                    case NOTHING, SILENCE -> Stream.empty();
-                    case DEPARTURE ->
-                        Stream.of("worker-" + victim + ", " + times(random, at + NOTICE_SECONDS, random.nextBoolean()));
-                    case STOP -> Stream.concat(first, others).map(node -> node + ", " + times(random, at + 6, true));
-                    case KILLS ->
-                        others.limit(Math.max(1, victim))
-                                .map(node ->
-                                        node + ", " + times(random, at + random.nextDouble(2), random.nextInt(4) > 0));
-                    case OUTAGE -> first.map(node -> node + ", " + times(random, at, true));
-                    case REMOVAL -> Stream.of("worker-" + victim + ", " + times(random, restartSeconds(), true));
-                };
+        Stream<String> crashes = switch (kind) {
+            case NOTHING, SILENCE -> Stream.empty();
+            case DEPARTURE ->
+                Stream.of("worker-" + victim + ", " + times(random, at + NOTICE_SECONDS, random.nextBoolean()));
+            case STOP -> Stream.concat(first, others).map(node -> node + ", " + times(random, at + 6, true));
+            case KILLS ->
+                others.limit(Math.max(1, victim))
+                        .map(node -> node + ", " + times(random, at + random.nextDouble(2), random.nextInt(4) > 0));
+            case OUTAGE -> first.map(node -> node + ", " + times(random, at, true));
+            case REMOVAL -> Stream.of("worker-" + victim + ", " + times(random, restartSeconds(), true));
+        };
         String form = kind == Kind.SILENCE ? "pause = [{ node = worker-%d" : "partition = [{ nodes = [worker-%d]";
         String outage = (form + ", at = %dms, back = %dms }], ")
                 .formatted(victim, (long) (1000 * at), (long) (1000 * (at + outageSeconds)));

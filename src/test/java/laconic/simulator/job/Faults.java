@@ -261,9 +261,10 @@ final class Faults {
             world.story.tell(command, Episode.SIGNAL, "");
             command.signal();
             if (world.shape.isInPods()) {
-                world.clock.after(GRACE, unlessOver(() -> victim.running()
-                        .filter(command::equals)
-                        .ifPresent(late -> crash(victim, true))));
+                world.clock.after(
+                        GRACE,
+                        unlessOver(
+                                () -> victim.running().filter(command::equals).ifPresent(late -> crash(victim, true))));
             }
         });
     }

@@ -37,8 +37,9 @@ final class KeeperLink implements KeeperPort {
         return own.mailbox
                 .pause(world.seconds(0.01, secondsMax))
                 .thenApply(sent -> request.apply(reached().orElseThrow(() -> new Unavailable("it does not answer"))))
-                .thenCompose(
-                        answer -> own.mailbox.pause(world.seconds(0.01, 0.1)).thenApply(back -> {
+                .thenCompose(answer -> own.mailbox
+                        .pause(world.seconds(0.01, 0.1))
+                        .thenApply(back -> {
                             reached().orElseThrow(() -> new Unavailable("the connection has ended"));
                             return answer;
                         }));
@@ -138,11 +139,12 @@ final class KeeperLink implements KeeperPort {
 
     @Override
     public CompletableFuture<Optional<Fetched>> fetchBackup(boolean withModel) {
-        return call(1.5, keeper -> volume.backup()).thenCompose(backup -> disk.write(own.mailbox, () -> {})
-                .thenApply(written -> backup.map(each -> {
-                    fetched = withModel ? each.checkpoint() : WorkerCheckpoint.NONE;
-                    return new Fetched(each.copy(), fetched.round());
-                })));
+        return call(1.5, keeper -> volume.backup())
+                .thenCompose(backup -> disk.write(own.mailbox, () -> {})
+                        .thenApply(written -> backup.map(each -> {
+                            fetched = withModel ? each.checkpoint() : WorkerCheckpoint.NONE;
+                            return new Fetched(each.copy(), fetched.round());
+                        })));
     }
 
     @Override

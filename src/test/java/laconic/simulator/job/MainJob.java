@@ -196,9 +196,11 @@ public final class MainJob {
                     && getsSignal
                     && fate.is(Fate.Kind.STOP)
                     && node instanceof LoopHub hub) {
-                on(out, () -> hub.checkpointAll()
-                        .thenCompose(said -> hub.newestModel())
-                        .thenAccept(file -> modelAtStop = file));
+                on(
+                        out,
+                        () -> hub.checkpointAll()
+                                .thenCompose(said -> hub.newestModel())
+                                .thenAccept(file -> modelAtStop = file));
             }
             super.onTimer(timer, out);
         }

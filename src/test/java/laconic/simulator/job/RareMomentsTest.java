@@ -99,10 +99,11 @@ class RareMomentsTest {
     void noStepIsLostIfTheOtherScriptsRestartBesideASilentWorker() {
         // The worker is heard long after the restart, just after it, or just before it.
         for (double seconds : new double[] {3, 5, 13, 13.8}) {
-            cutOffWhileOthersRestart(13.5, seconds, (computer, operator) -> computer.running()
-                    .orElseThrow()
-                    .member
-                    .restart());
+            cutOffWhileOthersRestart(
+                    13.5,
+                    seconds,
+                    (computer, operator) ->
+                            computer.running().orElseThrow().member.restart());
         }
     }
 

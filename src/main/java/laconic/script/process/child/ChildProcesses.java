@@ -105,7 +105,7 @@ public final class ChildProcesses implements ProcessSource {
                         e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve:"
                                 + " put its training loop into a block of laconic.sync(model, optimizer)");
             }
-            String why = shareable(output.get(output.size() - 1));
+            String why = shareable(output.getLast());
             throw new ProcessGoneException(e.getMessage() + ": " + why + remedy(why));
         }
     }

@@ -26,7 +26,7 @@ public final class PythonChecks {
 
     private static final String PREFIX = "laconic-check ";
     private static final String REMEDY =
-            "; a script needs Python 3.9 or newer with NumPy, and LACONIC_PYTHON can name another Python";
+            "; a script needs Python 3.15 or newer with NumPy, and LACONIC_PYTHON can name another Python";
 
     private static final String DOCTOR = "from laconic.doctor import main\nmain()\n";
 
@@ -40,6 +40,7 @@ public final class PythonChecks {
             """;
 
     private static final String ANSWER = "laconic-answer ";
+    private static final String OLD_PYTHON = "Laconic needs Python ";
     private static final Duration QUESTION_LIMIT = Duration.ofMinutes(1);
 
     /** @param code the exit code; null if the process was stopped at its time limit */
@@ -76,6 +77,13 @@ public final class PythonChecks {
                 + ", or name another Python in LACONIC_PYTHON");
     }
 
+    /** The sentence with which the package refuses the scripts' Python as too old. Empty also if Python gives no answer. */
+    public static Optional<String> oldVersion(Scripts scripts) {
+        return linesOf("import laconic\n", anyScript(scripts), List.of()).stream()
+                .filter(line -> line.startsWith(OLD_PYTHON))
+                .findFirst();
+    }
+
     /** The file that {@code python -m} would run in the scripts' directory. Empty also if Python gives no answer. */
     public static Optional<Path> fileOfModule(Scripts scripts, String module) {
         return ask("print_file", anyScript(scripts), module).stream()
@@ -89,19 +97,33 @@ public final class PythonChecks {
     }
 
     private static List<String> ask(String function, Script script, String argument) {
-        try {
-            Optional<Output> output = execute(QUESTION.formatted(function), script, List.of(argument), QUESTION_LIMIT);
-            for (String line : output.map(Output::lines).orElse(List.of())) {
-                if (line.startsWith(ANSWER)) {
+        for (String line : linesOf(QUESTION.formatted(function), script, List.of(argument))) {
+            if (line.startsWith(ANSWER)) {
+                try {
                     return List.of(new ObjectMapper().readValue(line.substring(ANSWER.length()), String[].class));
+                } catch (IOException e) {
+                    logNoAnswer(e);
                 }
             }
+        }
+        return List.of();
+    }
+
+    private static List<String> linesOf(String program, Script script, List<String> arguments) {
+        try {
+            return execute(program, script, arguments, QUESTION_LIMIT)
+                    .map(Output::lines)
+                    .orElse(List.of());
         } catch (IOException e) {
-            LoggerFactory.getLogger(PythonChecks.class).debug("Python has not answered: {}", e.toString());
+            logNoAnswer(e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
         return List.of();
+    }
+
+    private static void logNoAnswer(IOException e) {
+        LoggerFactory.getLogger(PythonChecks.class).debug("Python has not answered: {}", e.toString());
     }
 
     /** Runs a program with a script's Python, directory and module. Empty if that Python cannot be started. */
@@ -156,8 +178,7 @@ public final class PythonChecks {
                     ended ? " ended with exit code " + output.code() : " was stopped after " + limit.toSeconds() + " s";
             String where = checks.isEmpty()
                     ? ""
-                    : " in the check that follows '"
-                            + checks.get(checks.size() - 1).name() + "'";
+                    : " in the check that follows '" + checks.getLast().name() + "'";
             String remedy = !ended
                     ? "; try again, because a first import can be slow"
                     : checks.isEmpty() ? REMEDY : "; check that this library or device works without Laconic";
