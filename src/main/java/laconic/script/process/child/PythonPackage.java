@@ -2,7 +2,9 @@ package laconic.script.process.child;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.JarURLConnection;
 import java.net.URISyntaxException;
+import java.net.URL;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -30,16 +32,7 @@ public final class PythonPackage {
 
     /** The entry for {@code PYTHONPATH}. */
     public static Path path() {
-        Path code;
-        try {
-            code = Path.of(PythonPackage.class
-                    .getProtectionDomain()
-                    .getCodeSource()
-                    .getLocation()
-                    .toURI());
-        } catch (URISyntaxException e) {
-            throw new IllegalStateException("a class path holds no URI: " + e.getMessage(), e);
-        }
+        Path code = classPathEntry();
         Path cache = Path.of(System.getenv().getOrDefault("XDG_CACHE_HOME", ""));
         if (!cache.isAbsolute()) {
             cache = Path.of(System.getenv().getOrDefault("HOME", ""), ".cache");
@@ -47,6 +40,18 @@ public final class PythonPackage {
         return Files.isDirectory(code) || !cache.isAbsolute()
                 ? code.resolve(IN_JAR)
                 : ofJar(code, cache.resolve("laconic/python"));
+    }
+
+    /** The jar or folder that has the package. A class from Java's archive knows only where its jar was when the archive was made. */
+    private static Path classPathEntry() {
+        URL module = PythonPackage.class.getResource("/" + IN_JAR + "laconic/__init__.py");
+        try {
+            return module.openConnection() instanceof JarURLConnection inJar
+                    ? Path.of(inJar.getJarFileURL().toURI())
+                    : Path.of(module.toURI().resolve("../.."));
+        } catch (IOException | URISyntaxException e) {
+            throw new IllegalStateException("the Python package has no path: " + module, e);
+        }
     }
 
     /** The jar itself serves if the cache cannot be written, or if its copy is not whole. */

@@ -3,6 +3,7 @@ package laconic.script.process.child;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -93,5 +94,23 @@ class PythonPackageTest {
                     .containsExactlyInAnyOrder(
                             ofThisProcess.toFile(), locked.toFile(), recent.toFile(), newest.toFile());
         }
+    }
+
+    /** So it is after a move of the installation, when Java's archive of classes names the old place. */
+    @Test
+    void theClassNeedNotKnowItsJar() throws Exception {
+        byte[] bytes;
+        try (InputStream in = PythonPackage.class.getResourceAsStream("PythonPackage.class")) {
+            bytes = in.readAllBytes();
+        }
+        Class<?> withoutPlace = new ClassLoader(getClass().getClassLoader()) {
+            Class<?> define() {
+                return defineClass(null, bytes, 0, bytes.length);
+            }
+        }.define();
+
+        assertThat(withoutPlace.getProtectionDomain().getCodeSource().getLocation())
+                .isNull();
+        assertThat((Path) withoutPlace.getMethod("path").invoke(null)).isEqualTo(PythonPackage.path());
     }
 }
