@@ -59,6 +59,7 @@ def test_one_run_survives_all_and_a_second_run_has_its_loss(cluster):
     cluster.wait("Prometheus knows the leader", cluster.leaders)
     dead = cluster.leaders()[0]["spec"]["nodeName"]
     print("off:", [each["metadata"]["name"] for each in cluster.pods("role") if each["spec"]["nodeName"] == dead])
+    cluster.wait("Prometheus knows the step", lambda: cluster.query("laconic_script_step"))
     [before] = cluster.query("max(laconic_script_step)")
     cluster.call("off", dead)
     cluster.await_training(3, without_node=dead)
@@ -176,7 +177,7 @@ def test_a_gpu_that_pytorch_does_not_find_fails_the_job_with_its_cause(cluster):
         cluster.shell(f"kubectl patch node {node} --subresource status --patch '{offer}'")
     cluster.type("helm install", "--set gpus=1,gpuResource=example.com/gpu")
     assert cluster.await_end() == "Failed"
-    assert re.search("the job has failed: .*reserved a GPU.*build for CPUs", cluster.type("kubectl logs"))
+    assert re.search("the job has failed: .*reserved a GPU.*for CUDA .* finds none", cluster.type("kubectl logs"))
 
 
 def test_too_little_memory_fails_the_job_with_its_cause(cluster):
