@@ -71,6 +71,7 @@ def assert_is_trained(file):
         assert model.test_loss() < 0.9 * untrained
 
 
+@pytest.mark.alone
 def test_a_short_notice_suffices_for_all_machines_at_once_and_for_the_leader(job, monkeypatch):
     monkeypatch.setenv("LACONIC_NOTICE", f"{NOTICE}s")
     for is_leader_first in False, True:
