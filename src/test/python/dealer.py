@@ -108,6 +108,17 @@ class Dealer:
             return number
 
 
+class ListDealer(Dealer):
+    """Gives each worker the numbers of its list, in that order."""
+
+    def __init__(self, *lists):
+        super().__init__()
+        self._lists = [iter(each) for each in lists]
+
+    def _draw(self, lane, floor, limit, settled, rank):
+        return next(self._lists[rank], -2)
+
+
 class SiteDealer(Dealer):
     """Gives each site its own numbers at once, so a site may lead by any amount."""
 

@@ -9,6 +9,7 @@ from textwrap import dedent
 
 import numpy as np
 import pytest
+from dealer import ListDealer
 from forks import COLD
 from safetensors.numpy import load_file
 from torch.utils.data import DataLoader
@@ -458,6 +459,16 @@ def test_hugging_face_at_its_own_pace_trains_longer_within_an_epoch_and_calls_a_
     assert sorted(row for own in run.values("rows") for (row,) in own) == [*range(30)]
     assert run.values("event") == [[5, 10, 15, 20, 25, 30]] * 2 and np.isfinite(run.values("loss")).all()
     assert run.values("rate")[1][6:] == pytest.approx([1 - step / 30 for step in range(13, 30, 2)])
+
+
+@pytest.mark.parametrize("processes", [0, 1])
+@pytest.mark.parametrize(("length", "steps"), [("max_steps=12", 12), ("num_train_epochs=1", 30)])
+def test_hugging_face_trains_the_batches_that_it_gets_after_the_last_one(new_run, length, steps, processes):
+    text = PERIODIC.replace("max_steps=12", f"{length}, dataloader_num_workers={processes}")
+    dealer = ListDealer(range(7), [*range(9, steps), 7, 8])
+    run = new_run(text, delay=-1, dealer=dealer).start().train().finish()
+    assert sorted(dealer.done) == [*range(steps)] and [len(own) for own in run.values("rows")] == [7, steps - 7]
+    assert run.values("event") == [[*range(5, steps + 1, 5)]] * 2 and not run.early
 
 
 def test_scale_lr_trains_as_a_trainer_with_that_multiple_of_the_rate(new_run):

@@ -55,6 +55,11 @@ class Deal:
         """The index after the last one that is trained, if known."""
         return min((each for each in (self.length, self._stop) if each is not None), default=None)
 
+    @property
+    def has_batch(self) -> bool:
+        """Whether this worker has drawn a batch to train, which its script has not received."""
+        return bool(self._picked) and (self.end is None or self._picked[0] < self.end)
+
     def pick(self, items: Iterator[Any], together: int) -> Iterator[Any]:
         """This worker's items.
 

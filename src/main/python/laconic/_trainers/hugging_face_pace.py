@@ -104,8 +104,13 @@ class OwnPaceLoop(HuggingFaceLoop):
         }
         if not self.loop.ended:
             self.loop.count_step()
-            self._goal = max(self._goal, self.pace.upcoming())
+            self._goal = max(self._goal, self._next_step())
         self._has_moved = self._move()
+
+    def _next_step(self) -> int:
+        """The trainer stops at `max_steps`, but a slow or lost worker's batches may come after the last batch."""
+        step = self.pace.upcoming()
+        return min(step, self.trainer.state.max_steps - 1) if self._pass and self._pass.deal.has_batch else step
 
     def add_step(self) -> None:
         """`_after_own_step` has done that."""
