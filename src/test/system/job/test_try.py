@@ -91,6 +91,7 @@ def test_a_script_is_rehearsed_and_ctrl_c_leaves_nothing(tmp_path):
     assert "test accuracy 0.9" in printed
     assert re.search(r"sent +[\d.]+ MB, which is [\d.]+ times as much", printed)
     assert json.loads((tmp_path / "run/summary.json").read_text())["worker_names"] == ["A", "B"]
+    assert "test accuracy 0.9" in (tmp_path / "run/script.txt").read_text()
 
     stopped = tmp_path / "stopped"
     stopped.mkdir()

@@ -235,7 +235,9 @@ final class Rehearsal implements AutoCloseable {
             if (folder != null) {
                 keepLogs();
                 TemporaryFolder.remove(folder.checkpoint()); // Otherwise a later join would try to continue this run.
-                folder.abandon();
+                if (!Files.exists(folder.file("experiment.conf"))) {
+                    folder.abandon();
+                }
             }
             TemporaryFolder.remove(temporary);
             TemporaryFolder.removeLeftovers();
