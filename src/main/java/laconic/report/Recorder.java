@@ -316,9 +316,18 @@ public final class Recorder implements Consumer<Report> {
         return verdict.unprintedWarnings();
     }
 
-    /** The digest of the final model; empty where the run did not get that far. */
+    /** The digest of the final model; empty where the run did not get that far, or the hub does not know it. */
     public synchronized String digest() {
-        return finished == null ? "" : finished.digest();
+        return finished == null || isDigestOutdated() ? "" : finished.digest();
+    }
+
+    /** A hub of slices or peers knows only the digest of its last evaluation. After a failure a script writes a newer model. */
+    private boolean isDigestOutdated() {
+        boolean holdsModel = trial.slices() == null && !trial.experiment().gossips();
+        return !holdsModel
+                && finished.outcome() != Report.Outcome.STOPPED
+                && last != null
+                && modelRound() > last.round();
     }
 
     /** Completes the directory; a second call does nothing. {@code reason} says why the run ended if the hub reported no end. */

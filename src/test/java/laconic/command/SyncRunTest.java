@@ -362,6 +362,18 @@ class SyncRunTest {
         assertThat(summary().get("script_exit_code").asInt()).isEqualTo(code);
     }
 
+    @ParameterizedTest
+    @CsvSource({"slices=null, 16", "slices=2, 0"})
+    void aFailedRunHasNoDigestOfAnEarlierModel(String slices, int digits) throws Exception {
+        Path script = script("", "if run.step == 9: raise ValueError('no row')", "");
+
+        Cli ran = train("run", script, "--set", slices, "--set", "evaluate.every=500");
+
+        assertThat(ran.code()).as(ran.out() + ran.err()).isEqualTo(1);
+        assertThat(run.resolve("model.safetensors")).isNotEmptyFile();
+        assertThat(summary().get("digest").asText()).hasSize(digits);
+    }
+
     /** Python runs no handler then, so Laconic sees only that the process is gone. */
     @ParameterizedTest
     @ValueSource(ints = {0, 5})
