@@ -33,6 +33,12 @@ GOOD_LOSS = 0.25
 
 RATE = "optimizer.param_groups[0]['lr']"
 
+WRONG_UNIT = "inputs *= -1000"
+"""The sign makes every batch harmful.
+
+With a positive factor, a batch that the model classifies correctly has no gradient, and its step is healthy.
+"""
+
 
 @pytest.fixture
 def trained(new_run):
@@ -66,9 +72,9 @@ def loss(run):
     ("change", "optimizer", "norm", "words"),
     [
         (f"if run.rank and step > 50: {RATE} = 10", ADAM, "nn.Identity()", "an update"),
-        ("if run.rank and step > 50: inputs *= 1000", SGD, "nn.Identity()", "an update"),
-        ("if run.rank and step > 50: inputs *= 1000", ADAM, "nn.Identity()", "inputs"),
-        ("if run.rank and step > 50: inputs *= 1000", SGD, "nn.BatchNorm1d(32)", "inputs of batch norm"),
+        (f"if run.rank and step > 50: {WRONG_UNIT}", SGD, "nn.Identity()", "an update"),
+        (f"if run.rank and step > 50: {WRONG_UNIT}", ADAM, "nn.Identity()", "inputs"),
+        (f"if run.rank and step > 50: {WRONG_UNIT}", SGD, "nn.BatchNorm1d(32)", "inputs of batch norm"),
     ],
     ids=["rate", "unit", "unit behind Adam", "unit behind batch norm"],
 )
@@ -86,7 +92,7 @@ def test_after_an_accident_the_peak_excuses_no_update(trained):
 
 
 def test_a_site_that_is_wrong_from_its_start_is_set_aside(trained):
-    run = trained("if run.rank == 0: inputs *= 1000", SGD, 'data="own"', dealer=SiteDealer())
+    run = trained(f"if run.rank == 0: {WRONG_UNIT}", SGD, 'data="own"', dealer=SiteDealer())
     assert run.warnings[0].startswith("Worker 0 has an update ") and retired(run) == [0]
     assert np.abs(run.x).max() < 2
 
@@ -171,7 +177,7 @@ def test_one_worker_with_far_too_small_updates_sets_no_healthy_one_aside(trained
 
 
 def test_two_witnesses_prove_that_a_worker_is_wrong_from_its_start(trained):
-    run = trained("if run.rank == 2: inputs *= 1000", ADAM, workers=3)
+    run = trained(f"if run.rank == 2: {WRONG_UNIT}", ADAM, workers=3)
     assert retired(run) == [2] and loss(run) < GOOD_LOSS
 
 
@@ -202,7 +208,7 @@ def test_a_single_accident_costs_no_step(trained):
 
 
 def test_a_batch_that_spoils_two_workers_is_left_out(trained):
-    run = trained("if step == 70: inputs *= 1e5")
+    run = trained("if step == 70: inputs *= -1e5")
     assert run.warnings[-1].startswith("The run leaves out the batch of step 70, which has twice given far too large")
     assert not retired(run) and sorted(run.dealer.done) == sorted({*range(STEPS)} - {70})
     assert loss(run) < GOOD_LOSS
@@ -254,7 +260,7 @@ def test_without_a_dealer_each_such_update_is_left_out(trained):
 
 
 def test_a_site_with_wrong_units_shares_no_moments(trained):
-    run = trained("if run.rank and step > 50: inputs *= 1000", ADAM, 'data="own"', dealer=SiteDealer())
+    run = trained(f"if run.rank and step > 50: {WRONG_UNIT}", ADAM, 'data="own"', dealer=SiteDealer())
     assert retired(run) == [1]
     assert max(factors.max() for *_, factors in run.posts) < 1
 
