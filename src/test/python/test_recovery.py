@@ -176,7 +176,7 @@ def test_a_state_of_release_467f363_is_continued(new_run, batches):
     assert run.values("moment")[0][0] == model[1].bias.grad.tolist() and not run.warnings
 
 
-@pytest.mark.parametrize("method", ["fork", "forkserver"])
+@pytest.mark.parametrize("method", ["fork", pytest.param("forkserver", marks=pytest.mark.slow)])
 def test_a_resumed_script_draws_the_same_although_its_loader_starts_new_processes(new_run, finished, method):
     loader = f"DataLoader(toy.numbered(8), 4, persistent_workers=True, **toy.loader_process('{method}'))"
     text = script(interface="steps", loader=loader)

@@ -149,7 +149,7 @@ def test_a_checkpoint_after_sigterm_gets_more_time(new_run, keep):
     assert run.start().train(1).train(2, keep=keep).train().finish().values("needed") == [[keep, keep]]
 
 
-@pytest.mark.parametrize("method", ["fork", "forkserver"])
+@pytest.mark.parametrize("method", ["fork", pytest.param("forkserver", marks=pytest.mark.slow)])
 def test_a_worker_departs_when_sigterm_has_killed_its_loaders_processes(new_run, method):
     loader = f"DataLoader(toy.numbered(64), 2, **toy.loader_process('{method}'))"
     run = new_run(script(loader=loader)).start().train(1)

@@ -496,6 +496,7 @@ def test_workers_take_turns_although_nfs_locks_no_file_that_is_only_read(monkeyp
         flock(other, fcntl.LOCK_EX | fcntl.LOCK_NB)
 
 
+@pytest.mark.slow
 def test_lightning_does_not_take_a_task_of_slurm_for_its_rank(finished):
     text = f"""{COLD}
 os.environ["SLURM_PROCID"] = "2"

@@ -24,12 +24,13 @@ def summary(job):
     return json.loads(next(job.first.folder.glob("runs/*/summary.json")).read_text())
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize(
     ("data", "options"),
     [
         pytest.param("common", [], id="server"),
-        pytest.param("common", ["--gossip", "ring"], id="gossip", marks=pytest.mark.slow),
-        pytest.param("own", [], id="sites", marks=pytest.mark.slow),
+        pytest.param("common", ["--gossip", "ring"], id="gossip"),
+        pytest.param("own", [], id="sites"),
     ],
 )
 def test_a_machine_that_is_set_aside_trains_again_when_its_fault_is_over(tmp_path, data, options):

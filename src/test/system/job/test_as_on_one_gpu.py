@@ -10,6 +10,7 @@ from rig.job import Job, again
 from rig.paths import SCRIPTS
 
 
+@pytest.mark.slow
 def test_a_finished_run_of_500_steps_is_trained_on_to_1000_with_its_moments(tmp_path):
     with Job(tmp_path, 2, [SCRIPTS / "counted.py", SCRIPTS / "task.py"], ["500"], padding=0.02) as job:
         job.inject([again(0, 1)])

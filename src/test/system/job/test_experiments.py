@@ -25,6 +25,7 @@ def test_a_ring_takes_a_killed_peer_back_and_ends_with_one_model(tmp_path):
     assert "has lost its link" in next(job.first.folder.glob("state/logs/*")).read_text()
 
 
+@pytest.mark.slow
 def test_peers_may_come_later_and_have_one_model_at_each_meeting(tmp_path):
     with Job(tmp_path, 3, [SCRIPTS / "averaging_loop.py", SCRIPTS / "task.py"], members="2..4", padding=0.15) as job:
         job.first_words[:0] = ["--gossip", "ring"]

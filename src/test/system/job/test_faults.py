@@ -17,6 +17,7 @@ def long_absence(job):
     job.wait("the notice of machine 1", lambda: "this one waits" in job.machines[1].printed())
 
 
+@pytest.mark.slow
 def test_three_machines_survive_a_kill_a_sigterm_a_cut_a_reset_and_a_restart_of_the_first(
     tmp_path, timeouts, monkeypatch
 ):

@@ -71,7 +71,7 @@ def test_a_loop_with_a_closure_outlives_a_killed_worker_and_a_stop(tmp_path, met
     assert re.search(r"The run goes on from step [1-9]", job.first.printed())
 
 
-@pytest.mark.parametrize("method", ["mcm", *slow("ef", "marina-p", "choco", "sparseloco")])
+@pytest.mark.parametrize("method", slow("mcm", "ef", "marina-p", "choco", "sparseloco"))
 def test_a_loop_without_a_closure_keeps_its_own_pace_through_a_killed_worker(tmp_path, method):
     with Job(tmp_path, 3, [SCRIPTS / "own_loop.py", SCRIPTS / "task.py"], ["6", "own"], padding=0.03) as job:
         job.first_words[:0] = ["--method", method]

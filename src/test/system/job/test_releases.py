@@ -10,11 +10,11 @@ from rig.paths import RELEASED
 
 LAST = "c86f3c81/join", "c86f3c81/sites", "c86f3c81/gossip"
 WITH_SPLIT_RULE = "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/sites", *LAST
-OTHERS = "f44fc60b/join", "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/gossip", *LAST
+OTHERS = "1ae2d15/join", "f44fc60b/join", "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/gossip", *LAST
 SLOW = [pytest.param(each, marks=pytest.mark.slow) for each in OTHERS]
 
 
-@pytest.mark.parametrize("name", ["1ae2d15/join", "6ea7c4b2/sites", *SLOW])
+@pytest.mark.parametrize("name", ["6ea7c4b2/sites", *SLOW])
 def test_a_stored_run_continues_with_its_rule_although_its_ranks_have_shifted(tmp_path, name):
     stored = RELEASED / name
     with Job(tmp_path, 2, [stored / "train.py"]) as job:

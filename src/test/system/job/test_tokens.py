@@ -22,6 +22,7 @@ def assert_removed(command):
     assert REMOVED in command.printed().splitlines()[-1]
 
 
+@pytest.mark.slow
 def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(user):
     project = Project(user, "north")
     first_port, peers_port = free_ports(2)

@@ -81,6 +81,7 @@ def close_to(points):
     return [pytest.approx(point) for point in sorted(points)]
 
 
+@pytest.mark.slow
 def test_each_tracker_gets_one_whole_curve_through_a_takeover(tmp_path, timeouts, offline):
     timeouts("heartbeat = 10s, leader = 6s")
     with Loopback(tmp_path, SCRIPTS / "logging_loop.py") as run, ExitStack() as stack:

@@ -110,6 +110,7 @@ class Float64RunTest {
     }
 
     @Test
+    @Tag("slow")
     void aRestartedAndResumedRunInFragmentsIsExact() throws Exception {
         Files.createFile(directory.resolve("kill"));
         train(

@@ -181,6 +181,7 @@ class JoinRecoveryTest {
     }
 
     @Test
+    @Tag("slow")
     void aKilledServerContinuesWithTheSameBits() throws Exception {
         Process server = server("mine.conf");
         Process worker = worker("mine.conf");
@@ -297,6 +298,7 @@ class JoinRecoveryTest {
 
     /** Worker 0 takes its last steps only when worker 1 is preparing its return. That preparation lasts until the run is over. */
     @Test
+    @Tag("slow")
     void aWorkerLeavesInOrderAndGetsTheModelIfTheRunEndsDuringItsReturn() throws Exception {
         PythonScripts.assumePython("torch");
         String gates = """

@@ -269,6 +269,7 @@ class JoinTest {
     }
 
     @Tag("long")
+    @Tag("slow")
     @Test
     void aCertificateWithOnlyNamesIsEnough() throws Exception {
         Certificates certificates = new Certificates(directory);

@@ -106,6 +106,7 @@ class LivePageTest {
 
     @Test
     @Tag("long")
+    @Tag("slow")
     void thePageOfAJoinedMachineShowsTheRunAndKeepsHtmlAsText(@TempDir Path folders) throws Exception {
         try (Browser browser = new Browser(profile);
                 SiteMachines machines = new SiteMachines(folders, "<img src=z>train.py", SCRIPT)) {

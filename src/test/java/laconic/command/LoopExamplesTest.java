@@ -58,6 +58,7 @@ class LoopExamplesTest {
 
     /** One site alone could not exceed 0.25. */
     @Tag("long")
+    @Tag("slow")
     @Test
     void fourSitesLearnAllClasses() throws Exception {
         PythonScripts.assumePython("torch");

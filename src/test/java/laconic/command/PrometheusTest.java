@@ -117,6 +117,7 @@ class PrometheusTest {
 
     @Test
     @Tag("long")
+    @Tag("slow")
     void everyExpressionOfPanelsAndAlertsHasData() throws Exception {
         Path binary = prometheusBinary();
         PythonScripts.assumePython("torch");

@@ -145,6 +145,7 @@ class RecipesTest {
     }
 
     @Test
+    @Tag("slow")
     void accelerate() throws Exception {
         assertThat(printed("accelerated.py", "")).containsPattern("accuracy 0\\.9\\d+ after 384 steps");
     }

@@ -88,6 +88,7 @@ class StoredRunsTest {
     }
 
     @Tag("long")
+    @Tag("slow")
     @ParameterizedTest
     @CsvSource({"024cb729, 50", "1ae2d15, 100"})
     void resumesATrainingLoopWithADelay(String release, int round) throws IOException, InterruptedException {
@@ -105,6 +106,7 @@ class StoredRunsTest {
 
     /** Both members were killed, so the model is in the workers' checkpoints only. */
     @Tag("long")
+    @Tag("slow")
     @Test
     void theSameJoinContinuesWithTheAutomaticSettings() throws IOException, InterruptedException {
         PythonScripts.assumePython("torch");

@@ -250,6 +250,7 @@ class SyncRunTest {
 
     /** No evaluation has brought a model to the server, so the end has to. */
     @ParameterizedTest
+    @Tag("slow")
     @CsvSource(
             delimiter = '|',
             value = {

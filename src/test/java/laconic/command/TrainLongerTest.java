@@ -90,6 +90,7 @@ class TrainLongerTest {
     }
 
     @Test
+    @Tag("slow")
     void withASingleServer() throws Exception {
         joinTwice("method.type = sgd");
     }

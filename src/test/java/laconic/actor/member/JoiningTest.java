@@ -139,6 +139,7 @@ class JoiningTest {
 
     @Test
     @Tag("long")
+    @Tag("slow")
     void beginsAnew() throws Exception {
         int port = Ports.reserve();
         String seed = "127.0.0.1:" + port;
