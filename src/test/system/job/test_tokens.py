@@ -43,7 +43,8 @@ def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(u
     wait("links to the first machine and the peer", lambda: ports <= south.dialled_ports(), south, seconds=20)
 
     south.signal_family(signal.SIGSTOP)  # So only the other machines can close the connections.
-    assert "its machine is cut off" in user.run("north", "remove", "south")
+    # After 4 s of silence south no longer counts as connected, so a slow remove does not say "cut off".
+    assert "the token of south is revoked" in user.run("north", "remove", "south")
     wait("the end of its connections", lambda: not ports & south.dialled_ports(), seconds=CUT_OFF_SECONDS)
     south.signal_family(signal.SIGCONT)
     await_line(south, REMOVED)
