@@ -126,7 +126,7 @@ def text_of(words: list[str]) -> str:
     try:
         with open(words[1] if words[0].endswith("laconic_launch.py") else words[0], encoding="latin-1") as script:
             return script.read()
-    except OSError, IndexError:  # The launcher of laconic doctor may have no script.
+    except (OSError, IndexError):  # The launcher of laconic doctor may have no script.
         return ""
 
 

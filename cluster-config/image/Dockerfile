@@ -3,7 +3,7 @@
 #   pip wheel --no-deps --wheel-dir cluster-config/image .
 #   docker build --tag laconic:0.3.0 cluster-config/image
 #
-# BASE may be any image of Debian 13 or Ubuntu with Python 3.15 and pip. A PyTorch that it has is kept.
+# BASE may be any image of Debian 13 or Ubuntu with Python 3.12 or newer, and pip. A PyTorch that it has is kept.
 ARG BASE=python:3.15-slim-trixie
 FROM $BASE
 

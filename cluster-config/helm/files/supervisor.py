@@ -137,7 +137,7 @@ class Supervisor:
     def _tell_warnings(self, leader: Pod) -> None:
         try:
             warnings = json.loads(self.release.page(leader, "/live.json"))["run"]["warnings"]
-        except ValueError, KeyError, TypeError:  # The run has not begun.
+        except (ValueError, KeyError, TypeError):  # The run has not begun.
             return
         for text in warnings:
             if text not in self.warnings:

@@ -147,7 +147,7 @@ def test_a_waiting_process_installs_when_the_first_has_lost_its_jvm(project, env
     [
         ("laconic", []),
         ("Laconic_Training >= 0.3  # the trainer", []),
-        ("laconic-training[java,torch]==0.3.0", ["torch>=2.15"]),
+        ("laconic-training[java,torch]==0.3.0", ["torch>=2.11"]),
         ("laconic-training @ git+https://127.0.0.1/laconic", []),
         ("-e git+https://127.0.0.1/laconic#egg=laconic-training", []),
         ("./laconic_training-0.3.0-py3-none-any.whl", []),

@@ -5,7 +5,7 @@ pip checks the version too. But `LACONIC_PYTHON` may name any Python, which then
 
 import sys
 
-OLDEST = 3, 15
+OLDEST = 3, 12
 
 if sys.version_info[:2] < OLDEST:
     sys.exit(

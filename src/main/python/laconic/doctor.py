@@ -23,7 +23,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
-from laconic._script import imports, modules, source
+from laconic._script import imports, libraries, modules, source
 from laconic._trainers import versions
 
 if TYPE_CHECKING:
@@ -78,6 +78,8 @@ def check_pytorch(needed: bool) -> Check:
             FAILED if needed else NOTE,
             f"{_line(error)}; pip install torch, or name another Python in LACONIC_PYTHON",
         )
+    if refusal := libraries.torch_refusal(torch.__version__):
+        return Check("PyTorch", FAILED if needed else NOTE, refusal)
     return Check("PyTorch", OK, torch.__version__)
 
 

@@ -31,5 +31,5 @@ def copies() -> Path | None:
 def current() -> Duty:
     try:
         return Duty(*map(int, Path(os.environ[VARIABLE]).read_text().split()))
-    except KeyError, FileNotFoundError:
+    except (KeyError, FileNotFoundError):
         return Duty()

@@ -238,7 +238,7 @@ class Follower(Group):
     def from_leader[T](self, compute: Callable[[], T]) -> T:
         try:
             name, result = self._leader.recv()
-        except EOFError, ConnectionError:
+        except (EOFError, ConnectionError):
             os._exit(1)
         if name != compute.__name__:
             self.abort(UsageError("all processes of a worker must take the same steps, and make the same calls of run"))

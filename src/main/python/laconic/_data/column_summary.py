@@ -53,7 +53,7 @@ def _array(features: Any) -> np.ndarray:
     try:
         array = np.asarray(features)
         array = array.astype(np.float64) if array.dtype == object else array  # as of a DataFrame with several types
-    except TypeError, ValueError:  # Its text may quote a row.
+    except (TypeError, ValueError):  # Its text may quote a row.
         array = np.array("")
     if array.dtype.kind not in "biuf":
         raise UsageError(

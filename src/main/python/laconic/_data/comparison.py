@@ -221,7 +221,7 @@ def _sample(shard: Shard) -> dict[str, Any]:
         with RandomStream(("rows",), accelerators=False):  # GPUs of two types draw different numbers from one seed.
             try:
                 readings.append([_summaries(data[number]) for number in numbers])
-            except LookupError, TypeError, NotImplementedError:  # Its sampler gives it other keys than row numbers.
+            except (LookupError, TypeError, NotImplementedError):  # Its sampler gives it other keys than row numbers.
                 return {}
     augmented = {at for a, b in zip(*readings) for at in range(FIELDS) if not _close(a[at : at + 1], b[at : at + 1])}
     return {

@@ -22,7 +22,7 @@ def length(items: Any) -> int | None:
     """`len`, or None where that is not known."""
     try:
         return len(items)
-    except TypeError, NotImplementedError:
+    except (TypeError, NotImplementedError):
         return None
 
 

@@ -43,7 +43,7 @@ class Installation:
                 self._install(["numpy"])
             if requirements.import_path:
                 (site / "project.pth").write_bytes(bytes(requirements.import_path) + b"\n")
-        except Refusal, OSError:
+        except (Refusal, OSError):
             shutil.rmtree(self._folder, ignore_errors=True)
             raise
         shutil.rmtree(self._scratch, ignore_errors=True)

@@ -96,7 +96,7 @@ class Requirements:
             name = laconic[1] or laconic[2]
             self.notices.append(f"{name} in {file.name} is left out: scripts get the package of this Laconic")
             if re.search(r"\[[^]]*\btorch\b", line):
-                self.packages.append("torch>=2.15")
+                self.packages.append("torch>=2.11")
             return
         local = LOCAL.fullmatch(line)
         if local and (local["scheme"] or re.match(r"\.|.*/", local["path"]) or local["path"].endswith(ARCHIVES)):

@@ -61,7 +61,7 @@ class FileList:
                 name, written_by, guard = json.loads(rest)
                 if may_travel(name):
                     self.entries.append(Entry(name, int(size), int(millis), path, written_by, guard))
-        except OSError, ValueError:
+        except (OSError, ValueError):
             self.meeting, self.entries = [0, 0], []
 
     def write(self) -> None:

@@ -15,6 +15,8 @@ from functools import partial
 from types import FrameType
 from typing import Any, NoReturn
 
+import torch
+
 from laconic._channel import group, side_channel, sigterm
 from laconic._channel.channel import Channel, SilentChannel, open_channel
 from laconic._channel.deal_channel import DealChannel
@@ -34,7 +36,7 @@ from laconic._rounds.common_model import Weights
 from laconic._rounds.connection import Request
 from laconic._rounds.logged_metrics import LoggedMetrics
 from laconic._rounds.rounds import Events
-from laconic._script import optimizers
+from laconic._script import libraries, optimizers
 from laconic.errors import UsageError
 
 current: Loop | None = None
@@ -48,6 +50,8 @@ NO_TRAINER = TrainerSettings()
 def connect(model: Any, objects: Mapping[str, Any] | None, settings: LoopSettings) -> Loop | None:
     """Connects to the JVM, and makes a new loop the `current` one. None if there is no run."""
     global current
+    if refusal := libraries.torch_refusal(torch.__version__):
+        raise UsageError(refusal)
     channel = SilentChannel() if group.current.process else open_channel()
     if channel is None:
         return None

@@ -19,6 +19,16 @@ HARMLESS = re.compile(
 )
 """These show, log, configure or fetch, and compute nothing."""
 
+OLDEST_TORCH = 2, 11
+
+
+def torch_refusal(version: str) -> str | None:
+    """None for a supported version of PyTorch."""
+    if tuple(map(int, re.findall(r"\d+", version)[:2])) >= OLDEST_TORCH:
+        return None
+    oldest = ".".join(map(str, OLDEST_TORCH))
+    return f'Laconic needs PyTorch {oldest} or newer, and this Python has {version}: pip install "torch>={oldest}"'
+
 
 def versions() -> dict[str, str]:
     """Of `MAIN`, and of the packages that the script's files import. The build, such as +cu121, is left out."""
@@ -27,7 +37,7 @@ def versions() -> dict[str, str]:
     for name in sorted(each for each in {*MAIN, *_imported(script)} if not HARMLESS.fullmatch(each)):
         with suppress(Exception):  # A lazy module may raise anything, and most modules have no version.
             module = sys.modules[name]
-            if (release := re.match(r"\d+(\.\d+)*", module.__version__)) and not _is_standard(module.__file__ or ""):
+            if not _is_standard(module.__file__ or "") and (release := re.match(r"\d+(\.\d+)*", module.__version__)):
                 found[name] = release[0]
     return found
 

@@ -76,7 +76,7 @@ def new_main(script: str, module: str | None) -> tuple[CodeType, dict[str, objec
 
 
 def _fork_by_default() -> None:
-    """By Python's default, each process of a loader would run an unguarded script again, and fail.
+    """By the default of Python 3.14 and newer, each process of a loader would run an unguarded script again, and fail.
 
     After `set_start_method`, the script could not choose a method itself.
     """

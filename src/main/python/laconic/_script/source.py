@@ -29,7 +29,7 @@ def tree(file: str) -> ast.Module:
     """Empty for a file that cannot be read. A notebook's cells are in `linecache`."""
     try:
         return ast.parse("".join(linecache.getlines(file)))
-    except SyntaxError, ValueError:
+    except (SyntaxError, ValueError):
         return ast.Module([], [])
 
 
@@ -212,7 +212,7 @@ def awaits_global_step(method: Any) -> bool:
         return False
     try:
         nodes = list(ast.walk(ast.parse(textwrap.dedent(inspect.getsource(method)))))
-    except OSError, SyntaxError, TypeError:
+    except (OSError, SyntaxError, TypeError):
         return False
     names = {
         "global_step",

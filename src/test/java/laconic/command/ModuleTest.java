@@ -159,14 +159,14 @@ class ModuleTest {
         PythonScripts.assumePython("sys");
         Path old = write(
                 "old.py",
-                "import runpy, sys\nsys.version, sys.version_info = '3.14.8 (main)', (3, 14, 8)\n"
+                "import runpy, sys\nsys.version, sys.version_info = '3.11.7 (main)', (3, 11, 7)\n"
                         + "del sys.argv[0]\nrunpy.run_path(sys.argv[0])");
         List<String> python = new ArrayList<>(PythonScripts.PYTHON);
         python.add(old.toString());
         Scripts scripts = new Scripts(python, directory, false, null);
 
         assertThat(PythonChecks.oldVersion(scripts).orElseThrow())
-                .matches("Laconic needs Python 3.15 or newer, and .+ is Python 3.14.8; LACONIC_PYTHON .+");
+                .matches("Laconic needs Python 3.12 or newer, and .+ is Python 3.11.7; LACONIC_PYTHON .+");
         assertThat(PythonChecks.oldVersion(new Scripts(PythonScripts.PYTHON, directory, false, null)))
                 .isEmpty();
     }

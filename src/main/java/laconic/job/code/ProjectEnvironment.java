@@ -97,7 +97,7 @@ public final class ProjectEnvironment {
             return builder.start();
         } catch (IOException e) {
             throw new BadInputException(
-                    command.get(0) + " cannot be started; LACONIC_PYTHON may name a Python 3.15 or newer", e);
+                    command.get(0) + " cannot be started; LACONIC_PYTHON may name a Python 3.12 or newer", e);
         }
     }
 

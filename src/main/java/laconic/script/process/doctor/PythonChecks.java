@@ -26,7 +26,7 @@ public final class PythonChecks {
 
     private static final String PREFIX = "laconic-check ";
     private static final String REMEDY =
-            "; a script needs Python 3.15 or newer with NumPy, and LACONIC_PYTHON can name another Python";
+            "; a script needs Python 3.12 or newer with NumPy, and LACONIC_PYTHON can name another Python";
 
     private static final String DOCTOR = "from laconic.doctor import main\nmain()\n";
 
