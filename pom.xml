@@ -582,7 +582,25 @@
                   <exclude>io.prometheus:prometheus-metrics-exposition-formats</exclude>
                 </excludes>
               </artifactSet>
+              <minimizeJar>true</minimizeJar>
               <filters>
+                <filter>
+                  <!-- Only these three libraries lose the classes that no other class names. The others load classes by reflection.
+                       ShadedJarTest runs what needs the three. -->
+                  <artifact>*:*</artifact>
+                  <includes>
+                    <include>%regex[(?!org/(bouncycastle|eclipse/jgit|ojalgo)/).*]</include>
+                  </includes>
+                  <excludeDefaults>false</excludeDefaults>
+                </filter>
+                <filter>
+                  <!-- Bouncy Castle as a provider of algorithms, which would keep most of its classes. Ours are the JDK's. -->
+                  <artifact>org.bouncycastle:*</artifact>
+                  <excludes>
+                    <exclude>META-INF/services/java.security.Provider</exclude>
+                    <exclude>META-INF/versions/*/org/bouncycastle/**/provider/**</exclude>
+                  </excludes>
+                </filter>
                 <filter>
                   <!-- Chinese, Japanese and Korean fonts of PDF files that somebody else wrote. -->
                   <artifact>org.apache.pdfbox:fontbox</artifact>
@@ -613,6 +631,12 @@
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
                   <resource>META-INF/NOTICE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE</resource>
+                </transformer>
+                <transformer implementation="org.apache.maven.plugins.shade.resource.AppendingTransformer">
+                  <resource>META-INF/LICENSE.txt</resource>
                 </transformer>
                 <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer">
                   <mainClass>${main.class}</mainClass>

@@ -56,4 +56,7 @@ class WithJar(BuildHookInterface):
             )
         # Hatchling stores a copy for each link, as among the licences, and keeps the executable bits.
         build_data["force_include"][str(runtime)] = "laconic/java-runtime"
+        # Only this wheel has the runtime, and Hatchling gives a build hook no public way to change its metadata.
+        core = self.metadata.core
+        core._license_expression = f"{core.license_expression} AND GPL-2.0-only WITH Classpath-exception-2.0"
         build_data.update(tag=f"py3-none-{platform}", pure_python=False)
