@@ -92,13 +92,12 @@ def test_a_script_trains_without_java_after_pip(wheel, tmp_path):
         assert "sharing" in run(java, "-Xshare:on", heap, "-version")
 
 
-def test_the_runtime_comes_after_java_home_and_before_the_path_after_uv(wheel, tmp_path):
+def test_the_runtime_comes_before_the_path_and_a_broken_java_home_after_uv(wheel, tmp_path):
     variables = install(wheel, tmp_path, "uv")
     (tmp_path / "bin" / "java").symlink_to(shutil.which("false"))
     report = run("laconic", "doctor", env=variables, cwd=tmp_path)
     assert report.endswith("ready\n") and "no Vector API" not in report
-    refusal = run("laconic", "--version", check=False, env={**variables, "JAVA_HOME": str(tmp_path)})
-    assert f"{tmp_path}/bin/java does not run" in refusal
+    run("laconic", "--version", env={**variables, "JAVA_HOME": str(tmp_path)})
 
 
 def test_the_runtime_draws_a_figure(wheel, tmp_path):
