@@ -204,6 +204,7 @@ class Run:
         # the replies of all side channels; the workers that have reported all their steps
         self.pieces, self.departed, self.jumps = [], set(), []
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
+        self.gpus = {}  # by worker, all readings that it has sent
         self.sent = None  # if a test sets it to a dict: for each way out of the scripts, all bytes
         self.site_seed = "tests"
         self.posts = []  # of second moments: the site, the round, and the factors
@@ -413,6 +414,8 @@ class Run:
             self.tallies[rank] = fields["tally"]
         elif "site_note" in fields:
             self.sites[rank] = fields["site_note"]
+        elif "gpus" in fields:
+            self.gpus.setdefault(rank, []).append(fields["gpus"])
         elif "jump" in fields:
             self.jumps.append((rank, fields["jump"]))
         elif "departed" in fields:

@@ -43,6 +43,30 @@ def test_a_run_has_the_model_of_plain_pytorch(finished, delay, fragments):
     assert run.codes == {0: 0, 1: 0} and not run.warnings
     assert all(each["device"].startswith("cuda") for each in run.description.values())
     assert_close(run.model, replayed(run, 0.9))
+    assert all(0 < reading["usedBytes"] < reading["totalBytes"] for rank in (0, 1) for (reading,) in run.gpus[rank])
+
+
+def test_a_reading_has_the_gpus_name_and_memory(last):
+    held = torch.zeros(1 << 20, device=last)
+    (reading,) = _device.gpu_memory([torch.device("cpu"), last])
+    assert _device.describe(last) == {"device": f"{last} ({reading['name']})", "device_id": reading["id"]}
+    assert held.nbytes <= reading["usedBytes"] < reading["totalBytes"]
+
+
+def test_no_memory_is_read_during_the_capture_of_a_graph(last, monkeypatch):
+    count = torch.zeros(1, device=last)
+    if not gpu.IS_REAL:
+        with monkeypatch.context() as patch:
+            patch.setattr(torch.cuda, "is_current_stream_capturing", lambda: True)
+            assert _device.gpu_memory([last]) is None
+        return
+    with torch.cuda.device(last):
+        graph = torch.cuda.CUDAGraph()
+        with torch.cuda.graph(graph, stream=torch.cuda.Stream(last)):
+            count += 1
+            assert _device.gpu_memory([last]) is None
+        graph.replay()
+    assert count.item() == 1
 
 
 def test_a_worker_returns_at_its_own_pace(new_run):
@@ -98,4 +122,5 @@ GROUP = """
 def test_a_group_trains_and_destroys_its_process_group_at_its_exit(finished):
     run = finished(script(GROUP), workers=1, processes=2, forks_followers=not gpu.IS_REAL)
     assert run.codes == {0: 0} and not run.errors and np.isfinite(run.x).all()
+    assert len({reading["id"] for reading in run.gpus[0][-1]}) == 2
     assert run.values("destroyed") == [[True, True]] and "exit handlers" not in run.output(0)

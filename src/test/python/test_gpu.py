@@ -198,6 +198,30 @@ def test_the_description_names_the_gpu(new_run):
     ]
 
 
+def test_reading_the_memory_waits_for_nothing_and_asks_no_other_gpu(gpus, monkeypatch):
+    asked = []
+    with monkeypatch.context() as patch:
+        patch.setattr(torch.cuda, "mem_get_info", lambda device: asked.append(device.index) or (1, 4))
+        readings = _device.gpu_memory([torch.device("cuda:3")])
+    assert readings == [{"name": "Stand-in", "id": "GPU-3", "usedBytes": 3, "totalBytes": 4}]
+    assert asked == [3] and gpus.current == 0 and not gpus.take_counts()["waits"]
+
+
+GROWING = """
+    import itertools, laconic._rounds.status
+    laconic._rounds.status.GPU_SECONDS, readings = 0, itertools.count()
+    gpu.install()
+    torch.cuda.mem_get_info = lambda device: (100 - min(next(readings), 2), 100)
+    model.to("cuda")
+"""
+
+
+@pytest.mark.parametrize("given", ["", "data='own'"])
+def test_each_change_of_the_memory_is_sent(finished, given):
+    run = finished(script(GROWING, given=given))
+    assert run.codes == {0: 0, 1: 0} and [each["usedBytes"] for (each,) in run.gpus[1]] == [0, 1, 2]
+
+
 def served(folder, device, steps):
     """The replies and vectors of a served module after two rounds."""
     folder.mkdir()

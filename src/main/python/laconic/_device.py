@@ -201,6 +201,24 @@ def describe(device: torch.device) -> dict[str, str]:
     return {"device": f"{device} ({properties.name})", "device_id": str(properties.uuid)}
 
 
+def gpu_memory(devices: Iterable[torch.device]) -> list[dict[str, Any]] | None:
+    """The name, id and memory of these GPUs, as in `Gpus.java`. None during the capture of a graph, which a question to
+    the driver could spoil.
+
+    Waits for no kernel. The devices must hold tensors of this process, because asking another one takes memory there.
+    """
+    gpus = [each for each in devices if each.type == "cuda"]
+    if gpus and torch.cuda.is_current_stream_capturing():
+        return None
+    readings = []
+    for gpu in gpus:
+        properties, (free, total) = torch.cuda.get_device_properties(gpu), torch.cuda.mem_get_info(gpu)
+        readings.append(
+            {"name": properties.name, "id": str(properties.uuid), "usedBytes": total - free, "totalBytes": total}
+        )
+    return readings
+
+
 def accelerators() -> list[str]:
     """The names of all accelerators that torch can use here."""
     gpus = [f"cuda:{index}" for index in range(torch.cuda.device_count() if torch.cuda.is_available() else 0)]

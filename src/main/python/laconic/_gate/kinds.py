@@ -131,6 +131,11 @@ def kinds(shared: Shared) -> list[Kind]:
             },
         ),
         Kind(
+            "each GPU's name and id, its memory, and how much of that is in use",
+            "throughout",
+            {"field gpus": list_of(record({"name": NAME, "id": NAME, **numbers("usedBytes", "totalBytes")}))},
+        ),
+        Kind(
             "the learning rates, and the optimizers' numeric settings",
             "throughout",
             {

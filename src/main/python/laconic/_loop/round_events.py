@@ -5,6 +5,7 @@ from __future__ import annotations
 import sys
 from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext
+from typing import Any
 
 from laconic import _device
 from laconic._loop.connected_script import ConnectedScript
@@ -36,6 +37,7 @@ class RoundEvents:
         self._script, self._tensors, self._parts, self._tally = script, tensors, parts, tally
         self._depart, self._leave = depart, leave
         self._has_said_set_aside = False
+        self._told_gpus: list[dict[str, Any]] = []
 
     def callbacks(self) -> Events:
         return Events(
@@ -62,6 +64,9 @@ class RoundEvents:
         def collected() -> tuple[Numbers, Numbers]:
             means, progress, values = numbers(script.sharing.worker)
             script.tell_logged(values)
+            if script.status.gpus != self._told_gpus:
+                self._told_gpus = script.status.gpus
+                script.connection.tell({"gpus": self._told_gpus})
             publish_buffers()
             parts.script_checks.check_buffers()
             parts.meetings.publish(script.connection.round + 1)

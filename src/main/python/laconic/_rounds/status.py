@@ -1,8 +1,10 @@
-"""Collects a training loop's progress for the terminal and the web pages: step, epoch, loss, and counts of samples and
-tokens."""
+"""Collects a training loop's progress for the terminal and the web pages: step, epoch, loss, counts of samples and
+tokens, and the GPUs' memory."""
 
 from __future__ import annotations
 
+import math
+import time
 from collections.abc import Callable
 from typing import Any
 
@@ -22,6 +24,9 @@ COUNTS = "samples", "tokens"
 COMPARED = 16
 """The number of values sampled from each parameter, to check that a worker's processes have equal models."""
 
+GPU_SECONDS = 1.0
+"""The least time between two readings of the GPUs' memory. The driver may take milliseconds, and so may a round."""
+
 
 class Status:
     """A loop's progress. Unknown values are None."""
@@ -34,6 +39,9 @@ class Status:
         self.validation_loss: float | None = None  # the loss of a trainer's last evaluation
         self.samples = 0  # in all batches so far, for a script that does not log them
         self._reported: dict[str, int] = {}
+        self.gpus: list[dict[str, Any]] = []  # as of the last round; in a group's first process, those of all
+        self._own_gpus: list[dict[str, Any]] = []
+        self._gpus_read_at = -math.inf
 
     def position(self, step: int) -> dict[str, float]:
         step = self.last_step or step
@@ -70,10 +78,12 @@ class Status:
                 **self.take_counts(logged.counts),
                 **({"loss": means["loss"]} if "loss" in means else {}),
             }
+            self.gpus = self._read_gpus(trained)
             if group.current.size == 1:
                 return means, status, values
-            own = means, status, values, torch.cat(samples).numpy()
-            all_means, statuses, all_values, models = zip(*group.current.gather(own))
+            own = means, status, values, torch.cat(samples).numpy(), self.gpus
+            all_means, statuses, all_values, models, gpus = zip(*group.current.gather(own))
+            self.gpus = [gpu for of_process in gpus for gpu in of_process]
             if not all(np.allclose(models[0], each, rtol=1e-4, atol=1e-7, equal_nan=True) for each in models):
                 raise UsageError(
                     f"the processes of worker {worker} have different models after their steps: wrap all that is"
@@ -82,6 +92,12 @@ class Status:
             return _combined(all_means), _combined(statuses), of_group(all_values)
 
         return of_worker
+
+    def _read_gpus(self, trained: TrainedParameters) -> list[dict[str, Any]]:
+        if time.monotonic() - self._gpus_read_at >= GPU_SECONDS:
+            self._own_gpus = _device.gpu_memory(trained.devices()) or self._own_gpus
+            self._gpus_read_at = time.monotonic()
+        return self._own_gpus
 
 
 def _combined(numbers: tuple[dict[str, Any], ...]) -> dict[str, float]:

@@ -70,6 +70,14 @@ function loopTiles(run) {
   ].filter(([, value]) => known(value)).map(([label, value, text]) => [label, text(value)]);
 }
 
+// A table has the column of GPUs only if one of its rows has a GPU. Returns what gives a row's cell, in a list of none or one.
+function gpuColumn(header, rows) {
+  const isShown = rows.some(row => row.gpus?.length), gib = bytes => (bytes / 2 ** 30).toFixed(1);
+  const line = gpu => element('div', {}, `${gpu.name}, ${gib(gpu.used_bytes)} of ${gib(gpu.total_bytes)} GiB`);
+  byId(header).hidden = !isShown;
+  return ({ gpus }) => isShown ? [element('td', {}, ...(gpus.length ? gpus.map(line) : ['–']))] : [];
+}
+
 function workers({ findings, workers }, names) {
   byId('findings').replaceChildren(...findings.map(text => element('p', { class: 'finding' }, text)));
   const cell = (text, slow) => slow ? element('td', { class: 'slow' }, `slow: ${text}`) : element('td', {}, text);
@@ -79,6 +87,7 @@ function workers({ findings, workers }, names) {
     bar.style.width = `${100 * share}%`;
     return bar;
   };
+  const gpus = gpuColumn('workers-gpu', state.job ? [] : workers); // A job has them in its table of machines.
   byId('workers').replaceChildren(...workers.map(worker => element('tr', {},
       cell(worker.worker + (names[worker.worker] ? ` (${names[worker.worker]})` : '')),
       cell(number(worker.step, 9) + (known(worker.step_share) && !state.job ? `, takes ${percent(worker.step_share)}` : '')),
@@ -86,7 +95,7 @@ function workers({ findings, workers }, names) {
       cell(element('div', { class: 'bar' },
           part('train', worker.train_share), part('link', worker.link_wait_share), part('peers', worker.peer_wait_share))),
       cell(percent(worker.train_share)), cell(percent(worker.link_busy_share), worker.slow_link),
-      cell(measure(worker.sent_mbit_per_s, 1, 'Mbit/s')), cell(measure(worker.round_trip_s, 1000, 'ms')))));
+      cell(measure(worker.sent_mbit_per_s, 1, 'Mbit/s')), cell(measure(worker.round_trip_s, 1000, 'ms')), ...gpus(worker))));
 }
 
 // The nodes that have come, and those of them that are lost.
@@ -259,11 +268,11 @@ function ownName({ status, run }) {
 }
 
 function machines(list) {
-  const cell = text => element('td', {}, text || '–');
+  const cell = text => element('td', {}, text || '–'), gpus = gpuColumn('machines-gpu', list);
   byId('machines').replaceChildren(...list.map(machine => element('tr', {},
       cell(machine.name + (machine.site && machine.site !== machine.name ? ` (${machine.site})` : '')),
       element('td', machine.state === 'lost' ? { class: 'bad' } : {}, machine.state),
-      cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), cell(percent(machine.step_share)),
+      cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), ...gpus(machine), cell(percent(machine.step_share)),
       cell(machine.role), cell(machine.workers.join(', ')), cell(machine.address))));
 }
 

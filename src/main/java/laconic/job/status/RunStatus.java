@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import java.util.Locale;
+import laconic.node.event.Gpus;
 
 /**
  * One machine's view of its run. The components are the fields of {@code laconic status --json}. An unknown value is null.
@@ -87,7 +88,13 @@ public record RunStatus(
             Long step,
             Double stepShare,
             Double loss,
-            Long memoryBytes) {}
+            Long memoryBytes,
+            List<Gpus.Gpu> gpus) {
+
+        public Machine {
+            gpus = gpus == null ? List.of() : gpus;
+        }
+    }
 
     public static RunStatus read(InputStream in) throws IOException {
         return JSON.readValue(in, RunStatus.class);

@@ -139,7 +139,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 null,
                 null,
                 null,
-                null)));
+                null,
+                List.of())));
         all.sort(Comparator.comparing(RunStatus.Machine::role).thenComparing(RunStatus.Machine::name));
         return all;
     }
@@ -168,7 +169,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 whole(own.max(Field.STEP)),
                 known(own.sum(Field.STEP_SHARE) / run.loops().sum(Field.STEP_SHARE)),
                 known(own.trainLoss()),
-                whole(own.max(Field.MEMORY_BYTES)));
+                whole(own.max(Field.MEMORY_BYTES)),
+                run.gpus().of(workers));
     }
 
     private static Optional<WorkerNames.Name> nameOf(int worker, LiveRun.Snapshot run) {

@@ -1,20 +1,25 @@
 package laconic.job.status;
 
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import laconic.node.event.Gpus;
 import laconic.report.terminal.RemoteProgress;
 
 /** A {@link RunStatus} for a terminal. */
 public final class StatusText {
 
     private static final List<String> HEADER =
-            List.of("machine", "address", "role", "state", "token", "worker", "step", "share", "loss", "memory");
+            List.of("machine", "address", "role", "state", "token", "worker", "step", "share", "loss", "memory", "gpu");
 
     private static final int WARNINGS_MAX = 3;
+    private static final double GIB = 1 << 30;
 
     private StatusText() {}
 
@@ -50,7 +55,8 @@ public final class StatusText {
     private static List<String> table(List<RunStatus.Machine> machines) {
         List<List<String>> rows = new ArrayList<>(List.of(HEADER));
         machines.forEach(each -> rows.add(row(each)));
-        String format = IntStream.range(0, HEADER.size())
+        boolean hasGpus = machines.stream().anyMatch(each -> !each.gpus().isEmpty());
+        String format = IntStream.range(0, HEADER.size() - (hasGpus ? 0 : 1))
                 .map(column -> rows.stream()
                         .mapToInt(row -> row.get(column).length())
                         .max()
@@ -76,7 +82,25 @@ public final class StatusText {
                 cell("%d", machine.step()),
                 cell("%.0f %%", machine.stepShare() == null ? null : 100 * machine.stepShare()),
                 cell("%.4g", machine.loss()),
-                cell("%.2f GB", machine.memoryBytes() == null ? null : machine.memoryBytes() / 1e9));
+                cell("%.2f GB", machine.memoryBytes() == null ? null : machine.memoryBytes() / 1e9),
+                machine.gpus().isEmpty() ? "-" : gpus(machine.gpus()));
+    }
+
+    private static String gpus(List<Gpus.Gpu> all) {
+        return all.stream()
+                .collect(Collectors.groupingBy(Gpus.Gpu::name, LinkedHashMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(StatusText::alike)
+                .collect(Collectors.joining("; "));
+    }
+
+    /** Such as {@code 8 x NVIDIA H200, up to 71.2 of 139.8 GiB}. The fullest GPU is the one that ends a training. */
+    private static String alike(List<Gpus.Gpu> gpus) {
+        Gpus.Gpu fullest = Collections.max(gpus, Comparator.comparingLong(Gpus.Gpu::usedBytes));
+        String names = gpus.size() == 1 ? fullest.name() + "," : gpus.size() + " x " + fullest.name() + ", up to";
+        return String.format(
+                Locale.ROOT, "%s %.1f of %.1f GiB", names, fullest.usedBytes() / GIB, fullest.totalBytes() / GIB);
     }
 
     private static String cell(String format, Object value) {

@@ -20,6 +20,7 @@ public sealed interface RunEvent
                 Validation,
                 SiteTable,
                 WorkerNames,
+                Gpus,
                 Tally {
 
     /** The words for the user. Only code that prints or stores them calls this. */

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Gpus;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
 
@@ -33,7 +34,7 @@ final class LiveLoops {
     }
 
     /** The loops' state for a JSON writer; null for a run without training loops, and before their first report. */
-    Map<String, Object> view(Row newest) {
+    Map<String, Object> view(Row newest, Gpus gpus) {
         LoopProgress now = recent.current();
         if (now.lines().isEmpty()) {
             return null;
@@ -42,7 +43,9 @@ final class LiveLoops {
         view.put("left", LiveRun.known(recent.secondsLeft()));
         view.put("evaluated_loss", LiveRun.known(Row.evaluatedLoss(newest)));
         view.put("findings", List.copyOf(now.findings().values()));
-        view.put("workers", now.lines().stream().map(line -> worker(now, line)).toList());
+        view.put(
+                "workers",
+                now.lines().stream().map(line -> worker(now, line, gpus)).toList());
         view.put("curves", Map.of("step", curve(0), "time_s", curve(1), "train_loss", curve(2)));
         return view;
     }
@@ -51,13 +54,18 @@ final class LiveLoops {
         return points.stream().map(point -> LiveRun.known(point[index])).toList();
     }
 
-    private static Map<String, Object> worker(LoopProgress all, LoopProgress.Line line) {
+    private static Map<String, Object> worker(LoopProgress all, LoopProgress.Line line, Gpus gpus) {
         Map<String, Object> worker = new LinkedHashMap<>();
         for (Field field : Field.values()) {
             worker.put(field.key(), LiveRun.known(line.get(field)));
         }
         worker.put("slow", all.isSlow(line));
         worker.put("slow_link", all.hasSlowLink(line));
+        worker.put("gpus", gpus.of(line.worker()).stream().map(LiveLoops::gpu).toList());
         return worker;
+    }
+
+    private static Map<String, Object> gpu(Gpus.Gpu gpu) {
+        return Map.of("name", gpu.name(), "used_bytes", gpu.usedBytes(), "total_bytes", gpu.totalBytes());
     }
 }

@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Gpus;
 import laconic.node.event.Limit;
 import laconic.node.event.Logged;
 import laconic.node.event.LoopProgress;
@@ -50,6 +51,7 @@ public final class LiveRun implements Consumer<Report> {
     private final Set<String> warnings = new LinkedHashSet<>();
 
     private WorkerNames workerNames = WorkerNames.NONE;
+    private Gpus gpus = Gpus.NONE;
     private RunOutline outline;
     private StopProgress approach;
     private Map<String, int[]> hosts = Map.of();
@@ -96,6 +98,7 @@ public final class LiveRun implements Consumer<Report> {
             boolean hasRounds,
             Map<String, int[]> hosts,
             WorkerNames names,
+            Gpus gpus,
             List<Integer> lost,
             Optional<String> wanted,
             Optional<String> limit,
@@ -189,6 +192,8 @@ public final class LiveRun implements Consumer<Report> {
             choice = chosen.text();
         } else if (report instanceof Report.Script script && script.event() instanceof WorkerNames names) {
             workerNames = names;
+        } else if (report instanceof Report.Script script && script.event() instanceof Gpus now) {
+            gpus = now;
         } else if (report instanceof Report.Script script
                 && (script.event() instanceof RunEvent.Warning || script.event() instanceof RunEvent.LostState)) {
             warnings.add(workerNames.in(script.event()));
@@ -290,6 +295,7 @@ public final class LiveRun implements Consumer<Report> {
                 newestRound >= 0,
                 hosts,
                 workerNames,
+                gpus,
                 gone,
                 Optional.ofNullable(wanted),
                 limit,
@@ -335,7 +341,7 @@ public final class LiveRun implements Consumer<Report> {
         view.put("validation_loss", known(validationLoss));
         view.put("choice", choice);
         view.put("warnings", List.copyOf(warnings));
-        view.put("loops", loops.view(newest));
+        view.put("loops", loops.view(newest, gpus));
         view.put("logged", numbers.view());
         view.put("edges", outline.edges());
         view.put("events", new ArrayList<>(events));

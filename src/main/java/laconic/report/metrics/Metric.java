@@ -165,6 +165,14 @@ public enum Metric {
             "bytes",
             "Resident memory of the JVM and the scripts on a training loop's machine; Linux only",
             Metric.NODE),
+    NODE_GPU_USED(
+            "node.gpu.used",
+            "bytes",
+            "Memory that all processes use on a training loop's GPU. gpu: counts the worker's GPUs from 0; device: the GPU's name",
+            Metric.NODE,
+            "gpu",
+            "device"),
+    NODE_GPU_SIZE("node.gpu.size", "bytes", "All memory of that GPU", Metric.NODE, "gpu", "device"),
     SCRIPT_TURN("script.turn.steps", "", "Steps in which a worker sends every parameter once"),
     SCRIPT_BITS("script.bit.width", "", "Bits for each sent parameter; absent without the automatic settings"),
     SCRIPT_DISTANCE(
@@ -235,7 +243,10 @@ public enum Metric {
 
     /** Registers a gauge whose series come and go. */
     MultiGauge rows(MeterRegistry registry) {
-        return MultiGauge.builder(id).description(meaning).register(registry);
+        return MultiGauge.builder(id)
+                .description(meaning)
+                .baseUnit(unit.isEmpty() ? null : unit)
+                .register(registry);
     }
 
     /** Registers a counter that reads a sum stored elsewhere. */

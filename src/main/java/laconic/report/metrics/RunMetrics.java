@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.Gpus;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.LoopProgress.Field;
 import laconic.node.event.RunEvent;
@@ -89,6 +90,8 @@ public final class RunMetrics implements Consumer<Report> {
     private final BitSet timed = new BitSet();
 
     private final MultiGauge names;
+    private final MultiGauge gpuUsed;
+    private final MultiGauge gpuSize;
     /** The nodes that the hub has given up. It may notice a loss before the cluster does. */
     private final BitSet givenUp = new BitSet();
 
@@ -140,6 +143,8 @@ public final class RunMetrics implements Consumer<Report> {
         cancelled = Metric.RUNS.counter(registry, "cancelled");
         incidents = Metric.INCIDENTS.counters(registry, Report.Incident.Kind.values());
         names = Metric.NODE_INFO.rows(registry);
+        gpuUsed = Metric.NODE_GPU_USED.rows(registry);
+        gpuSize = Metric.NODE_GPU_SIZE.rows(registry);
         Metric.RUN_ACTIVE.gauge(registry, () -> active ? 1 : 0);
         Metric.LOSS.gauge(registry, () -> row.loss());
         Metric.GAP.gauge(registry, () -> row.gap());
@@ -247,6 +252,7 @@ public final class RunMetrics implements Consumer<Report> {
             nodes.add(node);
         }
         name(WorkerNames.NONE);
+        measure(Gpus.NONE);
     }
 
     private void name(WorkerNames now) {
@@ -255,6 +261,22 @@ public final class RunMetrics implements Consumer<Report> {
             rows.add(MultiGauge.Row.of(Tags.of("node", Integer.toString(node), "name", now.in("worker " + node)), 1));
         }
         names.register(rows);
+    }
+
+    private void measure(Gpus now) {
+        List<MultiGauge.Row<?>> used = new ArrayList<>();
+        List<MultiGauge.Row<?>> sizes = new ArrayList<>();
+        for (int node = 0; node < Math.min(nodes.size(), nodesMax); node++) {
+            List<Gpus.Gpu> own = now.of(node);
+            for (int k = 0; k < own.size(); k++) {
+                Gpus.Gpu gpu = own.get(k);
+                Tags tags = Tags.of("node", Integer.toString(node), "gpu", Integer.toString(k), "device", gpu.name());
+                used.add(MultiGauge.Row.of(tags, gpu.usedBytes()));
+                sizes.add(MultiGauge.Row.of(tags, gpu.totalBytes()));
+            }
+        }
+        gpuUsed.register(used, true);
+        gpuSize.register(sizes, true);
     }
 
     @Override
@@ -281,6 +303,8 @@ public final class RunMetrics implements Consumer<Report> {
             hasLossAlarm = alarm.isOn();
         } else if (report.event() instanceof WorkerNames now) {
             name(now);
+        } else if (report.event() instanceof Gpus now) {
+            measure(now);
         }
     }
 

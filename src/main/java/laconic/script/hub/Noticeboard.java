@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
@@ -37,11 +38,15 @@ final class Noticeboard {
     private final Map<Integer, Tally> tallies = new TreeMap<>();
     private final Map<Integer, WorkerNames.Name> names = new TreeMap<>();
     private final SortedMap<Integer, Logged> logged = new TreeMap<>();
+    private final Map<Integer, List<Gpus.Gpu>> gpus = new TreeMap<>();
     private final SiteWatch sites;
     private final MixingWatch mixing;
     private volatile boolean isStopping;
     private boolean areAllReachable = true;
     private List<String> toldAwaited = List.of();
+    /** Null at first, so that the first report replaces the GPUs that an earlier hub has reported. */
+    private Gpus toldGpus;
+
     private long toldRepeated;
     private long toldMissed;
 
@@ -86,6 +91,7 @@ final class Noticeboard {
         if (note.meter() != null) {
             meter.add(worker, note.meter());
             waits.add(worker, note.meter().spent());
+            gpus.put(worker, note.meter().gpus());
         }
         if (note.logged() != null) {
             logged.merge(worker, note.logged(), Logged::plus);
@@ -138,6 +144,7 @@ final class Noticeboard {
             meter.onLost(lost);
             limit.onLost(lost);
             sites.onLost(lost);
+            gpus.remove(lost);
         }
     }
 
@@ -177,6 +184,7 @@ final class Noticeboard {
         losses.onReport(progress);
         reportAwaited(progress, nanos);
         if (!progress.lines().isEmpty()) {
+            reportGpus();
             events.accept(progress);
         }
         reportLogged(nanos);
@@ -196,6 +204,15 @@ final class Noticeboard {
     /** No further report may come, so logged numbers no longer wait for one. Any thread may call this. */
     void expectStop() {
         isStopping = true;
+    }
+
+    private void reportGpus() {
+        gpus.values().removeIf(List::isEmpty);
+        Gpus now = new Gpus(new TreeMap<>(gpus));
+        if (!now.equals(toldGpus)) {
+            toldGpus = now;
+            events.accept(now);
+        }
     }
 
     private void reportLogged(long nanos) {

@@ -1,6 +1,8 @@
 package laconic.script.message;
 
+import java.util.List;
 import java.util.Map;
+import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.Tally;
 import laconic.node.event.WorkerNames;
@@ -44,5 +46,5 @@ public record Note(
     }
 
     /** The measurements since the last ones. {@code roundTrip} is the seconds of the last note; NaN for none. */
-    public record Meter(TimeSpent spent, LinkClock.Reading link, double roundTrip) {}
+    public record Meter(TimeSpent spent, LinkClock.Reading link, double roundTrip, List<Gpus.Gpu> gpus) {}
 }

@@ -17,6 +17,7 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
 import laconic.node.event.Tally;
@@ -68,6 +69,7 @@ final class PublishedState {
     private volatile Tally tally;
     private volatile String siteName;
     volatile SiteNote site;
+    volatile List<Gpus.Gpu> gpus = List.of();
     volatile Runnable onDeparted = () -> {};
     volatile Runnable onFirstJump = () -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
@@ -127,6 +129,8 @@ final class PublishedState {
             }
         } else if (fields.has("site_note")) {
             site = JSON.convertValue(fields.get("site_note"), SiteNote.class);
+        } else if (fields.has("gpus")) {
+            gpus = List.of(JSON.convertValue(fields.get("gpus"), Gpus.Gpu[].class));
         } else if (fields.has("site_name")) {
             siteName = fields.get("site_name").textValue();
         } else if (fields.has("early")) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +14,7 @@ import laconic.node.FetchProgress;
 import laconic.node.Node;
 import laconic.node.Report;
 import laconic.node.event.Devices;
+import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
 import laconic.script.channel.DealChannel;
@@ -289,6 +291,11 @@ public final class TrainingLoop implements Loop {
         return times.take()
                 .plus(new TimeSpent(0, 0, 0, 0, PublishedState.figures(position(), true)))
                 .plus(TimeSpent.of(TimeSpent.Figure.MEMORY, ResidentMemory.bytes()));
+    }
+
+    @Override
+    public List<Gpus.Gpu> gpus() {
+        return published.gpus;
     }
 
     @Override

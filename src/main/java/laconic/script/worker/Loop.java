@@ -1,9 +1,11 @@
 package laconic.script.worker;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import laconic.math.Ranges;
 import laconic.node.Report;
+import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.script.choice.Calibration;
 import laconic.script.deal.Hand;
@@ -55,6 +57,11 @@ public interface Loop {
     Calibration.Timings takeTimings();
 
     TimeSpent takeTimeSpent();
+
+    /** The script's newest readings; empty without a GPU. */
+    default List<Gpus.Gpu> gpus() {
+        return List.of();
+    }
 
     /** What the script has logged since the last call. */
     default Logged takeLogged() {

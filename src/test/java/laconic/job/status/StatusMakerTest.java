@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import laconic.node.Report;
+import laconic.node.event.Gpus;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.node.event.WorkerNames;
@@ -194,6 +196,50 @@ class StatusMakerTest {
                         "  north    127.0.0.1  leader  training  common  0       40    -      1.000  -",
                         "  lima     127.0.0.1  worker  training  own     1       41    -      2.000  -",
                         "  oslo     -          worker  lost      -       2       -     -      -      -");
+    }
+
+    @Test
+    void aRunWithGpusHasAColumnForThem() throws IOException {
+        TermView term = training(0, 1, 2);
+        run.accept(new Report.Script(
+                3,
+                1,
+                new Gpus(Map.of(
+                        0, List.of(gpu("a", 12)),
+                        1,
+                                List.of(
+                                        gpu("b", 30),
+                                        gpu("c", 50),
+                                        gpu("b", 31),
+                                        new Gpus.Gpu("T4", "d", 1L << 29, 15L << 30))))));
+
+        RunStatus status = maker(List.of(), "lima", "oslo").of(term);
+
+        assertThat(StatusText.lines(status))
+                .endsWith(
+                        "  machine  address    role    state     token   worker  step  share  loss   memory  gpu",
+                        "  north    127.0.0.1  leader  training  common  0       40    -      1.000  -       H200, 12.0 of 140.0 GiB",
+                        "  lima     127.0.0.1  worker  training  own     1       41    -      2.000  -       2 x H200, up to 50.0 of 140.0 GiB; T4, 0.5 of 15.0 GiB",
+                        "  oslo     127.0.0.1  worker  training  own     2       42    -      3.000  -       -");
+        assertThat(status.json())
+                .contains(
+                        "\"gpus\":[{\"name\":\"H200\",\"id\":\"a\",\"used_bytes\":12884901888,\"total_bytes\":150323855360}]");
+        assertThat(RunStatus.read(new ByteArrayInputStream(status.json().getBytes(StandardCharsets.UTF_8))))
+                .isEqualTo(status);
+    }
+
+    @Test
+    void aGpuThatTwoWorkersOfAMachineShareIsListedOnce() {
+        TermView term = training(0, 1, 2);
+        run.hosted(Map.of("at-north:1", new int[] {0, 2}));
+        run.accept(new Report.Script(
+                3, 1, new Gpus(Map.of(0, List.of(gpu("a", 12)), 1, List.of(gpu("b", 5)), 2, List.of(gpu("a", 13))))));
+
+        assertThat(maker(List.of()).of(term).machines().getFirst().gpus()).containsExactly(gpu("a", 13), gpu("b", 5));
+    }
+
+    private static Gpus.Gpu gpu(String id, long usedGib) {
+        return new Gpus.Gpu("H200", id, usedGib << 30, 140L << 30);
     }
 
     @Test

@@ -39,6 +39,7 @@ class DashboardTest {
             runs.begins(RunOutline.unknown(4, false));
             RunMetricsTest.run(runs, () -> {});
             runs.accept(RunMetricsTest.progress(0));
+            runs.accept(RunMetricsTest.gpuOf(0, 1));
             runs.accept(new Report.Finished(Report.Outcome.STOPPED, "rounds", new double[1]));
             scrape = metrics.scrape()
                     + new LeadMetrics(() -> true, () -> 1, () -> 2).scrape()

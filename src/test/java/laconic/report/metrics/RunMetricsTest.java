@@ -16,6 +16,7 @@ import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
 import laconic.node.Stop;
+import laconic.node.event.Gpus;
 import laconic.node.event.LoopProgress;
 import laconic.node.event.RunEvent;
 import laconic.node.event.WorkerNames;
@@ -200,6 +201,25 @@ class RunMetricsTest {
         assertThat(value(setAside)).isOne();
         assertThat(value(setAside.replace("set_aside", "repaired"))).isOne();
         assertThat(value("laconic_script_loss_alarm")).isOne();
+    }
+
+    static Report.Script gpuOf(int worker, long usedBytes) {
+        return new Report.Script(
+                4, 0, new Gpus(Map.of(worker, List.of(new Gpus.Gpu("NVIDIA H200", "a", usedBytes, 90)))));
+    }
+
+    @Test
+    void theSeriesOfAGpuFollowItsMemoryAndEndWithItsWorker() {
+        String tags = "{device=\"NVIDIA H200\",gpu=\"0\",node=\"1\"}";
+        metrics.begins(RunOutline.unknown(4, false));
+        for (long used : new long[] {10, 30}) {
+            metrics.accept(gpuOf(1, used));
+            assertThat(value("laconic_node_gpu_used_bytes" + tags)).isEqualTo(used);
+        }
+        assertThat(value("laconic_node_gpu_size_bytes" + tags)).isEqualTo(90);
+
+        metrics.accept(new Report.Script(4, 0, Gpus.NONE));
+        assertThat(registry.scrape()).doesNotContain("H200");
     }
 
     @Test

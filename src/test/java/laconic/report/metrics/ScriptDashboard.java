@@ -84,6 +84,12 @@ final class ScriptDashboard {
                         "worker {{node}}",
                         "max by (node) (laconic_node_memory_bytes)")
                 .series(
+                        "Each GPU's memory",
+                        "The share that all processes use. A run on CPUs has no series.",
+                        "percentunit",
+                        "worker {{node}}, GPU {{gpu}} ({{device}})",
+                        "max by (node, gpu, device) (laconic_node_gpu_used_bytes) / max by (node, gpu, device) (laconic_node_gpu_size_bytes)")
+                .series(
                         "Who is slow",
                         "The time of a step, without waits.",
                         "s",

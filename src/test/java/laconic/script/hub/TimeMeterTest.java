@@ -42,7 +42,11 @@ class TimeMeterTest {
                 LinkClock.Reading link = clocks.get(worker).take(meter.arrivedRound());
                 meter.add(
                         worker,
-                        new Note.Meter(spent[worker].plus(TimeSpent.of(Figure.HELD, held[worker])), link, roundTrip));
+                        new Note.Meter(
+                                spent[worker].plus(TimeSpent.of(Figure.HELD, held[worker])),
+                                link,
+                                roundTrip,
+                                List.of()));
             }
         }
     }
