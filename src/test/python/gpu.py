@@ -7,6 +7,7 @@ share it.
 With REAL_GPU=1 nothing is installed, and the same calls reach real GPUs. Only `test_device.py` is meant for that.
 """
 
+import inspect
 import os
 import threading
 import traceback
@@ -269,6 +270,47 @@ def installed(current=0):
             yield gpus
         finally:
             del registry[0]
+
+
+WARM_UP_STEPS = 3
+
+
+def captured(backward, optimizer):
+    """Warms up, and captures a whole step in a CUDA graph. Returns the function that replays it.
+
+    The stand-in has no graphs. Its replay uses the tensors that the optimizer had at the capture, as a graph does.
+    """
+
+    def step():
+        optimizer.zero_grad()
+        backward()
+        optimizer.step()
+
+    if IS_REAL:
+        stream, graph = torch.cuda.Stream(), torch.cuda.CUDAGraph()
+        stream.wait_stream(torch.cuda.current_stream())
+        with torch.cuda.stream(stream):
+            for _ in range(WARM_UP_STEPS):
+                step()
+        torch.cuda.current_stream().wait_stream(stream)
+        with torch.cuda.graph(graph):
+            step()
+        return graph.replay
+
+    for _ in range(WARM_UP_STEPS):
+        step()
+    then = {p: dict(each) for p, each in optimizer.state.items()}, [dict(each) for each in optimizer.param_groups]
+
+    def replay():
+        now = optimizer.state, optimizer.param_groups
+        optimizer.state, optimizer.param_groups = then
+        optimizer.zero_grad()
+        backward()
+        with torch.no_grad():
+            inspect.unwrap(type(optimizer).step)(optimizer)  # No hook sees a replay.
+        optimizer.state, optimizer.param_groups = now
+
+    return replay
 
 
 _for_ever = []

@@ -76,6 +76,35 @@ def test_a_worker_returns_at_its_own_pace(new_run):
     assert run.codes == {0: 0, 1: 0} and not run.errors and np.isfinite(run.x).all()
 
 
+GRAPH = """
+    gpu.install(toy.rank())
+    torch.manual_seed(1)
+    model = nn.Sequential(nn.Linear(4, 8), nn.Tanh(), nn.Linear(8, 3)).to("cuda")
+    rate, inputs = torch.tensor(0.01, device="cuda"), toy.INPUTS[:4].to("cuda")
+    optimizer = torch.optim.AdamW(model.parameters(), rate, capturable=gpu.IS_REAL, foreach=False)
+    schedule = torch.optim.lr_scheduler.ExponentialLR(optimizer, 0.5)
+    replay = gpu.captured(lambda: model(inputs).square().mean().backward(), optimizer)
+    for epoch in range(4):
+        for rows in laconic.steps(model, DataLoader(range(32), 4)):
+            inputs.copy_(toy.INPUTS[rows])
+            replay()
+        schedule.step()
+    toy.record(last=[rate, optimizer.state[model[0].bias]["step"]])
+"""
+
+
+def test_a_step_in_a_graph_goes_on_after_a_stop_and_a_return(new_run, finished):
+    whole, continued = finished(GRAPH), new_run(GRAPH).start().train(4).resume().train().finish()
+    returned = new_run(GRAPH).start().train(3)
+    returned.kill(1)
+    returned.train(1).start(1, returning=True).prepare_return(1).train().finish()
+    for run in whole, continued, returned:
+        assert run.codes == {0: 0, 1: 0} and not run.errors and np.isfinite(run.x).all()
+        assert run.values("last")[0] == [[pytest.approx(0.01 / 16), gpu.WARM_UP_STEPS + 16]]
+    assert continued.x == pytest.approx(whole.x, abs=1e-5)
+    assert returned.values("last")[1][0][0] == pytest.approx(0.01 / 16)
+
+
 def test_a_thread_saves_large_moments(last, tmp_path, monkeypatch):
     monkeypatch.setattr(live_state, "COPIED_MAX", 100)
     files = checkpoint.StateFiles(str(tmp_path / "state"), pytest.fail, pytest.fail)

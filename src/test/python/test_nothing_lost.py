@@ -22,9 +22,11 @@ ACCIDENT = """
             (toy.loss(model, torch.randint(64, [4])) * ({factor} if {when} else 1)).backward()
             toy.step(optimizer)
             toy.follow(ema, model)
+            held = held if own else toy.tensors_of(optimizer)
             toy.record(**{{"healthy" if model[1].bias.isfinite().all() else "spoiled": step}})
-    moments = [each for state in optimizer.state.values() for each in state.values()]
+    moments = toy.tensors_of(optimizer)
     toy.record(finite=all(each.isfinite().all() for each in [*toy.state(model, ema).values(), *moments]))
+    toy.record(kept=[each.data_ptr() for each in moments] == [each.data_ptr() for each in held])
 """
 
 
@@ -48,6 +50,8 @@ def test_a_worker_gets_a_healthy_state_again_and_its_steps_are_dealt_again(finis
     assert run.values("finite") == [[True]] * 2 and set(chain(*run.values("healthy"))) == {*range(80)}
     assert sorted(run.dealer.done) == [*range(80)]
     assert [each.endswith("are dealt again.") for each in run.warnings] == [True]
+    # Laconic does not know the first state of another optimizer.
+    assert "optimizer" in changes and "toy" in changes["optimizer"] or run.values("kept") == [[True]] * 2
 
 
 def test_a_worker_whose_accidents_recur_is_named_and_set_aside(finished):

@@ -108,6 +108,13 @@ OPTIMIZERS = {"torch": partial(torch.optim.SGD, foreach=True), "master": MasterW
 """`foreach` is the default only on a GPU, and rounds bfloat16 otherwise."""
 
 
+def tensors_of(optimizer):
+    """Those of its state and its settings, whose addresses a CUDA graph would keep."""
+    owners = [*(optimizer.state.get(p, {}) for each in optimizer.param_groups for p in each["params"])]
+    owners += [{key: each[key] for key in each if key != "initial_lr"} for each in optimizer.param_groups]
+    return [each[key] for each in owners for key in sorted(each) if torch.is_tensor(each[key])]
+
+
 def loss(model, rows, noise=0.0):
     first = next(model.parameters())
     outputs = model((INPUTS[rows] + noise).to(first))

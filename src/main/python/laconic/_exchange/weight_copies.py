@@ -132,13 +132,18 @@ class WeightCopies:
         masters = {index: master.detach() for index, master in self.masters.items()}
         return {"keys": keys, "masters": masters, "weights": {index: self._trained.tensor(index) for index in indexes}}
 
-    def restore(self, saved: Mapping[str, Any], optimizers: Mapping[str, Optimizer]) -> None:
-        """The optimizers have loaded their states. Moves the copies from the saved weights to the present ones."""
+    def restore(self, saved: Mapping[str, Any], optimizers: Mapping[str, Optimizer], states: Mapping[str, Any]) -> None:
+        """The optimizers have loaded these states. Moves the copies from the saved weights to the present ones."""
         for name in saved["keys"].keys() & optimizers.keys():
             self._keys.setdefault(optimizers[name], {}).update(dict.fromkeys(saved["keys"][name], True))
-        for index, state, key in list(self._places()):
-            if index in saved["weights"]:  # Not in place: the optimizer may load the same tensor again.
-                state[key] = _moved(state[key], saved["weights"][index], self._trained.tensor(index))
+        copies = [(index, state[key].detach()) for index, state, key in self._places() if index in saved["weights"]]
+        addresses = {copy.data_ptr() for _, copy in copies}
+        for state in [each for name in optimizers for each in states.get(name, {}).get("state", {}).values()]:
+            for key, each in state.items() if isinstance(state, dict) else ():
+                if type(each) is torch.Tensor and each.layout == torch.strided and each.data_ptr() in addresses:
+                    state[key] = each.clone()  # The optimizer has taken it without a copy, and may load it again.
+        for index, copy in copies:
+            copy.copy_(_moved(copy, saved["weights"][index], self._trained.tensor(index)))
         for index in saved["masters"].keys() & self.masters.keys():
             self.masters[index].detach().copy_(
                 _moved(saved["masters"][index], saved["weights"][index], self._trained.tensor(index))

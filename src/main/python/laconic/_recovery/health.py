@@ -16,6 +16,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._exchange.packing import STATISTICS
 from laconic._pace.averages import Averages
+from laconic._script import in_place, optimizers
 from laconic._script.saved_objects import SavedObjects
 
 NESTED_MOMENTS = "__bnb_optimizer_quant_state__"
@@ -113,8 +114,8 @@ class Health:
 
         Without healthy ones it begins anew, so that Adam corrects their bias again.
         """
-        inner = _inner(optimizer)
-        for index, p in enumerate(p for each in optimizer.param_groups for p in each["params"]):
+        inner = optimizers.inner(optimizer)
+        for index, (settings, p) in enumerate((each, p) for each in optimizer.param_groups for p in each["params"]):
             if p.grad is not None and _device.is_plain(sharded.local(p.grad)):
                 sharded.local(p.grad).nan_to_num_(0, 0, 0)
             state, earlier = inner.state.get(p, {}), dict(saved.get(index, {}))
@@ -129,16 +130,13 @@ class Health:
                         for key, each in earlier.items()
                     }
                 )
+            elif in_place.begin_anew(state, settings):
+                continue
             elif is_eager:
                 for each in _moments(state):
                     each.zero_()
             else:
                 del inner.state[p]
-
-
-def _inner(optimizer: Any) -> Any:
-    """A ZeroRedundancyOptimizer has an optimizer for this process's parameters."""
-    return getattr(optimizer, "optim", optimizer)
 
 
 def _moments(state: Any) -> list[torch.Tensor]:

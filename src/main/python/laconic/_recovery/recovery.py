@@ -283,7 +283,10 @@ class Recovery:
         if finished:
             if stored and self._kept is not None:
                 self._buffers.local.restore(stored.get("local", {}))
-                object_states.load({name: self._objects.named[name] for name in self._kept}, stored["states"])
+                kept = {name: self._objects.named[name] for name in self._kept}
+                object_states.load(
+                    kept, stored["states"], [*self._objects.optimizers.values(), *self._objects.in_model()]
+                )
             connection.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
             self._meetings.leave()
         return finished

@@ -50,9 +50,9 @@ class Resumption:
             p.requires_grad_(requires_grad or p.requires_grad and not self.may_freeze)
         objects.add_groups(saved.get("groups", {}), states)
         with self.settings.loading():
-            failed = object_states.load(objects.all, states)
+            failed = object_states.load(objects.all, states, objects.in_model())
             if saved.get("copies"):
-                self._copies.restore(saved["copies"], objects.optimizers)
+                self._copies.restore(saved["copies"], objects.optimizers, states)
             object_states.finish_schedules(objects.schedulers, target, self.pace is not None)
         self.noise.restore(saved.get("noise", {}), target)
         if self.pace:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import copy
 import inspect
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from typing import Any
 
 import torch
@@ -13,8 +13,8 @@ from torch.optim import Optimizer
 
 from laconic import _device
 from laconic._exchange import sharded
-from laconic._script import schedulers
-from laconic._script.optimizers import parameters
+from laconic._script import in_place, schedulers
+from laconic._script.optimizers import inner, parameters
 from laconic._script.position import Position
 from laconic.errors import UsageError
 
@@ -47,8 +47,18 @@ def merged(own: Any, peers: Any) -> Any:
     return peers
 
 
-def load(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
-    """Loads each object's state. Returns the names of the objects whose state is missing or does not fit."""
+def load(objects: Mapping[str, Any], states: Mapping[str, Any], others: Iterable[Any] = ()) -> list[str]:
+    """Loads each object's state. Returns the names of the objects whose state is missing or does not fit.
+
+    The objects' tensors keep their addresses. others: modules and lists whose tensors must not change, as the model's.
+    """
+    keep_by_themselves = [each for each in objects.values() if isinstance(each, (Optimizer, torch.nn.Module))]
+    rest = [each for each in objects.values() if not isinstance(each, (Optimizer, torch.nn.Module))]
+    with in_place.keeping_tensors(rest, [*keep_by_themselves, *others]):
+        return _load_all(objects, states)
+
+
+def _load_all(objects: Mapping[str, Any], states: Mapping[str, Any]) -> list[str]:
     failed, replayed = [name for name in objects if name not in states], edited(objects, states)
     for name, each in objects.items():
         if isinstance(each, dict):
@@ -97,13 +107,20 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
     ]
     pages = _device.is_paged(optimizer) and "move_to_device" in inspect.signature(optimizer.load_state_dict).parameters
     old = dict(optimizer.state) if pages else {}  # bitsandbytes never frees paged memory, so it is used again.
+    settings = [dict(each) for each in optimizer.param_groups]
+    kept = {p: dict(state) for p, state in inner(optimizer).state.items() if isinstance(state, dict)}
     if "state" in saved and sizes[0] == sizes[1]:  # Else a GPU would hold the old moments and the new ones.
         optimizer.state.clear()
         groups = list(map(_with_fixed_settings, saved["param_groups"], optimizer.param_groups))
         saved = {**saved, "state": dict(saved["state"]), "param_groups": groups}
         for index, p in enumerate(parameters(optimizer)):
-            if sharded.is_sharded(p) and index in saved["state"]:
-                saved["state"][index] = {key: sharded.divided(each, p) for key, each in saved["state"][index].items()}
+            if isinstance(state := saved["state"].get(index), dict) and state:
+                own = kept.get(p, {})
+                kept[p] = own = {key: own[key] for key in state if in_place.fits(own.get(key), state[key])}
+                saved["state"][index] = {
+                    key: sharded.assign(own[key], each) if key in own else sharded.divided(each, p)
+                    for key, each in state.items()
+                }
     # A ZeroRedundancyOptimizer removes the other processes' entries from what it loads.
     optimizer.load_state_dict(
         {**saved, "state": dict(saved["state"])} if "state" in saved else saved,
@@ -127,6 +144,22 @@ def _load_optimizer(optimizer: Optimizer, saved: dict[str, Any]) -> None:
             elif hasattr(optimizer, "_new_buffer") and "exp_avg" in key and type(loaded) is torch.Tensor:
                 # torchao's travel without their codes.
                 optimizer.state[p][key] = optimizer._new_buffer(p, key == "exp_avg").copy_(loaded)
+    _put_back(optimizer, settings, kept)
+
+
+def _put_back(optimizer: Optimizer, settings: list[dict[str, Any]], states: Mapping[Any, dict[str, Any]]) -> None:
+    """Gives an optimizer its tensors from before a load again. A state of which nothing was saved begins anew."""
+    in_place.update(settings, optimizer.param_groups)
+    for group, updated in zip(optimizer.param_groups, settings):
+        group.update({key: updated[key] for key in group})
+    owner = inner(optimizer)
+    for group in owner.param_groups:
+        for p in group["params"]:
+            before, state = states.get(p), owner.state.get(p)
+            if before and state:
+                state.update({key: in_place.refilled(before.get(key), each) for key, each in state.items()})
+            elif before and in_place.begin_anew(before, group):
+                owner.state[p] = before
 
 
 def _with_fixed_settings(saved: dict[str, Any], group: dict[str, Any]) -> dict[str, Any]:

@@ -16,7 +16,7 @@ import torch
 from torch.optim import Optimizer
 
 from laconic import _device
-from laconic._script import optimizers, schedulers
+from laconic._script import in_place, optimizers, schedulers
 from laconic._script.saved_objects import SavedObjects
 
 RATES = "lr", "initial_lr", "max_lr", "min_lr"
@@ -83,7 +83,7 @@ class OptimizerSettings:
                     and "initial_lr" not in changed
                 ):
                     changed[HAND_RATE] = rate
-                (then if declares else group).update(changed)
+                in_place.update([then if declares else group], [changed])
         self._loaded = {name: list(map(_plain, _taken(each))) for name, each in self._objects.optimizers.items()}
 
     def _schedulers_of(self, optimizer: Optimizer) -> dict[str, Any]:
@@ -224,14 +224,17 @@ def _base_rate(group: Group) -> float | None:
 
 
 def _taken(optimizer: Optimizer) -> list[Group]:
-    return [{key: group[key] for key in SET_IN_BLOCK if key in group} for group in optimizer.param_groups]
+    """Copies, because a load overwrites the settings that are tensors."""
+    return [
+        {key: schedulers.copied(group[key]) for key in SET_IN_BLOCK if key in group} for group in optimizer.param_groups
+    ]
 
 
 def _put(optimizer: Optimizer, taken: list[Group]) -> None:
     for group, settings in zip(optimizer.param_groups, taken):
-        for key in RATES[1:]:
+        for key in set(RATES[1:]) - settings.keys():
             group.pop(key, None)
-        group.update(settings)
+    in_place.update(optimizer.param_groups, taken)
 
 
 def _plain(group: Mapping[str, Any]) -> Group:

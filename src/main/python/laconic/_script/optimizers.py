@@ -26,6 +26,11 @@ def parameters(optimizer: Optimizer) -> list[torch.Tensor]:
     return [p for group in optimizer.param_groups for p in group["params"]]
 
 
+def inner(optimizer: Any) -> Any:
+    """A ZeroRedundancyOptimizer has an optimizer for this process's parameters."""
+    return getattr(optimizer, "optim", optimizer)
+
+
 def add_group_once(optimizer: Optimizer, group: dict[str, Any]) -> None:
     """Adds a parameter group. The script may still add the same group, which torch would refuse."""
     add, added = optimizer.add_param_group, set(map(id, group["params"]))

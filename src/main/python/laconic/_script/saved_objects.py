@@ -28,6 +28,7 @@ class SavedObjects:
         # what an optimizer holds besides the model, by the name of its variable
         self.outside: dict[str, torch.Tensor] = {}
         self.variable_names: dict[int, str] = {}
+        self._model = torch.nn.Module()
         self._found: dict[str, Any] = {}
         self._searches = 0
         # the order of the schedulers that the block has made
@@ -71,7 +72,12 @@ class SavedObjects:
         held = [p for optimizer in found[0] for p in optimizers.parameters(optimizer)]
         self.outside = dict(sorted({names[id(p)]: p for p in held if id(p) not in inside and id(p) in names}.items()))
         self.tensors = [*model.parameters(), *self.outside.values(), *masters]
+        self._model = model
         self._name(*found)
+
+    def in_model(self) -> list[Any]:
+        """What holds the tensors that the run itself loads."""
+        return [self._model, self.tensors]
 
     def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
         self._found = optimizers.named(

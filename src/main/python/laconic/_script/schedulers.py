@@ -11,6 +11,8 @@ from typing import Any
 import torch
 from torch.optim.lr_scheduler import LambdaLR, LRScheduler, ReduceLROnPlateau, SequentialLR
 
+from laconic._script import in_place
+
 ENDS = "total_steps", "total_iters", "T_max"
 LENGTHS = *ENDS, "milestones", "_milestones", "step_size", "T_0"
 """The settings that a script changes if it trains for more or fewer steps."""
@@ -88,8 +90,7 @@ class Snapshot:
         for scheduler, state in self._states:
             scheduler.load_state_dict(copied(state))
         for group, saved in self._settings:
-            for key, value in saved.items():
-                _assign(group, key, value)
+            in_place.update([group], [saved])
 
 
 def is_edited(scheduler: Any, saved: Mapping[str, Any]) -> bool:
@@ -108,7 +109,7 @@ def replay(scheduler: Any, saved: Mapping[str, Any]) -> None:
 
 def _begin(scheduler: Any, resets: bool) -> None:
     for group in scheduler.optimizer.param_groups if resets else ():
-        _assign(group, "lr", group.get("initial_lr", group["lr"]))
+        in_place.update([group], [{"lr": group.get("initial_lr", group["lr"])}])
     parts = getattr(scheduler, "_schedulers", ())
     if isinstance(scheduler, SequentialLR):
         scheduler.last_epoch, parts = 0, parts[:1]
@@ -143,12 +144,7 @@ def refresh(scheduler: Any) -> None:
             scheduler.optimizer.param_groups, scheduler.get_last_lr(), scheduler.base_lrs, scheduler.lr_lambdas
         ):
             if group["lr"] == rate:
-                _assign(group, "lr", base * factor(scheduler.last_epoch))
-
-
-def _assign(group: dict[str, Any], key: str, value: Any) -> None:
-    """A compiled step may hold a rate's tensor."""
-    group[key] = group[key].fill_(value) if torch.is_tensor(group[key]) else value
+                in_place.update([group], [{"lr": base * factor(scheduler.last_epoch)}])
 
 
 def copied(value: Any, tensors: bool = True) -> Any:
@@ -157,10 +153,6 @@ def copied(value: Any, tensors: bool = True) -> Any:
         return value.clone() if tensors else value
     if type(value) is dict:
         return {key: copied(each, tensors) for key, each in value.items()}
-    return (
-        [copied(each, tensors) for each in value]
-        if type(value) is list
-        else copy.copy(value)
-        if isinstance(value, dict)
-        else value
-    )
+    if type(value) in (list, tuple):
+        return type(value)(copied(each, tensors) for each in value)
+    return copy.copy(value) if isinstance(value, dict) else value
