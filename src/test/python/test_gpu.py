@@ -337,3 +337,39 @@ def test_the_doctor_tries_a_return(gpus, monkeypatch):
     )
     monkeypatch.setattr(object_states, "load", lambda *_: [])
     assert "wrong values" in doctor.check_return("cuda:1", "torch.optim", "AdamW").text
+
+
+AFTER_ACCIDENT = """
+    from laconic._loop import loop
+    from laconic._rounds.rounds import Rounds
+
+    def uncounted(method):
+        return lambda self: [waits.extend(gpus.take_counts()["waits"]), method(self), gpus.take_counts()]
+
+    Rounds._is_far_ahead, laconic._checks.merge_check.TURNS = lambda _: True, ()
+    Rounds.exchange, Rounds.exchange_now = uncounted(Rounds.exchange), uncounted(Rounds.exchange_now)
+    gpus = gpu.install()
+    body = nn.Sequential(nn.Linear(4, 8), nn.BatchNorm1d(8), *(nn.Linear(8, 8) for _ in range(4))).to("cuda")
+    head = nn.Linear(8, 3).to("cuda", torch.bfloat16)
+    optimizers = torch.optim.AdamW(body.parameters()), torch.optim.SGD(head.parameters(), 0.01, 0.9)
+    inputs, waits = toy.INPUTS.to("cuda"), []
+    with laconic.sync(nn.Sequential(body, head), optimizers[1], pace="own") as run:
+        for own, step in enumerate(run.steps(60)):
+            loss = head(body(inputs[step : step + 4]).bfloat16()).square().mean()
+            (loss * (torch.nan if own == 4 and run.rank else 1)).backward()
+            toy.step(*optimizers)
+            laconic.log(loss=loss)
+            is_suspect = any(number == step for _, number in loop.current.pace.lanes.suspects)
+            toy.record(waits=[is_suspect, len(waits + gpus.take_counts()["waits"])])
+            waits = []
+"""
+
+
+def test_a_step_after_a_bad_update_and_a_step_that_is_tried_again_wait_once(new_run):
+    """The exchanges have their own waits, as without a bad update."""
+    run = new_run(AFTER_ACCIDENT, delay=-1, fragments=2, local_steps=4).start().train(screen=True).finish()
+    assert not run.errors and len(run.warnings) == 1 and np.isfinite(run.x).all()
+    healthy, spoiled = (each[1:] for each in run.values("waits"))  # The first step also checks the script.
+    assert {count for is_suspect, count in healthy + spoiled if is_suspect} == {1}
+    assert max(count for _, count in healthy + spoiled) == 1 and [count for _, count in spoiled[-5:]] == [1] * 5
+    assert healthy[-1] == [False, 0]

@@ -13,6 +13,7 @@ from __future__ import annotations
 from collections import deque
 from collections.abc import Callable
 
+from laconic import _device
 from laconic._pace.lanes import PASS, STEPS, Dealt, Lanes
 from laconic._recovery.health import Health
 from laconic._recovery.rest import Rest
@@ -53,8 +54,9 @@ class Accidents:
         self._accidents: list[set[Dealt]] = []  # the suspects of each recent one
         self._culprits: set[Dealt] | None = None  # the batches of a step that has spoiled the state, until the report
         self._healthy_steps, self._blames = FORGOTTEN_AFTER, float(BLAMES_MAX)
-        self._was_spoiled = False  # before the open step
-        self._is_finite = True  # as of the last look at the whole state
+        # the look before the open step, whose downloads end with those of the look after it
+        self._before: tuple[_device.Downloads, Callable[[], bool]] | None = None
+        self._is_finite = True  # as of the looks at the whole state since the last report
         self._is_set_aside, self._step = False, 0
         self._rest: Rest | None = None
         self.needs_rest = False
@@ -83,21 +85,33 @@ class Accidents:
 
     def before_suspect(self) -> None:
         """A suspect is not to blame for a state that an earlier step has spoiled."""
-        self._was_spoiled = not self._looks_healthy()
+        downloads = _device.Downloads()
+        self._before = downloads, self._look(downloads, with_logged=False)
 
-    def _looks_healthy(self) -> bool:
-        self._is_finite = self._health.is_all_healthy()
-        return self._is_finite and self._screen.looks_healthy()
+    def _look(self, downloads: _device.Downloads, with_logged: bool = True) -> Callable[[], bool]:
+        """Returns a function to call after `downloads.wait`. It says whether the whole state was healthy."""
+        is_finite, is_usual = self._health.look_at_all(downloads), self._screen.look_at_steps(downloads, with_logged)
+
+        def is_healthy() -> bool:
+            is_own_finite = is_finite()
+            self._is_finite &= is_own_finite
+            return is_own_finite and is_usual()
+
+        return is_healthy
 
     def has_step_spoiled(self) -> bool:
         """Call it after each step.
 
-        It waits for a GPU, and so looks only after a suspect or a recent accident. If true, report at once.
+        It waits once for a GPU, and so looks only after a suspect or a recent accident. If true, report at once.
         """
         if lanes := self._dealer:
-            batches, was_spoiled, self._was_spoiled = lanes.take_step(), self._was_spoiled, False
-            if (self._healthy_steps < FORGOTTEN_AFTER or batches & lanes.suspects) and not self._looks_healthy():
-                self._culprits = set() if was_spoiled else batches
+            batches, before, self._before = lanes.take_step(), self._before, None
+            downloads, was_healthy = before or (_device.Downloads(), lambda: True)
+            looks = self._healthy_steps < FORGOTTEN_AFTER or batches & lanes.suspects
+            is_healthy = self._look(downloads) if looks else lambda: True
+            downloads.wait()
+            if not is_healthy():
+                self._culprits = batches if was_healthy() else set()
             elif self._position.step > self._step:  # Each accident has the same healthy steps dealt again.
                 self._blames = min(BLAMES_MAX, self._blames + 1 / STEPS_FOR_BLAME)
         self._step = self._position.step

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import math
-from collections.abc import Iterable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from typing import Any
 
 import torch
@@ -60,20 +60,23 @@ class Health:
         names = [name for name in self._buffers.changed if name.endswith(STATISTICS)]
         self._statistics = {name: each.clone() for name, each in self._buffers.values(names).items()}
 
-    def is_all_healthy(self) -> bool:
-        """Looks at all weights and moments."""
+    def look_at_all(self, downloads: _device.Downloads) -> Callable[[], bool]:
+        """Returns a function to call after `downloads.wait`. It says whether all weights and moments were finite."""
         trained = self._exchange.trained
         moments = [
             moment
             for each in self._objects.optimizers.values()
             for state in each.state.values()
             for moment in _moments(state)
+            if not _device.is_paged(moment)
         ]
-        return all(
-            trained.on_holders(
-                lambda: _are_finite(each.sum(dtype=torch.float32) for each in [*trained.tensors(), *moments])
-            )
-        )
+        sums: dict[torch.device, list[torch.Tensor]] = {}
+        for tensor in [*trained.tensors(), *moments] if trained.is_sharded or not group.current.process else ():
+            sums.setdefault(tensor.device, []).append(tensor.detach().sum(dtype=torch.float32))
+        are_finite: list[bool] = []
+        for each in sums.values():
+            downloads.add(torch.stack(each), lambda values: are_finite.append(bool(values.isfinite().all())))
+        return lambda: all(trained.on_holders(lambda: all(are_finite)))
 
     @torch.no_grad()
     def heal(self, saved: Mapping[str, Any], is_finite: bool = False, trusts_saved: bool = True) -> None:

@@ -126,7 +126,17 @@ class Screen:
 
     def looks_healthy(self) -> bool:
         """Whether the steps since the last report raise no suspicion. It waits for a GPU."""
-        return not (self.is_on and self._steps and self._is_doubtful(self._of_worker(self._look)))
+        downloads = _device.Downloads()
+        is_healthy = self.look_at_steps(downloads)
+        downloads.wait()
+        return is_healthy()
+
+    def look_at_steps(self, downloads: _device.Downloads, with_logged: bool = True) -> Callable[[], bool]:
+        """As `looks_healthy`, but with a function to call after `downloads.wait`. with_logged: as in `Gauge.read`."""
+        if not (self.is_on and self._steps):
+            return lambda: True
+        read = self._gauge.read(self._steps, downloads, with_logged=with_logged)
+        return lambda: not self._is_doubtful(self._of_worker(read))
 
     def publish_if_late(self, waits: bool) -> None:
         """Call it while the round's answer is missing. waits: whether the loop is about to wait for that answer."""

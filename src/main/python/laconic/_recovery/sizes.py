@@ -106,13 +106,19 @@ class Gauge:
         self.losses_needed = LOSSES  # for their median
         self._matrices, self._vectors, self._variances = _Sampler(), _Sampler(), _Sampler()
 
-    def read(self, steps: int, downloads: _device.Downloads, restarts: bool = False) -> Callable[[], Sizes]:
-        """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`."""
+    def read(
+        self, steps: int, downloads: _device.Downloads, restarts: bool = False, with_logged: bool = True
+    ) -> Callable[[], Sizes]:
+        """Returns a function to call after `downloads.wait`. restarts: as in `Motion.look`.
+
+        with_logged: whether to fetch the logged numbers, too. A report before that wait would miss them.
+        """
         origin, now = (motion.download(each, downloads) for each in self._motion.look(restarts))
         moments = self.read_moments(downloads)
         names = [name for name in self._buffers.changed if name.endswith(VARIANCE)]
         variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads) if names else []
-        self._logged.download(downloads)
+        if with_logged:
+            self._logged.download(downloads)
         steps = max(1, steps)
         at_full_rate = self._normalized_rate() * steps ** (1 - GROWTH_WITH_STEPS)
 
