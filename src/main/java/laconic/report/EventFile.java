@@ -7,7 +7,6 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -25,8 +24,8 @@ import laconic.report.directory.RoundsCsv;
  * Writes a TensorBoard event file during a run. Each known value of an evaluated round is one scalar, with its {@code rounds.csv} column as
  * the name and the round as the step. Each value of {@code logged.csv} is one scalar too, with the script's step.
  *
- * <p>The first round begins a session, so TensorBoard drops that round and later ones from the directory's earlier files. So a run that was
- * resumed has every round once.
+ * <p>Each file begins a session at step 0, so TensorBoard drops all points of the directory's earlier files. A later step would not do: rounds
+ * and the script's steps share one axis. So the file of a run that was resumed has its earlier points again.
  *
  * <p>Records are TFRecords (length, masked CRC-32C of the length, data, masked CRC-32C of the data; all little-endian),
  * each one {@code tensorflow.Event} in the protocol buffers' wire format. Values are float32, as TensorBoard keeps scalars.
@@ -47,8 +46,6 @@ final class EventFile implements Closeable {
     /** The wall-clock time of the rows' time 0, in seconds; NaN before the first row. */
     private double started = Double.NaN;
 
-    private boolean hasSession;
-
     /**
      * Starts {@code events.out.tfevents.SECONDS.laconic} in a run directory; TensorBoard reads all such files of a directory
      * as one run.
@@ -62,24 +59,22 @@ final class EventFile implements Closeable {
         Fields version = event(now());
         version.bytes(3, "brain.Event:2".getBytes(StandardCharsets.UTF_8));
         write(version);
-    }
-
-    /** Whether a run directory has an event file. */
-    static boolean isIn(Path directory) throws IOException {
-        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, PREFIX + "*")) {
-            return files.iterator().hasNext();
-        }
-    }
-
-    /** A reader drops the earlier points of all curves from this step on. Without this call, the first row begins the session. */
-    void beginSession(long step) throws IOException {
-        Fields session = event(now());
-        session.varint(2, step);
         Fields start = new Fields();
         start.varint(1, SESSION_START);
+        Fields session = event(now());
+        session.varint(2, 0);
         session.bytes(7, start.toByteArray());
         write(session);
-        hasSession = true;
+    }
+
+    /** Begins the curves with what the run has recorded so far. The last of these rows gets the present time. */
+    void appendEarlier(List<Row> rows, List<Logged.Line> lines) throws IOException {
+        started = rows.isEmpty() ? Double.NaN : now() - rows.getLast().get(Column.TIME_S);
+        for (Row row : rows) {
+            append(row);
+        }
+        append(lines);
+        started = Double.NaN;
     }
 
     /** Appends logged numbers. Each worker has a curve of its own, because TensorBoard drops the points after a step that goes back. */
@@ -107,9 +102,6 @@ final class EventFile implements Closeable {
     void append(Row row) throws IOException {
         if (Double.isNaN(started)) {
             started = now() - row.get(Column.TIME_S);
-        }
-        if (!hasSession) {
-            beginSession(row.round());
         }
         Fields event = event(started + row.get(Column.TIME_S));
         event.varint(2, row.round());

@@ -179,12 +179,8 @@ public final class Recorder implements Consumer<Report> {
 
     /** Also writes TensorBoard's event file. Call before the first report. */
     public synchronized void recordEvents() throws IOException {
-        boolean isFirst = !EventFile.isIn(directory); // as on the machine that has taken over the lead
         events = new EventFile(directory, Clock.systemUTC());
-        if (isFirst) {
-            events.beginSession(0); // A session that began with a later row would drop logged numbers.
-            events.append(logged.read());
-        }
+        events.appendEarlier(rows(), logged.read());
     }
 
     @Override

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import laconic.node.Column;
 import laconic.node.Row;
+import laconic.node.event.Logged;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -89,21 +90,26 @@ class EventFileTest {
 
     /** TensorBoard drops what it has from the step of a session's start on: event.proto has its field 7, with status START = 1. */
     @Test
-    void aRunThatContinuesBeginsASessionAtItsFirstRound() throws IOException {
+    void aRunThatContinuesBeginsASessionAtStepZeroAndHasItsEarlierPointsAgain() throws IOException {
         try (EventFile events = new EventFile(directory, at(1_700_000_100L))) {
-            events.append(row(200, 2.5, 0.5, 0.125));
-            events.append(row(300, 3.5, 0.25, 0.125));
+            events.appendEarlier(
+                    List.of(row(0, 0.5, 0.75, 0.125), row(50, 2.5, 0.5, 0.125)),
+                    List.of(new Logged.Line(2, 1, 800, Map.of("loss", 0.625))));
+            events.append(row(51, 3.5, 0.25, 0.125));
         }
         List<List<Field>> records =
                 records(ByteBuffer.wrap(Files.readAllBytes(directory.resolve("events.out.tfevents.1700000100.laconic")))
                         .order(ByteOrder.LITTLE_ENDIAN));
 
+        assertThat(records).hasSize(6);
         List<Field> start = records.get(1);
         assertThat(start).extracting(Field::number).containsExactly(1, 2, 7);
-        assertThat(start.get(1).asVarint()).isEqualTo(200);
+        assertThat(start.get(1).asVarint()).isZero();
         assertThat(fields(start.get(2).value()).get(0).asVarint()).isEqualTo(1);
-        assertThat(scalars(records.get(2), 1_700_000_100.5, 200)).containsEntry("loss", 0.5f);
-        assertThat(scalars(records.get(3), 1_700_000_101.5, 300)).containsEntry("loss", 0.25f);
+        assertThat(scalars(records.get(2), 1_700_000_098.5, 0)).containsEntry("loss", 0.75f);
+        assertThat(scalars(records.get(3), 1_700_000_100.5, 50)).containsEntry("loss", 0.5f);
+        assertThat(scalars(records.get(4), 1_700_000_100.5, 800)).containsEntry("loss/worker 1", 0.625f);
+        assertThat(scalars(records.get(5), 1_700_000_100.5, 51)).containsEntry("loss", 0.25f);
     }
 
     private static Clock at(long seconds) {

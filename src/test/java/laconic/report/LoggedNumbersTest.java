@@ -141,10 +141,11 @@ class LoggedNumbersTest {
     @Test
     void aFirstEventFileHasTheEarlierNumbersToo() throws Exception {
         record(false, line(0, 1, Map.of("before", 1.0)));
+        Path earlier = Files.createFile(directory.resolve("events.out.tfevents.1.laconic"));
         record(true, line(1, 2, Map.of("after", 1.0)));
 
         try (Stream<Path> files = Files.list(directory)) {
-            Path events = files.filter(each -> each.toString().contains("tfevents"))
+            Path events = files.filter(each -> each.toString().contains("tfevents") && !each.equals(earlier))
                     .findFirst()
                     .orElseThrow();
             assertThat(Files.readString(events, StandardCharsets.ISO_8859_1))
