@@ -13,7 +13,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic._channel import group, sigterm
+from laconic._channel import group, session, sigterm
 from laconic._data import generators
 from laconic._script import modules, opened_files, ranks
 
@@ -30,6 +30,8 @@ LAUNCHING = __name__, modules.__name__
 def main() -> None:
     del sys.argv[0]
     script = sys.argv[0]
+    if "LACONIC_SOCKET" in os.environ:  # A follower is in its leader's session.
+        session.begin()
     sigterm.postpone()
     for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
         del os.environ[name]
@@ -66,6 +68,8 @@ def main() -> None:
 
 
 def _finish(error: BaseException | None, code: int) -> None:
+    if code:
+        session.on_failure()
     if "laconic._loop.loop" in sys.modules:
         sys.modules["laconic._loop.loop"].finish(error)
     group.current.end(code)

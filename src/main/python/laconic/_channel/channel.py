@@ -20,6 +20,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
+from laconic._channel import session
 from laconic._channel.gate import Gate
 from laconic.errors import BadRowError, UsageError
 
@@ -56,10 +57,11 @@ def open_channel(attach: str | None = None) -> Channel | None:
     attach = attach or os.environ.get("LACONIC_ATTACH")
     if not address:
         return Channel(_accept_connection(attach), False) if attach else None
+    session.begin()  # A script that serves a model has no launcher.
     connection = socket.socket(socket.AF_UNIX)
     connection.connect(address)
     if threading.current_thread() is threading.main_thread():
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal signals all processes. The JVM closes the channel.
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A scheduler signals all processes. The JVM closes the channel.
     channel = Channel(connection, True)
     threading.Thread(target=channel.exit_on_disconnect, daemon=True).start()
     return channel
@@ -72,7 +74,7 @@ class Channel:
         self.gate = Gate()
         self._last_sent = time.monotonic()
         self._handling = False
-        self._released = False
+        self._released, self._parent = False, os.getppid()
         self._sending = threading.RLock()  # The thread that completes a save tells the JVM so.
         self._input = connection.makefile("rb")
         self.has_loop = False
@@ -136,7 +138,7 @@ class Channel:
         self._handling = False
 
     def release(self) -> None:
-        """The run is over. From now on the script may take any time after the channel has closed."""
+        """The run is over. While the JVM lives, the script may take any time after the channel has closed."""
         self._released = True
 
     def exit_on_disconnect(self) -> None:
@@ -145,10 +147,10 @@ class Channel:
         poller = select.poll()
         poller.register(self._connection, 0)
         poller.poll()
-        if self._released:
-            return
+        while self._released and os.getppid() == self._parent:
+            time.sleep(1)
         self.disconnected = True
-        if self.has_loop or not self._handling:
+        if self._released or self.has_loop or not self._handling:
             time.sleep(EXIT_GRACE_SECONDS)
         os._exit(1)
 

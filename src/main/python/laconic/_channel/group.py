@@ -229,7 +229,7 @@ class Follower(Group):
         os.set_inheritable(descriptor, False)
         os.set_inheritable(side, False)
         self._leader, self._side = Connection(descriptor), Connection(side)
-        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A terminal sends SIGINT to all processes.
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # A scheduler may send it to all processes.
         threading.Thread(target=_end_with, args=[os.getppid()], daemon=True).start()
 
     def on_leader[T](self, compute: Callable[[], T]) -> None:

@@ -1,6 +1,6 @@
-"""Keeps a script alive after SIGTERM or Ctrl-C.
+"""Keeps a script alive after SIGTERM or SIGINT.
 
-These reach all processes, and the JVM still needs the script's last steps and its state.
+A scheduler or a shutdown signals all processes, and the JVM still needs the script's last steps and its state.
 """
 
 from __future__ import annotations
@@ -21,8 +21,7 @@ def postpone() -> None:
     """Call it before the script begins, so that the script's own handler replaces this one."""
     if os.environ.get("LACONIC_DEPARTS"):
         signal.signal(signal.SIGTERM, _on_signal)
-        # A terminal sends Ctrl-C to the script, too. The JVM ends the script.
-        signal.signal(signal.SIGINT, signal.SIG_IGN)
+        signal.signal(signal.SIGINT, signal.SIG_IGN)  # The JVM ends the script.
         os.register_at_fork(after_in_child=_restore_default)  # A pool of processes ends its members by SIGTERM.
 
 

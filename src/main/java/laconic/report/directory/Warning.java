@@ -22,8 +22,9 @@ public record Warning(String text, List<Report.Absent> nodes) {
 
     private static final int NAMED_MAX = 10;
     private static final int PRINTED_MAX = 1 << 20;
-    /** The Python warnings that a user can act on. Other categories concern outdated libraries. */
-    private static final Pattern OF_PYTHON = Pattern.compile("(?m)^\\S.*:\\d+: (?:User|Runtime)Warning: (.*)$");
+    /** The Python warnings that a user can act on. Other categories concern outdated libraries, and a killed loader leaves semaphores. */
+    private static final Pattern OF_PYTHON =
+            Pattern.compile("(?m)^\\S.*:\\d+: (?:User|Runtime)Warning: (?!resource_tracker: .* leaked semaphore)(.*)$");
 
     private static final int OF_PYTHON_MAX = 3;
 

@@ -1,0 +1,74 @@
+"""Ends all processes of a script that is killed or fails, such as those of its loaders.
+
+They would else stay for good: a fork server and its children wait for each other. So the script leads a session, which
+its processes inherit. A **guard** in that session waits for the script's end, and then signals the process group. The
+guard needs neither the script nor the JVM for that. It is a shell, because a second Python would take 10 MB.
+
+A process that begins a session or a group of its own means to outlive the script, and does.
+"""
+
+from __future__ import annotations
+
+import atexit
+import os
+import subprocess
+from contextlib import suppress
+
+GUARD = """
+trap '' HUP INT TERM
+exec 3<&0
+(
+    read -r spared <&3 && exit
+    while [ -e "/proc/$1/root" ]; do sleep 0.1; done
+    kill -TERM 0
+    sleep 1
+    kill -KILL 0
+) &
+"""
+"""Its input is a pipe that only the script holds. The pipe also closes at an `exec`, which the script survives.
+
+The resource tracker of `multiprocessing` ignores SIGTERM, and so has a second to remove the script's shared memory.
+"""
+
+_pipe: int | None = None
+_has_begun = False
+
+
+def begin() -> None:
+    """Call it in a process that the JVM has started, before that starts any other. A second call does nothing."""
+    global _pipe, _has_begun
+    if _has_begun:
+        return
+    _has_begun = True
+    with suppress(PermissionError):  # It leads a process group already.
+        os.setsid()
+    if os.getpgrp() != os.getpid():
+        return
+    watched, _pipe = os.pipe()
+    os.register_at_fork(after_in_child=_close)
+    atexit.register(_spare)  # The first handler runs last.
+    command, nowhere = ["/bin/sh", "-c", GUARD, "laconic-guard", str(os.getpid())], subprocess.DEVNULL
+    try:
+        subprocess.run(command, stdin=watched, stdout=nowhere, stderr=nowhere, cwd="/", check=False)
+    finally:
+        os.close(watched)
+
+
+def on_failure() -> None:
+    """The script is about to exit with an error. Its next start must not meet this one's processes."""
+    atexit.unregister(_spare)
+
+
+def _spare() -> None:
+    """A script that ends well may leave a process running, as under plain Python."""
+    if _pipe is not None:
+        with suppress(OSError):
+            os.write(_pipe, b"\n")
+
+
+def _close() -> None:
+    global _pipe
+    if _pipe is not None:
+        with suppress(OSError):
+            os.close(_pipe)
+        _pipe = None
