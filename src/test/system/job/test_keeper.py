@@ -61,9 +61,10 @@ def test_the_best_weights_outlive_the_leaders_disk(tmp_path, hanging_epoch):
     assert (tmp_path / "loaded").read_text().split() == ["True"]
 
 
-def test_a_run_goes_on_from_the_keepers_folder_of_a_release(tmp_path):
-    shutil.copytree(RELEASED / "c86f3c81/keeper/kept", tmp_path / "kept")
-    with Loopback(tmp_path, RELEASED / "c86f3c81/keeper/train.py") as run:
+@pytest.mark.parametrize("release", ["c86f3c81", pytest.param("88ec26c3", marks=pytest.mark.slow)])
+def test_a_run_goes_on_from_the_keepers_folder_of_a_release(tmp_path, release):
+    shutil.copytree(RELEASED / release / "keeper/kept", tmp_path / "kept")
+    with Loopback(tmp_path, RELEASED / release / "keeper/train.py") as run:
         run.keep()
         run.start()
         assert run.await_end() == [0, 0, 0]

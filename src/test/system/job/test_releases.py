@@ -8,7 +8,7 @@ import pytest
 from rig.job import Job
 from rig.paths import RELEASED
 
-LAST = "c86f3c81/join", "c86f3c81/sites", "c86f3c81/gossip"
+LAST = [f"{release}/{run}" for release in ("c86f3c81", "88ec26c3") for run in ("join", "sites", "gossip")]
 WITH_SPLIT_RULE = "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/sites", *LAST
 OTHERS = "1ae2d15/join", "f44fc60b/join", "d744de27/join", "6ea7c4b2/join", "6ea7c4b2/gossip", *LAST
 SLOW = [pytest.param(each, marks=pytest.mark.slow) for each in OTHERS]

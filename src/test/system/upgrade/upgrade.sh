@@ -7,7 +7,7 @@
 # PORT (2841) is the server's. RELEASE names an earlier release's commit. It needs Maven, and a clone with its history.
 set -euo pipefail
 
-last=${RELEASE:-c86f3c81} # the commit of the last release
+last=${RELEASE:-88ec26c3} # the commit of the last release
 here=$(cd -P -- "$(dirname -- "$0")" && pwd)
 root=$(cd -- "$here/../../../.." && pwd)
 old=${XDG_CACHE_HOME:-$HOME/.cache}/laconic/releases/$last

@@ -61,17 +61,18 @@ class RestorationTest extends KeeperFixture {
         assertThat(root.resolve("new/files/list")).content().contains(key).doesNotContain(best.toString());
     }
 
-    @Test
-    void theFolderOfAReleaseOpensAndKeepsItsRound() throws Exception {
-        new FolderMirror(Path.of("src/test/resources/released/c86f3c81/keeper/kept"), name -> true)
+    @ParameterizedTest
+    @CsvSource({"c86f3c81, 380", "88ec26c3, 360"})
+    void theFolderOfAReleaseOpensAndKeepsItsRound(String release, int round) throws Exception {
+        new FolderMirror(Path.of("src/test/resources/released", release, "keeper/kept"), name -> true)
                 .copyTo(root.resolve("volume"));
         KeeperClient keeper = install("a");
         long session = StoredServer.of(restore(keeper).orElseThrow(), keeper.invitation())
                 .head()
                 .session();
-        assertThat(files(keeper, "new").checkpoint(session).join().round()).isEqualTo(380);
-        send(keeper, "old", train(keeper, "old", session, 360));
-        assertThat(keptRound()).isEqualTo(380);
+        assertThat(files(keeper, "new").checkpoint(session).join().round()).isEqualTo(round);
+        send(keeper, "old", train(keeper, "old", session, round - 20));
+        assertThat(keptRound()).isEqualTo(round);
     }
 
     @Test

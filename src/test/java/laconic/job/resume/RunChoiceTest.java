@@ -168,6 +168,8 @@ class RunChoiceTest {
     @CsvSource({
         "f44fc60b, '', --members 2, continuing",
         "f44fc60b, '', --continue, this machine becomes the first",
+        "88ec26c3, '', --members 2, continuing",
+        "88ec26c3, '', --continue --from fff1, this machine becomes the first",
         "c86f3c81, '', --members 2, continuing",
         "c86f3c81, '', --continue --from 2675, this machine becomes the first",
         "6ea7c4b2, '', --members 2, continuing",
