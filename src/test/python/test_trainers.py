@@ -119,6 +119,44 @@ def test_a_trainers_numbers_arrive_and_its_epochs_are_compared(new_run, text, le
     assert not run.rounds and "worker 0 plans 3 epochs, but worker 1 plans 4 epochs" in run.errors[1]["error"]
 
 
+ADDED_NUMBERS = """
+    from transformers import TrainerCallback
+    class Trainer(Trainer):
+        def log(self, logs, start_time=None):
+            super().log({**logs, "eval_reward" if "eval_loss" in logs else "reward": 0.5, "text": "none"}, start_time)
+        def evaluate(self, **named):
+            return {**super().evaluate(**named), "eval_bleu": 3.0}
+    class Adding(TrainerCallback):
+        def on_log(self, args, state, control, logs, **_):
+            logs["memory"] = 2.0
+        def on_evaluate(self, args, state, control, metrics, **_):
+            metrics["eval_perplexity"] = 4.0
+    trainer = laconic.prepare(
+        Trainer(model, arguments, collate, list(range(32)), list(range(4)), callbacks=[Adding()]), DATA
+    )
+"""
+
+
+@pytest.mark.parametrize("data", ["", "data='own'"])
+def test_the_numbers_that_a_subclass_or_a_callback_adds_are_logged(new_run, data):
+    start = HUGGING_FACE.partition("    trainer = ")[0].replace("epochs=3", "epochs=1, logging_steps=4")
+    run = new_run(start + ADDED_NUMBERS.replace("DATA", data) + "    trainer.train()", workers=1)
+    logged = run.start().train().finish_and_drain().logged[0]
+    assert logged["eval_reward"] == [[8, 0.5, 1]] and [each[:2] for each in logged["reward"][:2]] == [
+        [4, 0.5],
+        [8, 0.5],
+    ]
+    assert len(logged["eval_loss"]) == 1 and "memory" in logged and not logged.keys() & {"text", "epoch"}
+    unlogged = [logged.get(name) for name in ("eval_bleu", "eval_perplexity")]
+    assert unlogged == ([None, None] if data else [[[8, 3, 1]], [[8, 4, 1]]])
+
+
+def test_the_numbers_that_a_lightning_callback_gives_a_logger_are_logged(new_run):
+    logged = new_run(lightning("LearningRateMonitor('epoch')")).start().train().finish_and_drain().logged
+    assert [logged[rank]["lr-SGD"] for rank in (0, 1)] == [[[step, 0.1, 1] for step in (0, 4, 8)]] * 2
+    assert [each[0] for each in logged[0]["train mean_epoch"]] == [4, 8, 12]
+
+
 def restarted(run, how):
     """The best checkpoint is that of the second round."""
     run.start().train(3)

@@ -7,7 +7,7 @@ import json
 import math
 import os
 import tempfile
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from importlib import import_module
 from typing import Any
 
@@ -42,6 +42,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._epoch_began = 0  # the step; only a stream's epochs need it
         self._state_file = ""  # from which a restarted trainer resumes
         self._tokens = 0  # the trainer's count after the last step
+        self._noted: dict[str, int] = {}  # for each logged name, the `global_step` of its last value
         self._targets, self._run_loss = TargetCounts(), RunLoss()
         events = {
             "on_train_begin": self._on_train_begin,
@@ -59,6 +60,7 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "save_model", self.with_common_model)
         wrap(trainer, "_load_best_model", self._load_best_model)
         wrap(trainer, "log", self._log)
+        wrap(trainer.callback_handler, "on_log", self._on_log)
         wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self._counted_workers)
         if not self.always_writes_files:
             silent = {} if self.writes_files else {"should_log": False}
@@ -288,6 +290,8 @@ class HuggingFaceLoop(TrainerLoop):
 
     def _evaluate(self, evaluate: Method, *arguments: Any, **named: Any) -> Any:
         metrics = self.with_common_model(evaluate, *arguments, **named)
+        if not self.site:  # A subclass or a callback may have added scores. A site sends only those that it logs.
+            self._note_rest(metrics)
         # After the training the script may evaluate other data, or the best checkpoint.
         if self.training or not (arguments or named or self.trainer.args.load_best_model_at_end):
             self.report_validation(metrics.get("eval_loss"), metrics.get("eval_accuracy"))
@@ -326,8 +330,23 @@ class HuggingFaceLoop(TrainerLoop):
             losses = exact if sum(complete) == self.loop.sharing.workers else estimated
             logs["train_loss"] = sum(loss * count for loss, count in zip(losses, steps)) / max(1, sum(steps))
             logs["total_flos"] = state.total_flos
-        self.note_logged(logs)
         log(logs, *more, **named)
+        self._note_rest(logs)  # A subclass may have loggers of its own, and never call the callbacks.
+
+    def _on_log(self, notify: Method, args: Any, state: Any, control: Any, logs: dict[str, Any], **named: Any) -> Any:
+        """A subclass has added its numbers by now. A callback may add or remove some."""
+        given = dict(logs)
+        control = notify(args, state, control, logs, **named)
+        self._note({**given, **logs})
+        return control
+
+    def _note(self, numbers: Mapping[str, Any]) -> None:
+        self._noted.update(dict.fromkeys(numbers, self.trainer.state.global_step))
+        self.note_logged({name: each for name, each in numbers.items() if name != "epoch"})
+
+    def _note_rest(self, numbers: Mapping[str, Any]) -> None:
+        step = self.trainer.state.global_step
+        self._note({name: each for name, each in numbers.items() if self._noted.get(name) != step})
 
     def _save_checkpoint(self, save: Method, *arguments: Any, **named: Any) -> None:
         trainer, state = self.trainer, self.trainer.state

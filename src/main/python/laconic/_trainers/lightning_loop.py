@@ -52,7 +52,9 @@ class LightningLoop(TrainerLoop):
         wrap(trainer, "fit", self._fit)
         wrap(trainer, "save_checkpoint", self.with_common_model)
         wrap(trainer._data_connector, "prepare_data", lambda prepare: in_turn()(prepare)())
-        wrap(trainer._logger_connector, "log_metrics", self.with_noting)
+        self._is_logging = False
+        for each in trainer._logger_connector, *trainer.loggers:  # A callback may call a logger itself.
+            wrap(each, "log_metrics", self._log_metrics)
         wrap(trainer.strategy, "process_dataloader", self._loader)
         wrap(trainer.fit_loop, "run", self._run)
         wrap(trainer.fit_loop, "on_advance_end", self._end_epoch)
@@ -62,6 +64,16 @@ class LightningLoop(TrainerLoop):
         if not self.always_writes_files:
             override(trainer.strategy, is_global_zero=self.true_if_writing(trainer.strategy, "is_global_zero"))
             self._mute()
+
+    def _log_metrics(self, log: Method, *arguments: Any, **named: Any) -> Any:
+        """Notes the numbers once, although the trainer passes them on to each logger."""
+        if self._is_logging:
+            return log(*arguments, **named)
+        self._is_logging = True
+        try:
+            return self.with_noting(log, *arguments, **named)
+        finally:
+            self._is_logging = False
 
     def _mute(self) -> None:
         """Silences the loggers of all workers but the first.
