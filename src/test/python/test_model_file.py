@@ -9,6 +9,11 @@ import pytest
 from client import Client
 from nets import module, net, torch
 from torch import nn
+from torch.distributed.algorithms._checkpoint.checkpoint_wrapper import checkpoint_wrapper, offload_wrapper
+
+# isort: split
+import toy
+from scripts import script
 
 from laconic import _device, tensorfile
 from laconic._exchange import model_file
@@ -34,6 +39,50 @@ def test_the_names_are_those_of_the_plain_model(tmp_path, wrap):
     assert torch.equal(model[0].bias, start + 1)
 
 
+class Block(nn.Module):
+    """Its own attributes are named as those of wrappers."""
+
+    def __init__(self, wrap=lambda module: module) -> None:
+        super().__init__()
+        self.module = wrap(nn.ModuleDict({"module": wrap(nn.BatchNorm1d(2)), "_module": nn.Linear(2, 2)}))
+        self.average = torch.optim.swa_utils.AveragedModel(wrap(nn.Linear(2, 2)))
+
+
+@pytest.mark.parametrize(
+    "wrap",
+    [
+        compiled,
+        checkpoint_wrapper,
+        offload_wrapper,
+        nn.DataParallel,
+        lambda module: compiled(checkpoint_wrapper(module)),
+        lambda module: checkpoint_wrapper(nn.DataParallel(compiled(module))),
+    ],
+)
+def test_the_wrappers_of_parts_leave_no_names(wrap):
+    model = wrap(nn.Sequential(wrap(Block(wrap)), Block()))
+    assert list(model_file.arrays(model)) == list(nn.Sequential(Block(), Block()).state_dict())
+
+
+def test_a_loops_file_has_no_names_of_wrapped_parts(finished):
+    run = finished(script("model[0][2] = nn.DataParallel(model[0][2]); model[1] = nn.DataParallel(model[1])"))
+    assert run.model.keys() == toy.network().state_dict().keys()
+
+
+@pytest.mark.parametrize("kind", model_file.UNKNOWN_TO_NUMPY)
+def test_a_type_that_numpy_lacks_is_written_as_the_library_writes_it(tmp_path, kind):
+    safetensors = pytest.importorskip("safetensors.torch", reason="there is no safetensors here")
+    model, bits = nn.Module(), torch.arange(12, dtype=torch.uint8).view(3, 4)
+    model.register_buffer("narrow", bits.view(getattr(torch, kind)))
+    model_file.write(str(tmp_path / "ours"), model_file.arrays(model))
+    assert safetensors.deserialize((tmp_path / "ours").read_bytes()) == safetensors.deserialize(
+        safetensors.save(model.state_dict())
+    )
+    loaded = safetensors.load_file(tmp_path / "ours")["narrow"]
+    assert loaded.dtype == model.narrow.dtype and torch.equal(loaded.view(torch.uint8), bits)
+    assert tensorfile.read(tmp_path / "ours")["narrow"].shape == model.narrow.shape
+
+
 def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
     safetensors = pytest.importorskip("safetensors", reason="there is no safetensors here")
     model = net(nn.Linear(8, 8), nn.Linear(8, 8))
@@ -47,7 +96,7 @@ def test_the_metadata_names_pytorch_and_tied_weights_have_both_names(tmp_path):
 @pytest.mark.parametrize("dtype", [torch.float32, torch.bfloat16])
 def test_tensors_on_the_cpu_are_not_copied(dtype):
     model = net().to(dtype)
-    array = np.ascontiguousarray(model_file.arrays(model)[0]["0.weight"])
+    array = np.ascontiguousarray(model_file.arrays(model)["0.weight"])
     assert array.ctypes.data == model[0].weight.data_ptr()
 
 
@@ -63,7 +112,7 @@ def test_the_host_has_one_tensor_of_a_device_at_a_time(tmp_path, monkeypatch):
 
     monkeypatch.setattr(_device, "to_host", copy_to_host)
     model, file = net(), str(tmp_path / "model.safetensors")
-    tensorfile.write(file, *model_file.arrays(model))
+    model_file.write(file, model_file.arrays(model))
     assert len(copies) == 4
     assert np.array_equal(tensorfile.read(file)["2.weight"], model[2].weight.detach().numpy())
 

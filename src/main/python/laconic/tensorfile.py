@@ -45,7 +45,7 @@ def write(
     The call does not wait for the disk: the JVM copies the file into the run directory, and syncs that copy.
 
     types: by tensor name, the format's name of a type that NumPy lacks, such as BF16. Such tensors are passed as
-        integers.
+        integers. For F4 each integer is a pair of numbers.
     """
     # Wide types first, as in the safetensors library, so that every tensor is aligned to its element size.
     ordered = sorted(tensors.items(), key=lambda item: -item[1].dtype.itemsize)
@@ -56,7 +56,7 @@ def write(
         header[name] = {
             "dtype": types.get(name)
             or ("BOOL" if tensor.dtype.kind == "b" else f"{tensor.dtype.kind.upper()}{8 * tensor.dtype.itemsize}"),
-            "shape": tensor.shape,
+            "shape": [*tensor.shape[:-1], 2 * tensor.shape[-1]] if types.get(name) == "F4" else tensor.shape,
             "data_offsets": [offset, offset + size],
         }
         offset += size
@@ -84,6 +84,8 @@ def write(
 
 def read(path: str | Path) -> dict[str, np.ndarray]:
     """The arrays of a file. Bfloat16 comes as float32, and other types that NumPy lacks come as bytes.
+
+    A byte of F4 has two numbers, so its last dimension is half as long.
 
     Raises ValueError if the file is damaged. A file without a checksum, as of another program, may have flipped bits.
     """
@@ -115,5 +117,6 @@ def _arrays(content: memoryview) -> dict[str, np.ndarray]:
             array = (np.frombuffer(data[start:end], "<u2").astype("<u4") << 16).view("<f4")
         else:
             array = np.frombuffer(data[start:end], TYPES.get(about["dtype"], "u1")).copy()
-        arrays[name] = array.reshape(about["shape"])
+        shape = about["shape"]
+        arrays[name] = array.reshape([*shape[:-1], shape[-1] // 2] if about["dtype"] == "F4" else shape)
     return arrays

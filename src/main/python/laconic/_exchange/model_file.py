@@ -1,20 +1,38 @@
-"""Converts a module's `state_dict` to arrays for the model file, under the names of the unwrapped module."""
+"""Converts a module's `state_dict` to arrays for the model file, under the names of the plain module."""
 
 from __future__ import annotations
 
 import warnings
-from collections.abc import Container, Mapping
+from collections.abc import Callable, Container, Mapping
 from typing import Any
 
 import numpy as np
 import torch
 
-from laconic import _device
+from laconic import _device, tensorfile
 from laconic._exchange import sharded
 
 WRAPPERS = (torch.nn.DataParallel, torch.nn.parallel.DistributedDataParallel)
 
-UNKNOWN_TO_NUMPY = {"bfloat16": "BF16", "float8_e4m3fn": "F8_E4M3", "float8_e5m2": "F8_E5M2"}
+WRAPPED = {
+    "OptimizedModule": "_orig_mod",
+    "DataParallel": "module",
+    "DistributedDataParallel": "module",
+    "ActivationWrapper": "_checkpoint_wrapped_module",
+    "AbstractGradSampleModule": "_module",
+    "_FabricModule": "_original_module",
+}
+"""By the name of a wrapper's class, the attribute with the wrapped module. These need no import of their libraries."""
+
+UNKNOWN_TO_NUMPY = {
+    "bfloat16": "BF16",
+    "float8_e4m3fn": "F8_E4M3",
+    "float8_e4m3fnuz": "F8_E4M3FNUZ",
+    "float8_e5m2": "F8_E5M2",
+    "float8_e5m2fnuz": "F8_E5M2FNUZ",
+    "float8_e8m0fnu": "F8_E8M0",
+    "float4_e2m1fn_x2": "F4",
+}
 """The safetensors names of the types that NumPy lacks."""
 
 METADATA = {"format": "pt"}
@@ -34,6 +52,9 @@ class LazyArray:
         self._copies = not is_parameter
         self.shape = tuple(tensor.shape)
         self.dtype = _array(torch.empty(0, dtype=tensor.dtype, device="cpu")).dtype
+        self.type = UNKNOWN_TO_NUMPY.get(_type_name(tensor))
+        if self.type == "F4" and not self.shape:
+            raise TypeError("a pair of 4-bit numbers needs a dimension")
 
     def __array__(self, dtype: Any = None, copy: bool | None = None) -> np.ndarray:
         array = _array(_device.to_host(self._tensor, self._copies))
@@ -41,7 +62,7 @@ class LazyArray:
 
 
 def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
-    """The module within torch.compile, DataParallel and their like."""
+    """The module within torch.compile and DataParallel. Stored states and the patterns of `local=` have its names."""
     while True:
         if isinstance(model, WRAPPERS):
             model = model.module
@@ -51,15 +72,34 @@ def unwrapped(model: torch.nn.Module) -> torch.nn.Module:
             return model
 
 
+def wrapped_name(module: torch.nn.Module) -> str | None:
+    """The attribute in which a wrapper has its module; None for any other module."""
+    names = (WRAPPED.get(kind.__name__) for kind in type(module).__mro__)
+    return next((name for name in names if name in module._modules), None)
+
+
+def plain_name(module: torch.nn.Module, name: str) -> str:
+    """What an entry of the module's state is called without any wrappers. Some wrappers leave their own part out."""
+    first, _, rest = name.partition(".")
+    if inner := wrapped_name(module):
+        return plain_name(getattr(module, inner), rest if first == inner else name)
+    part = module._modules.get(first)
+    return f"{first}.{plain_name(part, rest)}" if rest and part is not None else name
+
+
 def arrays(
-    model: torch.nn.Module, trained: Container[int] | None = None, weights: Mapping[str, torch.Tensor] | None = None
-) -> tuple[dict[str, LazyArray], dict[str, str], dict[str, str]]:
-    """The arguments of `tensorfile.write`: the state's arrays, the types that NumPy lacks, and the metadata.
+    model: torch.nn.Module,
+    trained: Container[int] | None = None,
+    weights: Mapping[str, torch.Tensor] | None = None,
+    choose: Callable[[dict[str, LazyArray]], dict[str, LazyArray]] = dict,
+) -> dict[str, LazyArray]:
+    """The state's arrays, under the names that the module has without any wrappers.
 
     Warns of entries that are not arrays. Tied weights appear under each of their names, as `load_state_dict` requires.
     trained: the ids of the parameters to include; None for all. weights: values to write in place of the model's.
+    choose: returns the arrays that may be written. It and `weights` have the names of the unwrapped module.
     """
-    found, types, others = {}, {}, []
+    found, others = {}, []
     module = unwrapped(model)
     parameters = dict(module.named_parameters(remove_duplicate=False))
     frozen = {name for name, p in parameters.items() if trained is not None and id(p) not in trained}
@@ -72,8 +112,6 @@ def arrays(
         if not isinstance(value, torch.Tensor) or value.layout != torch.strided or value.is_quantized:
             others.append(name)
             continue
-        if _type_name(value) in UNKNOWN_TO_NUMPY:
-            types[name] = UNKNOWN_TO_NUMPY[_type_name(value)]
         try:
             found[name] = LazyArray(value, name in parameters)
         except TypeError:
@@ -84,16 +122,11 @@ def arrays(
             "load_state_dict takes it with strict=False",
             stacklevel=2,
         )
-    return found, types, METADATA
+    return {plain_name(module, name): each for name, each in choose(found).items()}
 
 
-def without_opacus(model: torch.nn.Module, entries: Mapping[str, Any]) -> dict[str, Any]:
-    """The entries under the names of the module within Opacus' wrapper.
-
-    `unwrapped` leaves that wrapper, because stored states and the patterns of `local=` have its names.
-    """
-    is_wrapped = any(each.__name__ == "AbstractGradSampleModule" for each in type(unwrapped(model)).__mro__)
-    return {name.removeprefix("_module." if is_wrapped else ""): each for name, each in entries.items()}
+def write(path: str, arrays: Mapping[str, LazyArray]) -> None:
+    tensorfile.write(path, arrays, {name: each.type for name, each in arrays.items() if each.type}, METADATA)
 
 
 def _owner(name: str, parameters: Container[str]) -> str:

@@ -5,11 +5,12 @@ from __future__ import annotations
 
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
+from functools import partial
 from typing import Any
 
 import torch
 
-from laconic import _device, tensorfile
+from laconic import _device
 from laconic._channel import group
 from laconic._data.generators import preserving_generators
 from laconic._exchange import local_tensors, model_file, packing, sharded
@@ -80,11 +81,8 @@ class CommonModel:
         with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
             weights = {**common, **(self._final_weights() or {})}
-            arrays, types, metadata = model_file.arrays(self._model, trained, weights)
-            if not with_local:
-                arrays = self._connection.channel.gate.part("model file", arrays)
-            arrays, types = (model_file.without_opacus(self._model, each) for each in (arrays, types))
-            tensorfile.write(path, arrays, types, metadata)
+            choose = dict if with_local else partial(self._connection.channel.gate.part, "model file")
+            model_file.write(path, model_file.arrays(self._model, trained, weights, choose))
 
     def _export_for_site(self, request: Request) -> None:
         try:

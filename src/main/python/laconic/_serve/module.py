@@ -12,7 +12,7 @@ import torch
 from torch.nn.modules.batchnorm import _BatchNorm as BatchNorm
 from torch.utils.data import DataLoader
 
-from laconic import _device, tensorfile
+from laconic import _device
 from laconic._exchange import model_file
 from laconic._exchange.trained_parameters import TrainedParameters, as_real
 from laconic._serve.accuracy import accuracy_counts
@@ -176,7 +176,7 @@ class Module:
     @torch.no_grad()
     def export(self, path: str) -> None:
         self._prepare_for_evaluation()
-        tensorfile.write(path, *model_file.arrays(self._model))
+        model_file.write(path, model_file.arrays(self._model))
 
     @torch.no_grad()
     def _load(self) -> None:
