@@ -19,6 +19,7 @@ class ScriptChecks:
         self._connection, self._objects, self._buffers, self._interface = connection, objects, buffers, interface
         self._groups: WeakKeyDictionary[Optimizer, int] = WeakKeyDictionary()
         self._trained: list[str] = []
+        self._shapes = {id(p): p.shape for p in objects.tensors if not torch.nn.parameter.is_lazy(p)}
 
     def is_new(self, optimizer: Optimizer) -> bool:
         """True at an optimizer's first step, and when it has got more parameters."""
@@ -26,6 +27,7 @@ class ScriptChecks:
         return known != len(optimizer.param_groups)
 
     def check_optimizer(self, optimizer: Optimizer, exchanged: list[torch.Tensor]) -> None:
+        self._buffers.find()
         shared = (
             set(map(id, [*exchanged, *self._buffers.values(self._buffers.names, detached=False).values()]))
             | self._buffers.local.ids()
@@ -48,9 +50,15 @@ class ScriptChecks:
         before, self._trained = self._trained, [name for name in self._buffers.trained if name in self._buffers.moved]
         new = [name for name in self._trained if name not in before]
         inside = [name for name in new if name not in self._buffers.outside]
-        unfrozen = [name for name in inside if id(self._buffers[name]) in self._buffers.stepped]
-        written = [name for name in inside if name not in unfrozen]
+        added = [name for name in inside if self._is_added(self._buffers[name])]
+        unfrozen = [name for name in inside if name not in added and id(self._buffers[name]) in self._buffers.stepped]
+        written = [name for name in inside if name not in added + unfrozen]
         outside = [name for name in new if name in self._buffers.outside]
+        if added:
+            self._connection.warn(
+                f"The script has added or resized {short_list(added)}. The workers average them after every round, "
+                f"without compression. To compress them, make them before {self._interface} begins."
+            )
         if unfrozen:
             self._connection.warn(
                 f"The script has unfrozen {short_list(unfrozen)}. The workers average them after every round, "
@@ -67,6 +75,9 @@ class ScriptChecks:
                 "The workers average them after every round, without compression, and model.safetensors lacks them. "
                 f"Give {self._interface} a list of all modules."
             )
+
+    def _is_added(self, p: torch.Tensor) -> bool:
+        return self._shapes.get(id(p)) != p.shape
 
     def check_schedules(self, step: int) -> None:
         """Warns of a schedule whose length was computed from the whole loader."""

@@ -67,8 +67,10 @@ class Buffers:
         self.share: Callable[[], float] | None = None  # with `data="own"`, this site's weight in pooled statistics
         self.has_frozen_statistics = False
         self.withholds_statistics = False  # in a worker that is set aside, whose statistics grow stale
+        self.waiting: dict[str, torch.Tensor] = {}  # in place of the model's tensors; see `LateParameters`
         self._model, self._exchanged = model, list(exchanged)
-        self._shapes = {p.shape for p in self._exchanged}
+        self._first_shapes = [p.shape for p in self._exchanged]  # A parameter that is resized leaves the vector.
+        self._shapes = set(self._first_shapes)
         self._places: dict[str, tuple[Any, Any]] = {}  # a dict or list, and a key: a module may replace a buffer
         self._mirror_of: dict[str, str] = {}
         self._changes = Changes()
@@ -82,11 +84,12 @@ class Buffers:
             if isinstance(owner, torch.nn.Module):
                 sharded.reshard(owner)
 
-    def _find(self) -> None:
+    def find(self) -> None:
         """A buffer may appear during the training, as a mask of pruning does."""
         self.reshard()
         self._places, self._mirror_of = {name: (self.outside, name) for name in self.outside}, {}
-        seen = set(map(id, [*self._exchanged, *self.outside.values()])) | self.local.ids()
+        exchanged = [p for p, shape in zip(self._exchanged, self._first_shapes) if p.shape == shape]
+        seen = set(map(id, [*exchanged, *self.outside.values()])) | self.local.ids()
         for root, owner in {"": self._model, **self.mirrors}.items():
             for name, container, key in _places(owner, f"{root}/" if root else ""):
                 tensor = container[key]
@@ -94,7 +97,30 @@ class Buffers:
                     seen.add(id(tensor))
                     self._places[name] = container, key
                     self._mirror_of.update({name: root} if root else {})
+        self._places.update({name: (self.waiting, name) for name in self.waiting})
         self.changed = [name for name in self.changed if name in self]
+
+    def add_changed(self, tensors: Iterable[torch.Tensor]) -> None:
+        """Counts these tensors as changed before the next look, unless they are in the vector."""
+        self.find()
+        ids = set(map(id, tensors))
+        names = [name for name in self.names if id(self[name]) in ids and not self.is_quantized(name)]
+        self.changed = list(dict.fromkeys([*self.changed, *names]))
+
+    def without_room(self, values: Mapping[str, torch.Tensor]) -> list[str]:
+        """The names for which the model has no tensor outside the vector, or a parameter of another shape."""
+        waiting, changed, self.waiting = self.waiting, self.changed, {}
+        self.find()
+        names = [
+            name
+            for name, each in values.items()
+            if name not in self._places
+            or isinstance(own := self._get(name), torch.nn.Parameter)
+            and own.shape != each.shape
+        ]
+        self.waiting, self.changed = waiting, changed
+        self.find()
+        return names
 
     def __contains__(self, name: str) -> bool:
         """Whether there is a tensor of this name that has values."""
@@ -124,7 +150,7 @@ class Buffers:
         """Stops combining these mirrors: each worker keeps its own."""
         for name in mirrors:
             del self.mirrors[name]
-        self._find()
+        self.find()
 
     @property
     def trained(self) -> list[str]:
@@ -176,7 +202,7 @@ class Buffers:
 
         round: chooses the frozen parameters that are read; None for all.
         """
-        self._find()
+        self.find()
         own = {name: sharded.local(self[name]) for name in self.names if not self.is_quantized(name)}
         frozen = [name for name in self.without(own, self.mirrors) if isinstance(self[name], torch.nn.Parameter)]
         parts = len(frozen) // SAMPLED_MAX + 1
@@ -224,7 +250,7 @@ class Buffers:
 
     def load_entries(self, entries: Mapping[str, packing.Entry]) -> None:
         """Loads what the JVM has combined."""
-        self._find()
+        self.find()
         for name, (values, worker) in entries.items():
             if worker is not None and name in self._places:
                 self._put(name, values)
@@ -237,7 +263,7 @@ class Buffers:
 
         Yields the tensors that have an entry.
         """
-        self._find()
+        self.find()
         own = {name: _device.to_host(self[name], copy=True) for name in entries if self._get(name) is not None}
         restored = [self._changes.lend(name, self[name]) for name in own]
         absent = [self._places[name] for name in entries if name in self._places and name not in own]
@@ -264,7 +290,7 @@ class Buffers:
 
     def restore(self, values: Mapping[str, torch.Tensor]) -> None:
         """Loads the changed tensors of a saved state."""
-        self._find()
+        self.find()
         known = [name for name in values if name in self._places]
         for name in known:
             self._put(name, _device.to_host(values[name]))

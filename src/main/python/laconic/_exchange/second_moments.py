@@ -130,7 +130,10 @@ class SecondMoments:
             optimizer = _inner(outer)
             for settings in optimizer.param_groups:
                 for p in settings["params"]:
-                    if id(p) in self.places and {"step", "exp_avg", "exp_avg_sq"} <= optimizer.state.get(p, {}).keys():
+                    is_exchanged = (
+                        id(p) in self.places and (as_real(p.detach()).shape or (1,)) == self._shapes[self.places[id(p)]]
+                    )
+                    if is_exchanged and {"step", "exp_avg", "exp_avg_sq"} <= optimizer.state.get(p, {}).keys():
                         add(
                             p,
                             optimizer.state[p],

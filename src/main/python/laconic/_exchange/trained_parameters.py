@@ -46,6 +46,9 @@ class TrainedParameters:
         if not named:
             raise UsageError("the model has no parameter that requires a gradient: there is nothing to train")
         self.parameters = list(named.values())
+        self.indexes = {id(p): index for index, p in enumerate(self.parameters)}
+        self._shapes = [p.shape for p in self.parameters]
+        self._last: dict[int, torch.Tensor] = {}  # each parameter's memory at its last use
         self.layers = {name: as_real(p.detach()).shape for name, p in named.items()}
         self._bounds = [0, *accumulate(shape.numel() for shape in self.layers.values())]
         self.size = self._bounds[-1]
@@ -62,8 +65,23 @@ class TrainedParameters:
         return [part.view(shape) for part, shape in zip(parts, self.layers.values())]
 
     def tensor(self, parameter: int) -> torch.Tensor:
-        """What this process has of a parameter."""
-        return as_real(sharded.local(self.parameters[parameter]).detach())
+        """What this process has of a parameter.
+
+        A script may resize a parameter through its `data`. The vector then keeps the former values, and `Buffers`
+        takes the parameter.
+        """
+        p = self.parameters[parameter]
+        if p.shape != self._shapes[parameter] and parameter in self._last:
+            del self.indexes[id(p)]
+            p = self.parameters[parameter] = torch.nn.Parameter(self._last[parameter])
+        if sharded.is_sharded(p):
+            return as_real(sharded.local(p).detach())
+        self._last[parameter] = tensor = p.detach()
+        return as_real(tensor)
+
+    def release(self) -> None:
+        """Lets go of the parameters' memory. The script may move its model after the training."""
+        self._last.clear()
 
     def tensors(self) -> list[torch.Tensor]:
         return [self.tensor(parameter) for parameter in range(len(self.parameters))]

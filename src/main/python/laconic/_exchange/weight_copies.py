@@ -32,7 +32,7 @@ class WeightCopies:
 
     def __init__(self, trained: TrainedParameters) -> None:
         self._trained = trained
-        self._index = {id(p): index for index, p in enumerate(trained.parameters)}
+        self._index = trained.indexes
         self._keys: WeakKeyDictionary[Optimizer, dict[Any, bool]] = WeakKeyDictionary()  # whether each key is a copy
         # samples before its first step
         self._before: WeakKeyDictionary[Optimizer, dict[int, torch.Tensor]] = WeakKeyDictionary()

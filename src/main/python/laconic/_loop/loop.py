@@ -276,5 +276,6 @@ class Loop(ConnectedScript):
             self.meetings.leave(needs_report=self._final_weights() is not None)
         self.parts.gauge.release()
         self.parts.common.restore_final()
+        self.tensors.trained.release()
         self.first_steps.close()
         self.hooks.remove()

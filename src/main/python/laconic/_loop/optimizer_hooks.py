@@ -37,6 +37,8 @@ class OptimizerHooks:
         if script.ended:
             return
         parts.step_check.reset()
+        with script.reporting_errors():
+            self._tensors.late.before_step(optimizer)
         if parts.script_checks.is_new(optimizer):
             self._admit(optimizer)
         self._tensors.exchange.copies.before_step(optimizer)
@@ -48,6 +50,7 @@ class OptimizerHooks:
 
     def _admit(self, optimizer: Optimizer) -> None:
         parts, buffers, resumption = self._parts, self._tensors.buffers, self._parts.recovery.resumption
+        self._tensors.late.look()
         resumption.on_new_optimizer()
         if parts.pace:
             parts.rate_comparison.admit(resumption.settings.compared(parts.exchanged_ids))

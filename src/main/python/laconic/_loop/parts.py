@@ -72,7 +72,7 @@ class Parts:
         self.meetings = Meetings(connection, peers, self.rounds, self.buffer_rounds, script.position)
         site = script.sites.own_name if script.sites else str
         self.common = CommonModel(
-            connection, self.rounds, exchange, script.model, buffers, evaluate, site, final_weights
+            connection, self.rounds, exchange, script.model, buffers, self._tensors.late, evaluate, site, final_weights
         )
 
     def _make_recovery(self, yardsticks: dict[str, Yardstick]) -> Recovery:
@@ -86,6 +86,7 @@ class Parts:
                 script.position,
                 script.objects,
                 self._tensors.buffers,
+                self._tensors.late,
                 self.buffer_rounds,
                 self._tensors.exchange.copies,
                 script.admission,

@@ -53,6 +53,7 @@ class RoundEvents:
 
     def _collect(self, downloads: _device.Downloads) -> Callable[[], tuple[Numbers, Numbers]]:
         script, parts = self._script, self._parts
+        self._tensors.late.look()
         parts.screen.collect(downloads)
         if parts.moments and parts.moments.take():
             parts.screen.on_common_moments(downloads)

@@ -15,6 +15,7 @@ from laconic._exchange.ranges import Ranges
 from laconic._loop.connected_script import ConnectedScript
 from laconic._pace.averages import Averages
 from laconic._script import optimizers
+from laconic._script.late_parameters import LateParameters
 
 
 class Tensors:
@@ -49,6 +50,7 @@ class Tensors:
         self.buffers = Buffers(model, self.trained.parameters, outside, self.mirrors, self.local)
         self.buffers.following = {id(p) for p in model.parameters() if p.requires_grad} - held
         self.buffers.share = sites.share if sites else None
+        self.late = LateParameters(connection, script.position, model, objects, self.buffers)
         if script.gate:
             script.gate.shared.begin(self.buffers, self.exchange.copies, held)
             script.gate.admit("vector", self.trained.parameters)  # Only these are ever written to the shared memory.

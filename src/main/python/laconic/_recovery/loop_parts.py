@@ -20,6 +20,7 @@ from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import Rounds
+from laconic._script.late_parameters import LateParameters
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
 
@@ -33,6 +34,7 @@ class LoopParts:
     position: Position
     objects: SavedObjects
     buffers: Buffers
+    late: LateParameters
     buffer_rounds: BufferRounds
     copies: WeightCopies
     admitted: admission.Admission

@@ -11,7 +11,7 @@ from collections import deque
 from collections.abc import Callable
 
 from laconic._pace.lanes import LEDGER
-from laconic._recovery.saved_state import SavedState
+from laconic._recovery.saved_state import SavedState, slots_of
 from laconic._script.schedulers import copied
 
 ENDS_MAX = 64
@@ -39,7 +39,7 @@ class PassEnds:
         The moments and the dealer's ledgers stay the newest ones.
         """
         self._forget_settled()
-        if not self._ends or self._ends[0][1]["groups"] != now["groups"]:
+        if not self._ends or _parameters(self._ends[0][1]) != _parameters(now):
             return now
         then: SavedState = copied(self._ends[0][1], tensors=False)
         for name in now["groups"]:
@@ -47,3 +47,7 @@ class PassEnds:
         for lane, each in then["pace"]["lanes"].items():
             each.update({key: now["pace"]["lanes"][lane][key] for key in LEDGER})
         return {**now, **then, "averaging": False}
+
+
+def _parameters(saved: SavedState) -> object:
+    return saved["groups"], slots_of(saved)

@@ -15,6 +15,7 @@ class PeerStates:
     def __init__(self, parts: LoopParts, snapshots: Snapshots) -> None:
         self._connection, self._state, self._peers = parts.connection, parts.connection.state, parts.peers
         self._objects, self._copies, self._sites, self._kept = parts.objects, parts.copies, parts.sites, parts.kept
+        self._buffers, self._late = parts.buffers, parts.late
         self._snapshots, self._resumption = snapshots, snapshots.resumption
         self.older: SavedState | None = None  # this worker's state of another round, while it looks for a better one
         parts.peers.topics.update(moments=self._state_for_peer, older=self._older_for_peer)
@@ -23,7 +24,7 @@ class PeerStates:
         # as when all workers restart
         resuming = self._state.target and self._resumption.restored["round"] == self._connection.round
         if self._state.is_in(Phase.LEFT, Phase.DEPARTING) or not (self._snapshots.has_current_state() or resuming):
-            return {"left": True} if self._state.is_in(Phase.LEFT) else None
+            return self._after_last_step() if self._state.is_in(Phase.LEFT) else None
         saved: SavedState = {**(self._resumption.restored if resuming else self._snapshots.current()), **WITHOUT_RANK}
         if self._sites:  # The gate takes the part that may travel.
             return saved
@@ -33,6 +34,17 @@ class PeerStates:
             saved["without_moments"] = names = [name for name in self._objects.optimizers if name in saved["states"]]
             saved["states"] = {**saved["states"], **{name: {**saved["states"][name], "state": {}} for name in names}}
         return saved
+
+    def _after_last_step(self) -> SavedState:
+        """The final model is not complete without the parameters that the script has added."""
+        buffers, layout = self._buffers, self._late.layout
+        if not layout:
+            return {"left": True}
+        return {
+            "left": True,
+            "layout": layout,
+            "buffers": buffers.values(buffers.without(buffers.changed, buffers.mirrors)),
+        }
 
     def _older_for_peer(self, _: Request) -> SavedState | None:
         """For a worker without any state, if nobody has that of the open round.
@@ -51,6 +63,7 @@ class PeerStates:
         if (
             not self._snapshots.has_current_state()
             or self._state.is_in(Phase.LEFT)
+            or self._late.is_waiting
             or self._copies
             or self._objects.sharded
             or self._kept is not None

@@ -19,7 +19,7 @@ from laconic._recovery.checkpoint import StateFiles
 from laconic._recovery.damage import Damage
 from laconic._recovery.loop_parts import LoopParts
 from laconic._recovery.peer_states import PeerStates
-from laconic._recovery.saved_state import WITHOUT_RANK, SavedState, position_of
+from laconic._recovery.saved_state import WITHOUT_RANK, SavedState, position_of, slots_of
 from laconic._recovery.saves import Saves
 from laconic._recovery.snapshots import Snapshots
 from laconic._rounds.connection import Request
@@ -41,7 +41,7 @@ class Recovery:
         self._peers, self._rounds, self._meetings = parts.peers, parts.rounds, parts.meetings
         self._objects, self._buffers, self._is_sharded = parts.objects, parts.buffers, parts.is_sharded
         self._sites, self._kept, self._why_no_return = parts.sites, parts.kept, parts.why_no_return
-        self.snapshots, self._plan = Snapshots(parts), parts.plan
+        self.snapshots, self._plan, self._late = Snapshots(parts), parts.plan, parts.late
         self._damage = Damage(parts.connection, has_own_part=parts.kept is not None)
         self.saves = Saves(parts, self.snapshots, self._damage.name)
         self.peer_states = PeerStates(parts, self.snapshots)
@@ -245,11 +245,14 @@ class Recovery:
             saved state.
         """
         connection, rounds = self._connection, self._rounds
-        worker, finished = connection.sharing.worker, False
+        worker, finished = connection.sharing.worker, SavedState()
         own, whose = self._prepared or (own, "its own")
         for peer in self._peers.others:
             saved = self._peers.fetch(peer, topic, own is None, self._peers.devices)
-            finished |= bool(saved and "left" in saved)
+            own_slots = slots_of(stored) if stored else self._late.slots
+            if saved and "without_moments" in saved and whose == "its own" and slots_of(saved) != own_slots:
+                own, saved = None, self._peers.fetch(peer, topic, True, self._peers.devices)  # for other parameters
+            finished = saved if saved and "left" in saved and "buffers" not in finished else finished
             if not saved or "left" in saved or stored and position_of(saved).step == 0 < position_of(stored).step:
                 continue
             saved.update(WITHOUT_RANK)
@@ -281,15 +284,17 @@ class Recovery:
             rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken
             return True
         if finished:
+            self._late.restore(
+                site_state.with_own_tensors(finished, stored) if stored and self._kept is not None else finished
+            )
             if stored and self._kept is not None:
-                self._buffers.local.restore(stored.get("local", {}))
                 kept = {name: self._objects.named[name] for name in self._kept}
                 object_states.load(
                     kept, stored["states"], [*self._objects.optimizers.values(), *self._objects.in_model()]
                 )
             connection.warn(f"Worker {worker} has missed the last steps: it came back when the others had finished.")
             self._meetings.leave()
-        return finished
+        return bool(finished)
 
     def _warn_of_lost_decision(self, peers: SavedState, own: SavedState | None) -> None:
         """The site has died between a `run.mean` and its next save. A trainer gets its best checkpoint from a peer."""

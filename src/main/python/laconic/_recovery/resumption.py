@@ -16,6 +16,7 @@ from laconic._pace.own_pace import OwnPace
 from laconic._recovery.saved_state import SavedState
 from laconic._rounds.connection import Connection
 from laconic._script import object_states
+from laconic._script.late_parameters import LateParameters
 from laconic._script.opacus_noise import OpacusNoise
 from laconic._script.optimizer_settings import OptimizerSettings
 from laconic._script.position import Position
@@ -24,10 +25,16 @@ from laconic._script.saved_objects import SavedObjects
 
 class Resumption:
     def __init__(
-        self, connection: Connection, position: Position, objects: SavedObjects, buffers: Buffers, copies: WeightCopies
+        self,
+        connection: Connection,
+        position: Position,
+        objects: SavedObjects,
+        buffers: Buffers,
+        copies: WeightCopies,
+        late: LateParameters,
     ) -> None:
         self._connection, self._state, self._position = connection, connection.state, position
-        self._objects, self._buffers, self._copies = objects, buffers, copies
+        self._objects, self._buffers, self._copies, self._late = objects, buffers, copies, late
         self.settings = OptimizerSettings(objects)
         self.noise = OpacusNoise(objects, position)
         self.restored: SavedState = {}  # until the script has arrived
@@ -42,6 +49,7 @@ class Resumption:
         objects, saved, target = self._objects, self.restored, self._state.target
         if not target:
             return
+        self._late.take_if_made()
         if search:
             objects.search_again()
         states, said = self.settings.applied(saved)
@@ -50,7 +58,9 @@ class Resumption:
             p.requires_grad_(requires_grad or p.requires_grad and not self.may_freeze)
         objects.add_groups(saved.get("groups", {}), states)
         with self.settings.loading():
-            failed = object_states.load(objects.all, states, objects.in_model())
+            failed = self._late.postponed(
+                object_states.load(objects.all, self._late.fitted(states), objects.in_model())
+            )
             if saved.get("copies"):
                 self._copies.restore(saved["copies"], objects.optimizers, states)
             object_states.finish_schedules(objects.schedulers, target, self.pace is not None)
@@ -90,6 +100,7 @@ class Resumption:
 
     def on_step_read(self) -> None:
         """A loop without a loader begins by reading `run.step`."""
+        self._late.has_loop_begun = True
         self._begin_training()
         if self._state.target and not self._has_read_step:
             self._has_read_step = True

@@ -5,6 +5,7 @@ from __future__ import annotations
 import copy
 from typing import Any, TypedDict
 
+from laconic._script.model_layout import Layout, Slots
 from laconic._script.position import Position
 
 
@@ -21,6 +22,7 @@ class SavedState(TypedDict, total=False):
     noise: dict[str, Any]  # of `OpacusNoise`
     groups: dict[str, Any]  # of each optimizer
     requires_grad: list[bool]
+    layout: Layout | None  # None if it is unknown how the script has changed the model's parameters
     places: list[str]  # the objects whose state has a place in the data
     newest_first: bool  # of `SavedObjects`
 
@@ -57,7 +59,7 @@ class SavedState(TypedDict, total=False):
     model: dict[str, Any] | None  # beside a checkpoint, the worker's own model
 
     # Only in an answer to a peer.
-    left: bool  # The worker has finished, and the answer has nothing else.
+    left: bool  # The worker has finished, and the answer has at most its layout and buffers.
     without_moments: list[str]  # the optimizers whose moments the peer has not asked for
 
     # Only in release 467f363, in place of `position`.
@@ -67,6 +69,10 @@ class SavedState(TypedDict, total=False):
 
 WITHOUT_RANK: SavedState = {"drawn": None, "followers_drawn": [], "model": None}
 """Replaces what only the worker that has saved a state can use."""
+
+
+def slots_of(saved: SavedState) -> Slots:
+    return (saved.get("layout") or Layout()).get("slots", {})
 
 
 def position_of(saved: SavedState) -> Position:

@@ -71,4 +71,19 @@ def completed(peers: SavedState, own: SavedState, kept: Container[str]) -> Saved
         **cast(SavedState, {key: own.get(key, empty) for key, empty in KEPT.items()}),
         "states": states,
         "requires_grad": requires_grad,
+        **_own_layout(peers, own),
     }
+
+
+def with_own_tensors(finished: SavedState, own: SavedState) -> SavedState:
+    """The answer of a peer that has finished, with this site's local tensors."""
+    layout = _own_layout(finished, own).get("layout", finished.get("layout"))
+    return {**finished, "local": own.get("local", {}), "layout": layout}
+
+
+def _own_layout(peers: SavedState, own: SavedState) -> SavedState:
+    """No layout passes the gate. A site's own one counts, unless the peer's optimizers have got more groups since."""
+    counts = [{name: len(each) for name, each in state.get("groups", {}).items()} for state in (peers, own)]
+    if peers.get("layout") is None and own.get("layout") and counts[0].items() <= counts[1].items():
+        return {"layout": own["layout"], "groups": own["groups"]}
+    return {}

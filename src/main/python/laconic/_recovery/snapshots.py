@@ -27,9 +27,11 @@ class Snapshots:
         self._objects, self._buffers, self._copies = parts.objects, parts.buffers, parts.copies
         self._admitted, self._multiples = parts.admitted, parts.multiples
         self._yardsticks, self._healthy_rates = parts.yardsticks, parts.healthy_rates
-        self._sites, self._kept = parts.sites, parts.kept
+        self._sites, self._kept, self._late = parts.sites, parts.kept, parts.late
         self._pass_ends, self._plan = PassEnds(), parts.plan
-        self.resumption = Resumption(parts.connection, parts.position, parts.objects, parts.buffers, parts.copies)
+        self.resumption = Resumption(
+            parts.connection, parts.position, parts.objects, parts.buffers, parts.copies, parts.late
+        )
         self.norms = FrozenNorms(parts.peers, parts.buffers, parts.buffer_rounds)
         self.pace: OwnPace | None = None
         self._figures, self._statistics = parts.figures, parts.statistics
@@ -55,11 +57,12 @@ class Snapshots:
     def _place(self) -> SavedState:
         """The part of the state that belongs to the script's position."""
         pace = self.pace and self.pace.saved()  # It moves the position, and so comes first.
+        self._late.look(describes=True)
         states = {**object_states.states_of(self._objects.all), **self._objects.places.before_batch}
         if mended := self._healthy_rates.mend(states, self._objects.optimizers):
             worker = self._connection.sharing.worker
             self._connection.tell({"remark": f"Worker {worker} saves {mended}, as before its bad updates."})
-        return {
+        place: SavedState = {
             "pace": pace,
             "position": asdict(self._position),
             "loaders": self._admitted.saved(),
@@ -71,6 +74,7 @@ class Snapshots:
             "groups": self._objects.groups(),
             "requires_grad": [p.requires_grad for p in self._objects.tensors],
         }
+        return self._late.completed(place)
 
     def saved(self) -> SavedState:
         return self._pass_ends.rewound(self.current())
@@ -90,7 +94,7 @@ class Snapshots:
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
             "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
-            "local": buffers.local.saved(),
+            "local": self._late.local(),
             "local_at_best": buffers.local.at_best,
             "worker": self._connection.sharing.worker,
             "setup": self._plan.saved(),
@@ -169,9 +173,8 @@ class Snapshots:
         self._figures.last = dict(saved.get("figures", {}))
         self._statistics.results.update(saved.get("statistics", {}))
         self._objects.places.restore(saved.get("places", ()))
-        self._buffers.local.restore(saved.get("local", {}))
         self._buffers.local.at_best = saved.get("local_at_best") or self._buffers.local.at_best
-        self._buffers.restore(saved.get("buffers", {}))
+        self._late.restore(saved)
         self.norms.restore(saved.get("frozen_norms", False))
         self.resumption.load()
         self._buffer_rounds.publish(self._connection.round, "meeting" if saved.get("averaging") else "round", {})
@@ -182,7 +185,9 @@ class Snapshots:
         """The script has this worker's own model again, from before the merge."""
         self.resumption.load()
         self._buffer_rounds.unfrozen = {
-            name: value.to(self._buffers[name].device) for name, value in model["unfrozen"].items()
+            name: value.to(self._buffers[name].device)
+            for name, value in model["unfrozen"].items()
+            if name in self._buffers
         }
         if model["averaging"]:
             self._meetings.publish(self._connection.round)

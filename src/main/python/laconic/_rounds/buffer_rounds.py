@@ -187,7 +187,12 @@ class BufferRounds:
         trained, copied = buffers.trained, self._copied(self._connection.round)
         if not trained and not copied or self._connection.ended:
             return
-        since = {name: buffers[name].detach() - value for name, value in self.unfrozen.items() if name in buffers}
+        buffers.find()
+        since = {
+            name: buffers[name].detach() - value
+            for name, value in self.unfrozen.items()
+            if name in buffers and buffers[name].shape == value.shape
+        }
         entries = self._combined()
         buffers.load_entries(
             {name: entries[name] for name in trained + copied if name in entries and entries[name].worker != worker}

@@ -18,6 +18,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._rounds.connection import Connection, Request
 from laconic._rounds.rounds import Rounds
+from laconic._script.late_parameters import LateParameters
 from laconic.errors import UsageError
 
 Evaluate = Callable[[], Mapping[str, Any]]
@@ -36,13 +37,14 @@ class CommonModel:
         exchange: Exchange,
         model: torch.nn.Module,
         buffers: Buffers,
+        late: LateParameters,
         evaluate: Evaluate | None,
         site: Callable[[], str],
         final_weights: Weights,
     ) -> None:
         """site: gives this site's name. final_weights: may replace the common weights at the end, as an EMA does."""
         self._connection, self._rounds, self._exchange = connection, rounds, exchange
-        self._model, self._buffers, self._evaluate = model, buffers, evaluate
+        self._model, self._buffers, self._late, self._evaluate = model, buffers, late, evaluate
         self.evaluating = False
         self._site, self._final_weights = site, final_weights
         self._final: tuple[list[torch.Tensor], Request] | None = None
@@ -82,7 +84,7 @@ class CommonModel:
             trained = set(map(id, [*self._exchange.trained.parameters, *changed])) | self._buffers.local.ids()
             weights = {**common, **(self._final_weights() or {})}
             choose = dict if with_local else partial(self._connection.channel.gate.part, "model file")
-            model_file.write(path, model_file.arrays(self._model, trained, weights, choose))
+            model_file.write(path, self._late.with_waiting(model_file.arrays(self._model, trained, weights, choose)))
 
     def _export_for_site(self, request: Request) -> None:
         try:
@@ -118,6 +120,7 @@ class CommonModel:
         connection, exchange = self._connection, self._exchange
         if connection.state.failed:
             return
+        self._late.finish()
         if self._buffers.local.patterns:
             self._buffers.reshard()
             group.current.from_leader(lambda: self._export_for_site(request))

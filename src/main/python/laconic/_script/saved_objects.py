@@ -13,6 +13,7 @@ from torch.optim import Optimizer
 
 from laconic._data.places import Places
 from laconic._script import object_states, optimizers
+from laconic._script.model_layout import LATE
 
 SEARCHES_MAX = 20
 """Limits the searches of the process's objects: each takes a tenth of a second, and a script may make an optimizer for
@@ -25,6 +26,7 @@ class SavedObjects:
         self.places = Places(self.named)
         self.schedulers: list[Any] = []
         self.tensors: list[torch.Tensor] = []  # the model's parameters, and those of `outside`
+        self.late: list[torch.Tensor] = []  # the parameters that the model has got during the training
         # what an optimizer holds besides the model, by the name of its variable
         self.outside: dict[str, torch.Tensor] = {}
         self.variable_names: dict[int, str] = {}
@@ -81,7 +83,7 @@ class SavedObjects:
 
     def _name(self, found: list[Optimizer], schedulers: list[Any]) -> None:
         self._found = optimizers.named(
-            found, schedulers, self.tensors, lambda each: -self._made.get(each, 0) * self.newest_first
+            found, schedulers, self.tensors + self.late, lambda each: -self._made.get(each, 0) * self.newest_first
         )
         self.schedulers = [each for each in self._found.values() if not isinstance(each, Optimizer)]
 
@@ -97,9 +99,12 @@ class SavedObjects:
             self._name(*optimizers.in_process())
         return any(each not in before for each in self._found.values())
 
+    def _by_place(self) -> dict[int, torch.Tensor]:
+        return {**dict(enumerate(self.tensors)), **{LATE - index: p for index, p in enumerate(self.late)}}
+
     def groups(self) -> dict[str, list[list[int]]]:
-        """For each optimizer and parameter group, the indexes in `tensors`; -1 for another tensor."""
-        places = {id(p): place for place, p in enumerate(self.tensors)}
+        """For each optimizer and parameter group, the parameters' places; -1 for a tensor that has none."""
+        places = {id(p): place for place, p in self._by_place().items()}
         return {
             name: [[places.get(id(p), -1) for p in group["params"]] for group in each.param_groups]
             for name, each in self.optimizers.items()
@@ -108,12 +113,13 @@ class SavedObjects:
     def add_groups(self, saved: Mapping[str, list[list[int]]], states: Mapping[str, Any]) -> None:
         """Adds the parameter groups that the script has added in the epochs that this process skips. saved: a result of
         `groups`."""
+        tensors = self._by_place()
         for name, own in self.groups().items():
             groups = saved.get(name, [])
-            if groups[: len(own)] == own and not any(-1 in each for each in groups[len(own) :]):
+            if groups[: len(own)] == own and all(tensors.keys() >= set(each) for each in groups[len(own) :]):
                 for places, settings in list(zip(groups, states.get(name, {}).get("param_groups", ())))[len(own) :]:
                     optimizers.add_group_once(
-                        self.optimizers[name], {**settings, "params": [self.tensors[place] for place in places]}
+                        self.optimizers[name], {**settings, "params": [tensors[place] for place in places]}
                     )
 
     def consolidate(self) -> None:
