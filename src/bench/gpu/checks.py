@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import json
 import math
 import os
 import signal
@@ -62,8 +63,22 @@ def kill_machine(job: Job) -> None:
     _await_return(job)
 
 
+def _check_status(job: Job) -> None:
+    """Each machine shows its GPU, with some memory in use. A CPU shows none."""
+    name = torch.cuda.get_device_name() if record.DEVICE == "cuda" else None
+
+    def shows_gpus() -> bool:
+        machines = json.loads(job.ask("status", "--json").splitlines()[-1])["machines"]
+        shown = [[gpu["name"] for gpu in each["gpus"] if gpu["used_bytes"] > 0] for each in machines]
+        return shown == [[name] if name else []] * len(job.folders)
+
+    job.wait("the GPUs in laconic status", shows_gpus)
+    job.ask("status")  # for the logs
+
+
 def stop_and_continue(job: Job) -> None:
     _await_training(job)
+    _check_status(job)
     job.ask("stop")
     job.await_end(STOPPED)
     job.join(0)

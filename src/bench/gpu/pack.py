@@ -18,7 +18,7 @@ from rig.paths import LACONIC, ROOT
 
 from gpu import unpack
 
-PIECE_BYTES = 25_000_000
+PIECE_BYTES = 16_000_000
 SOURCES = (
     *("laconic", "LICENSE", "NOTICE", ".ci/gpu", ".ci/bench", ".ci/forked_python.py"),
     *("src/main/python/laconic", "src/bench/gpu", "src/test/python", "src/test/system/rig"),
@@ -30,7 +30,7 @@ def write(out: Path) -> None:
     with tempfile.TemporaryDirectory() as scratch:
         tree = Path(scratch, "tree")
         _gather(tree)
-        print("compressing, which takes a minute or two", flush=True)
+        print("compressing, which takes some minutes", flush=True)
         archive = Path(scratch, "archive")
         with tarfile.open(archive, "w:xz") as tar:
             for each in sorted(tree.iterdir()):
