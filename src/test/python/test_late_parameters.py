@@ -213,6 +213,23 @@ def test_a_change_that_only_the_script_can_make_is_refused_before_a_step(new_run
     assert f"the script has changed {name}" in run.errors[0]["error"] and len(run.rounds) == 5
 
 
+def test_a_change_that_is_repeated_too_late_is_refused(new_run):
+    text = epochs("untie", "epoch >= 2 and not done")
+    loop = "        for number in run.shard(range(8)):\n            train(number)\n"
+    text = (
+        text.replace(loop, "").replace("        if epoch", loop + "        if epoch").replace("epochs(4)", "epochs(6)")
+    )
+    run = new_run(text).start().train(7).resume().train()
+    assert "has made head.weight anew" in run.errors[0]["error"]
+
+
+def test_a_layer_that_the_script_renews_in_each_epoch_is_not_refused(new_run, finished):
+    text = epochs("replace", "epoch in (1, 2, 4)").replace("epochs(4)", "epochs(5)")
+    run = new_run(text).start().train(7).resume().train().finish()
+    assert_one_model(run)
+    assert lists(run.model) == lists(finished(text).model)
+
+
 STEPS = """
 with laconic.sync(model, optimizer, {options}) as run:
     for step in run.steps(24):
@@ -225,7 +242,7 @@ toy.record(final=model.state_dict())
 
 
 def steps(change, options):
-    return dedent(MODEL) + STEPS.format(change=indent(dedent(CHANGES[change]), " " * 12), options=options)
+    return dedent(MODEL) + STEPS.format(change=indent(dedent(CHANGES.get(change, change)), " " * 12), options=options)
 
 
 @pytest.mark.parametrize("change", ["untie", "append"])
@@ -235,6 +252,26 @@ def test_at_its_own_pace_a_stopped_run_goes_on_with_its_loss(new_run, change):
     run.dealer = Dealer()
     assert_one_model(run.start().train().finish())
     assert next(each["loss"] for round in run.rounds[4:] for each in round.get(0, ()) if "loss" in each) < before
+
+
+def test_at_its_own_pace_a_step_from_before_the_change_is_not_refused(new_run):
+    text = steps(UNDESCRIBED, "pace='own'").replace("train(step)", "toy.record(step=step, done=done); train(step)")
+    run = new_run(text).start().train(4).stop()
+    run.dealer = Dealer()
+    run.dealer._returned[0, 0] = [1]
+    assert_one_model(run.start().train().finish())
+    again = [each for round in run.rounds[4:] for one in round.values() for each in one if each.get("step") == 1]
+    assert [each["done"] for each in again] == [False]
+
+
+@pytest.mark.parametrize("change", ["adapter", "grow"])
+def test_the_changes_are_made_on_the_models_device(new_run, finished, change):
+    text = "gpu.install()\n" + epochs(change, ONCE).replace("Net(), False", "Net().cuda(), False")
+    for made in "requires_grad_(False))", "torch.ones(2, 4)", "torch.zeros(10, 4)", "torch.arange(8)":
+        text = text.replace(made, made + ".cuda()")
+    run = new_run(text).start().train(5).resume().train().finish()
+    assert_one_model(run)
+    assert lists(run.model) == lists(finished(text).model)
 
 
 def test_a_state_that_is_saved_before_the_first_step_keeps_what_waits(new_run, finished):
@@ -247,7 +284,7 @@ def test_a_state_that_is_saved_before_the_first_step_keeps_what_waits(new_run, f
 EARLIER_RELEASE = """
 from laconic._script import late_parameters
 def completed(self, place):
-    return {**place, "groups": {name: [[max(-1, p) for p in one] for one in each] for name, each in place["groups"].items()}}
+    return {**place, "groups": {"Adam": [[max(-1, p) for p in each] for each in place["groups"]["Adam"]]}}
 late_parameters.LateParameters.completed = completed
 """
 
@@ -313,3 +350,29 @@ def test_resized_token_embeddings_survive_a_restart(new_run, finished, tied):
         run = new_run(text.replace("CONDITION", condition)).start().train(5).resume().train().finish()
         assert_one_model(run)
         assert lists(run.model) == lists(expected.model)
+
+
+TRAINER = """
+    import peft, transformers
+    torch.manual_seed(1)
+    model = transformers.GPT2LMHeadModel(transformers.GPT2Config(
+        vocab_size=8, n_positions=4, n_embd=4, n_layer=1, n_head=1, resid_pdrop=0, embd_pdrop=0, attn_pdrop=0
+    ))
+    class Changing(transformers.TrainerCallback):
+        def on_epoch_begin(self, args, state, control, optimizer, **_):
+            if state.epoch >= 1 and not hasattr(model, "peft_config"):
+                torch.manual_seed(2)
+                model.add_adapter(peft.LoraConfig(r=2, target_modules=["c_fc"], fan_in_fan_out=True))
+                optimizer.param_groups[0]["params"] += [p for p in model.parameters() if p.requires_grad]
+    rows = [dict.fromkeys(["input_ids", "labels"], (torch.arange(4) + row) % 8) for row in range(16)]
+    arguments = transformers.TrainingArguments(
+        "out", num_train_epochs=4, per_device_train_batch_size=2, learning_rate=0.05, save_strategy="no", use_cpu=True
+    )
+    laconic.prepare(transformers.Trainer(model, arguments, train_dataset=rows, callbacks=[Changing()])).train()
+"""
+
+
+def test_an_adapter_that_a_trainers_callback_adds_survives_a_restart(new_run, finished):
+    run = new_run(TRAINER).start().train(5).resume().train().finish()
+    assert run.codes == {0: 0, 1: 0} and any("lora_B" in name for name in run.model)
+    assert lists(run.model) == lists(finished(TRAINER).model)

@@ -8,6 +8,7 @@ impossible, the script is refused before it has taken a step.
 
 from __future__ import annotations
 
+import operator
 import warnings
 from collections.abc import Callable, Mapping
 from typing import Any
@@ -37,6 +38,10 @@ REFUSAL = (
     "the script has changed {} during the training, and has not done so again since its restart: make that change "
     "under a condition that a later step meets too, as in `if epoch >= 3 and not is_changed:`, before the forward pass"
 )
+REPEATED = (
+    "the restarted script has made {} anew after its first forward pass, which would lose the trained values: make "
+    "that change before the forward pass, or only if the model lacks it"
+)
 
 
 class LateParameters:
@@ -48,7 +53,8 @@ class LateParameters:
         self._objects, self._buffers = objects, buffers
         self._layout = ModelLayout(model, objects.tensors)
         self.slots: Slots = {}  # at the last look
-        self._since, self._described = 0, Layout()
+        self._since, self._renews, self._described = 0, False, Layout()
+        self._rebuilt: list[str] = []  # the late parameters that Laconic has made in place of the script
         self.has_loop_begun = False  # whether a script that resumes has come to its loop over steps
         self._saved: SavedState | None = None  # while its tensors wait
         self._local: dict[str, torch.Tensor] = {}  # those of them that never leave a site
@@ -75,6 +81,8 @@ class LateParameters:
             return
         sharded.reshard(self._model)
         objects, (slots, late) = self._objects, self._layout.changes()
+        if slots == self.slots and not self.is_waiting and any(map(operator.is_not, late, objects.late)):
+            self._on_renewed(late)
         if dropped := set(map(id, objects.late)) - set(map(id, late)):  # An optimizer may still hold them.
             dropped &= {id(p) for each in objects.optimizers.values() for p in optimizers.parameters(each)}
         objects.late = late + [p for p in objects.late if id(p) in dropped]
@@ -83,7 +91,15 @@ class LateParameters:
             self._buffers.add_changed(p for name, p in self._layout.parameters().items() if name in slots)
             describes = True
         if describes:
-            self._described = self._layout.describe(slots, self._since)
+            self._described = self._layout.describe(slots, self._since, self._renews)
+
+    def _on_renewed(self, late: list[torch.Tensor]) -> None:
+        """A script that has never done so before repeats its change, only too late for the saved values."""
+        new, now = set(map(id, late)) - set(map(id, self._objects.late)), self._layout.parameters()
+        if not self._renews and (lost := [name for name in self._rebuilt if id(now.get(name)) in new]):
+            self._rebuilt = []
+            self._connection.fail(UsageError(REPEATED.format(short_list(lost))))
+        self._renews = True
 
     def completed(self, place: SavedState) -> SavedState:
         """A place with the layout. While the tensors wait, it has the groups and moments that wait with them."""
@@ -103,7 +119,7 @@ class LateParameters:
         return {**self._buffers.local.saved(), **self._local}
 
     def restore(self, saved: SavedState) -> None:
-        """Loads a state's tensors, or lets them wait. A state of an earlier release or of another site has no layout."""
+        """Loads a state's tensors, or lets them wait. An earlier release's state has no layout, nor another site's."""
         self._end_wait()
         self.look()
         buffers, layout, values, local = (
@@ -143,7 +159,7 @@ class LateParameters:
     @property
     def _saved_layout(self) -> Layout | None:
         layout = self._saved.get("layout") if self._saved else None
-        empty = Layout(slots={}, names={}, frozen=[], modules={}, attributes={}, since=0)
+        empty = Layout(slots={}, names={}, frozen=[], modules={}, attributes={}, since=0, renews=False)
         return None if layout is None else layout or empty
 
     def _hook_for(self, before_forward: Callable[[Module], None]) -> Callable[[Module, Any], None]:
@@ -203,7 +219,7 @@ class LateParameters:
         return late_groups.fitted(optimizer, state, sources, resized | set(map(id, self._objects.late)), keeps_settings)
 
     def postponed(self, failed: list[str]) -> list[str]:
-        """Of the objects whose state does not fit, those for which that is final. An EMA may yet grow with its model."""
+        """Of the objects whose state does not fit, those for which that is final. An EMA may yet grow."""
         self._unloaded = failed if self.is_waiting else []
         return [] if self.is_waiting else failed
 
@@ -234,7 +250,7 @@ class LateParameters:
         return not (layout and self._connection.sharing.dealt_to and self._position.step < layout["since"])
 
     def before_step(self, optimizer: Optimizer) -> None:
-        """Raises a UsageError if the model is not the saved one. The hook has missed a forward pass that is compiled."""
+        """Raises a UsageError if the model is not the saved one. The hook misses a compiled forward pass."""
         if self.is_waiting and (self._is_due() or not self._lacking()):
             self._make()
             self._unproven = {}
@@ -278,6 +294,7 @@ class LateParameters:
                 raise UsageError(REFUSAL.format(error)) from None
             now = self._layout.parameters()
             late = [name for name in lacking if (slot := layout["slots"][name]) and slot["place"] < 0 and name in now]
+            self._rebuilt = late
             self._unproven = {id(now[name]): name for name in late if has_new_module and now[name].requires_grad}
         self._take()
 
@@ -293,20 +310,20 @@ class LateParameters:
                 late_groups.copy_corner(p, values.pop(name))
             if layout and place < 0:
                 p.requires_grad_(place not in layout["frozen"])
+        self.look()
+        self._renews = bool(layout and layout["renews"])
         if "states" in saved:
             self._load_objects(saved, holders)
         local = {name: values.pop(name) for name in self._local if name in values}
         self._end_wait()
         buffers.local.restore(local)
         buffers.restore(values)
-        self.look()
         self._since = layout["since"] if layout and layout["slots"] == self.slots else self._since
         buffers.add_changed(holders.values())
 
     def _load_objects(self, saved: SavedState, holders: dict[int, torch.Tensor]) -> None:
         """holders: by place, the parameters of the slots."""
         objects = self._objects
-        self.look()
         objects.search_again(always=True)
         states = {name: saved["states"][name] for name in self._unloaded if name in saved["states"]}
         for name, optimizer in self._saved_optimizers().items():

@@ -57,6 +57,7 @@ class Layout(TypedDict, total=False):
     modules: dict[str, Recipe | str | None]  # a module that is new, has come from that path, or is gone
     attributes: dict[str, dict[str, Any]]  # the changed settings of the other modules, by their paths at the start
     since: int  # the step at which the slots were first seen
+    renews: bool  # whether the script has replaced a late parameter by another such, as for a new adapter
 
 
 class Part(NamedTuple):
@@ -106,7 +107,7 @@ class ModelLayout:
     def names_at_start(self) -> dict[int, str]:
         return {slot["place"]: name for name, slot in self._start.items()}
 
-    def describe(self, slots: Slots, since: int) -> Layout:
+    def describe(self, slots: Slots, since: int, renews: bool) -> Layout:
         """slots: those of `changes`."""
         if not slots:
             return {}
@@ -130,6 +131,7 @@ class ModelLayout:
             modules=modules,
             attributes=attributes,
             since=since,
+            renews=renews,
         )
 
     def lacking(self, slots: Slots) -> list[str]:
