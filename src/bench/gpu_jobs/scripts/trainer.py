@@ -9,8 +9,8 @@ import laconic
 import torch
 from transformers import LlamaConfig, LlamaForCausalLM, Trainer, TrainerCallback, TrainingArguments
 
-from gpu.scripts import gpt, record
-from gpu.scripts.record import DEVICE
+from gpu_jobs.scripts import gpt, record
+from gpu_jobs.scripts.record import DEVICE
 
 
 class Rows(torch.utils.data.Dataset[dict[str, torch.Tensor]]):
@@ -42,7 +42,7 @@ def llama(args: argparse.Namespace) -> Any:
         "num_hidden_layers": args.layers,
         "num_attention_heads": args.width // gpt.HEAD_WIDTH,
     }
-    model: Any = LlamaForCausalLM(LlamaConfig(**sizes, tie_word_embeddings=True, use_cache=False))  # type: ignore[no-untyped-call]
+    model: Any = LlamaForCausalLM(LlamaConfig(**sizes, tie_word_embeddings=True, use_cache=False))
     if args.lora:
         from peft import LoraConfig, get_peft_model
 

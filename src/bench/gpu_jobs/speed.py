@@ -14,11 +14,11 @@ from pathlib import Path
 from statistics import fmean, median
 from typing import NamedTuple
 
-from gpu import corpus, sizes
-from gpu.jobs import Job, limited_links
-from gpu.part import Part
-from gpu.scripts import record
-from gpu.table import Table, require
+from gpu_jobs import corpus, sizes
+from gpu_jobs.jobs import Job, limited_links
+from gpu_jobs.part import Part
+from gpu_jobs.scripts import record
+from gpu_jobs.table import Table, require
 
 WARM_UP_STEPS = 5
 ALONE_SECONDS = 6

@@ -25,7 +25,7 @@ from typing import NoReturn
 from rig import launcher
 from rig.paths import LACONIC, ROOT
 
-from gpu.part import Part
+from gpu_jobs.part import Part
 
 PARTS = "checks", "speed", "worth"
 PACKAGES = "numpy", "torch", "safetensors", "tokenizers"
@@ -75,7 +75,7 @@ def describe_machine(is_tiny: bool) -> str:
 
 
 def chosen_rows(part: str, only: str | None) -> list[str]:
-    rows: list[str] = list(import_module(f"gpu.{part}").ROWS)
+    rows: list[str] = list(import_module(f"gpu_jobs.{part}").ROWS)
     if unknown := set(only.split(",") if only else ()) - set(rows):
         refuse(f"{part} has no row {min(unknown)}; there are {', '.join(rows)}")
     return [row for row in rows if not only or row in only.split(",")]
@@ -88,7 +88,7 @@ def run(name: str, rows: list[str], is_tiny: bool, machine: str, out: Path) -> b
     archive = out / f"{name}.tar.gz"
     try:
         part = Part(folder, is_tiny)
-        table = import_module(f"gpu.{name}").run(part, rows)
+        table = import_module(f"gpu_jobs.{name}").run(part, rows)
         text = f"{name} on {machine}, in {part.seconds():.0f} s\n\n{table}\n"
         (folder / "table.txt").write_text(text)
         print(f"\n{text}")
@@ -104,7 +104,7 @@ def run(name: str, rows: list[str], is_tiny: bool, machine: str, out: Path) -> b
 def main() -> None:
     args = parse()
     if args.parts == ["pack"]:
-        from gpu import pack
+        from gpu_jobs import pack
 
         pack.write(args.out)
         return

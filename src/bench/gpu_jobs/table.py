@@ -6,7 +6,7 @@ import traceback
 from collections.abc import Iterator
 from contextlib import contextmanager
 
-from gpu.part import Part
+from gpu_jobs.part import Part
 
 
 class Failure(Exception):

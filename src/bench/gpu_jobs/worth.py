@@ -11,10 +11,10 @@ from concurrent.futures import ThreadPoolExecutor
 from itertools import pairwise
 from statistics import median
 
-from gpu import corpus, sizes
-from gpu.jobs import Job, limited_links
-from gpu.part import Part
-from gpu.table import Table, require
+from gpu_jobs import corpus, sizes
+from gpu_jobs.jobs import Job, limited_links
+from gpu_jobs.part import Part
+from gpu_jobs.table import Table, require
 
 MACHINES, MBIT = 4, 1000
 STEPS, TINY_STEPS = 500, 60

@@ -10,7 +10,7 @@ import copy
 
 import torch
 
-from gpu.scripts import gpt, record
+from gpu_jobs.scripts import gpt, record
 
 OUTER_RATE, OUTER_MOMENTUM = 0.7, 0.9
 """Those of DiLoCo's paper, arXiv:2311.08105."""

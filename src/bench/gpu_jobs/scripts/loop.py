@@ -15,8 +15,8 @@ import torch.distributed as dist
 from torch.distributed.device_mesh import init_device_mesh
 from torch.distributed.fsdp import fully_shard
 
-from gpu.scripts import gpt, record
-from gpu.scripts.record import DEVICE
+from gpu_jobs.scripts import gpt, record
+from gpu_jobs.scripts.record import DEVICE
 
 parser = gpt.parser()
 parser.add_argument("--precision", choices=["autocast", "bfloat16", "float16"], default="autocast")
@@ -42,7 +42,7 @@ if args.fsdp:
     if DEVICE == "cuda":
         torch.cuda.set_device(process)
     dist.init_process_group(
-        backend, store=dist.HashStore() if processes == 1 else None, rank=process, world_size=processes
+        backend, store=dist.FileStore("store") if processes == 1 else None, rank=process, world_size=processes
     )
 
 is_light = os.path.exists(record.LIGHT)

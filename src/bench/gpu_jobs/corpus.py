@@ -9,7 +9,7 @@ import numpy as np
 import torch
 from tokenizers import ByteLevelBPETokenizer
 
-from gpu.part import Part
+from gpu_jobs.part import Part
 
 WORDS, TINY_WORDS = 49152, 512
 HELD_OUT_FILES = 100

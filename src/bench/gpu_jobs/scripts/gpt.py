@@ -12,7 +12,7 @@ import torch
 import torch.nn.functional as F
 from torch import nn
 
-from gpu.scripts.record import DEVICE
+from gpu_jobs.scripts.record import DEVICE
 
 HEAD_WIDTH = 64
 HELD_OUT_BATCHES = 16

@@ -19,9 +19,9 @@ from rig import launcher
 from rig.loopback import free_ports
 from rig.user import Command, User
 
-from gpu.part import Part
-from gpu.scripts import record
-from gpu.table import Failure, require
+from gpu_jobs.part import Part
+from gpu_jobs.scripts import record
+from gpu_jobs.table import Failure, require
 
 SCRIPTS = Path(__file__).with_name("scripts")
 POLL_SECONDS = 0.1

@@ -12,8 +12,8 @@ import torch
 from torch import nn
 from torch.utils.data import DataLoader, TensorDataset
 
-from gpu.scripts import record
-from gpu.scripts.record import DEVICE
+from gpu_jobs.scripts import record
+from gpu_jobs.scripts.record import DEVICE
 
 CLASSES, ROWS, EPOCHS, HELD_OUT = 10, 32, 2, 1000
 

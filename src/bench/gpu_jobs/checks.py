@@ -14,11 +14,11 @@ import torch
 from rig.paths import ROOT
 from safetensors.torch import load_file
 
-from gpu import corpus, sizes
-from gpu.jobs import Job
-from gpu.part import Part
-from gpu.scripts import record
-from gpu.table import Table, require
+from gpu_jobs import corpus, sizes
+from gpu_jobs.jobs import Job
+from gpu_jobs.part import Part
+from gpu_jobs.scripts import record
+from gpu_jobs.table import Table, require
 
 STEPS, TINY_STEPS = 600, 200
 STEP_SECONDS = 0.05

@@ -3,25 +3,29 @@
 from __future__ import annotations
 
 import hashlib
+import io
 import json
+import lzma
 import os
 import shutil
 import sys
 import tarfile
 import tempfile
 import zipfile
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import java_runtime
 from rig import launcher
 from rig.paths import LACONIC, ROOT
 
-from gpu import unpack
+from gpu_jobs import unpack
 
 PIECE_BYTES = 16_000_000
+STREAM_BYTES = 32 << 20
 SOURCES = (
     *("laconic", "LICENSE", "NOTICE", ".ci/gpu", ".ci/bench", ".ci/forked_python.py"),
-    *("src/main/python/laconic", "src/bench/gpu", "src/test/python", "src/test/system/rig"),
+    *("src/main/python/laconic", "src/bench/gpu_jobs", "src/test/python", "src/test/system/rig"),
 )
 
 
@@ -31,11 +35,7 @@ def write(out: Path) -> None:
         tree = Path(scratch, "tree")
         _gather(tree)
         print("compressing, which takes some minutes", flush=True)
-        archive = Path(scratch, "archive")
-        with tarfile.open(archive, "w:xz") as tar:
-            for each in sorted(tree.iterdir()):
-                tar.add(each, each.name)
-        content = archive.read_bytes()
+        content = _compressed(tree)
     for old in out.glob("laconic-gpu.*"):
         old.unlink()
     pieces = {
@@ -50,6 +50,17 @@ def write(out: Path) -> None:
     )
     shutil.copyfile(unpack.__file__, out / "laconic-gpu.py")
     print(f"Copy {out}/laconic-gpu.* into one folder of the GPU machine, and type there: python3 laconic-gpu.py")
+
+
+def _compressed(tree: Path) -> bytes:
+    """A tar archive as several streams of xz, which the cores compress at once."""
+    plain = io.BytesIO()
+    with tarfile.open(fileobj=plain, mode="w") as tar:
+        for each in sorted(tree.iterdir()):
+            tar.add(each, each.name)
+    plain.seek(0)
+    with ThreadPoolExecutor(os.cpu_count()) as threads:
+        return b"".join(threads.map(lzma.compress, iter(lambda: plain.read(STREAM_BYTES), b"")))
 
 
 def _gather(tree: Path) -> None:
