@@ -3,8 +3,10 @@
 from textwrap import dedent, indent
 
 import pytest
-from dealer import Dealer
+from dealer import Dealer, ListDealer
 from nets import torch
+
+from laconic._rounds.rounds import AUTO
 
 MODEL = """
     class Adapted(nn.Module):
@@ -256,12 +258,10 @@ def test_at_its_own_pace_a_stopped_run_goes_on_with_its_loss(new_run, change):
 
 def test_at_its_own_pace_a_step_from_before_the_change_is_not_refused(new_run):
     text = steps(UNDESCRIBED, "pace='own'").replace("train(step)", "toy.record(step=step, done=done); train(step)")
-    run = new_run(text).start().train(4).stop()
-    run.dealer = Dealer()
-    run.dealer._returned[0, 0] = [1]
-    assert_one_model(run.start().train().finish())
-    again = [each for round in run.rounds[4:] for one in round.values() for each in one if each.get("step") == 1]
-    assert [each["done"] for each in again] == [False]
+    dealer = ListDealer([0, 1, 2, *range(4, 200)], [3, 398, 399])
+    run = new_run(text.replace("steps(24)", "steps(400)"), delay=AUTO, fragments=2, dealer=dealer).start(0).train(4)
+    assert_one_model(run.start(1, returning=True).train().finish())
+    assert [(each["step"], each["done"]) for each in run.records(1, "step")] == [(3, False), (398, True), (399, True)]
 
 
 @pytest.mark.parametrize("change", ["adapter", "grow"])
@@ -272,6 +272,19 @@ def test_the_changes_are_made_on_the_models_device(new_run, finished, change):
     run = new_run(text).start().train(5).resume().train().finish()
     assert_one_model(run)
     assert lists(run.model) == lists(finished(text).model)
+
+
+def test_a_worker_asks_for_the_mean_of_a_new_parameter_only_after_it_has_reported_one(new_run):
+    """The JVM would never answer. With a delay, a merge lies between the change and the next report."""
+    run = new_run(steps("untie", "").replace("step >= 4", "step >= 5"), local_steps=4, delay=1)
+    reply = run._reply
+
+    def checked(call, data):
+        assert call["ask"] != "mean" or run._buffers
+        return reply(call, data)
+
+    run._reply = checked
+    assert_one_model(run.start().train().finish())
 
 
 def test_a_state_that_is_saved_before_the_first_step_keeps_what_waits(new_run, finished):

@@ -100,12 +100,11 @@ class Buffers:
         self._places.update({name: (self.waiting, name) for name in self.waiting})
         self.changed = [name for name in self.changed if name in self]
 
-    def add_changed(self, tensors: Iterable[torch.Tensor]) -> None:
-        """Counts these tensors as changed before the next look, unless they are in the vector."""
+    def names_of(self, tensors: Iterable[torch.Tensor]) -> list[str]:
+        """Leaves out those that are in the vector, local or quantized."""
         self.find()
         ids = set(map(id, tensors))
-        names = [name for name in self.names if id(self[name]) in ids and not self.is_quantized(name)]
-        self.changed = list(dict.fromkeys([*self.changed, *names]))
+        return [name for name in self.names if id(self[name]) in ids and not self.is_quantized(name)]
 
     def without_room(self, values: Mapping[str, torch.Tensor]) -> list[str]:
         """The names for which the model has no tensor outside the vector, or a parameter of another shape."""

@@ -43,7 +43,7 @@ class PeerStates:
         return {
             "left": True,
             "layout": layout,
-            "buffers": buffers.values(buffers.without(buffers.changed, buffers.mirrors)),
+            "buffers": buffers.values(buffers.without(self._late.changed(), buffers.mirrors)),
         }
 
     def _older_for_peer(self, _: Request) -> SavedState | None:

@@ -284,7 +284,7 @@ class Recovery:
             rounds.taken = saved.get("taken", 0) if keeps_step else rounds.taken
             return True
         if finished:
-            self._late.restore(
+            self._late.restore_for_end(
                 site_state.with_own_tensors(finished, stored) if stored and self._kept is not None else finished
             )
             if stored and self._kept is not None:

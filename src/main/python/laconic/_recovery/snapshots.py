@@ -93,7 +93,7 @@ class Snapshots:
             "surplus": self._meetings.surplus,
             "newest_first": self._objects.newest_first,
             "places": sorted(self._objects.places.known),
-            "buffers": buffers.values(buffers.without(buffers.changed, self._mirrors_in_states())),
+            "buffers": buffers.values(buffers.without(self._late.changed(), self._mirrors_in_states())),
             "local": self._late.local(),
             "local_at_best": buffers.local.at_best,
             "worker": self._connection.sharing.worker,

@@ -88,7 +88,6 @@ class LateParameters:
         objects.late = late + [p for p in objects.late if id(p) in dropped]
         if slots != self.slots:
             self.slots, self._since = slots, self._position.step
-            self._buffers.add_changed(p for name, p in self._layout.parameters().items() if name in slots)
             describes = True
         if describes:
             self._described = self._layout.describe(slots, self._since, self._renews)
@@ -113,6 +112,18 @@ class LateParameters:
             elif name in self._unloaded or name not in states:
                 states[name] = then
         return {**place, "states": states, "groups": saved.get("groups", {}), "layout": self.layout}
+
+    def changed(self) -> list[str]:
+        """The names of the tensors to save. `Buffers` has only those that a report has seen."""
+        slotted = [p for name, p in self._layout.parameters().items() if name in self.slots] if self.slots else []
+        unseen = self._buffers.names_of(slotted) if slotted else []
+        return list(dict.fromkeys([*self._buffers.changed, *unseen]))
+
+    def restore_for_end(self, saved: SavedState) -> None:
+        """As `restore`, in a worker that has come too late. It reports nothing, so no tensor counts as changed."""
+        changed = list(self._buffers.changed)
+        self.restore(saved)
+        self._buffers.changed = changed
 
     def local(self) -> dict[str, torch.Tensor]:
         """A site's local tensors, to be saved."""
@@ -319,7 +330,6 @@ class LateParameters:
         buffers.local.restore(local)
         buffers.restore(values)
         self._since = layout["since"] if layout and layout["slots"] == self.slots else self._since
-        buffers.add_changed(holders.values())
 
     def _load_objects(self, saved: SavedState, holders: dict[int, torch.Tensor]) -> None:
         """holders: by place, the parameters of the slots."""
