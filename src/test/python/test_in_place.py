@@ -12,6 +12,7 @@ from nets import torch
 import toy
 from scripts import script
 
+from laconic._recovery.pass_ends import PassEnds
 from laconic._script import object_states
 
 OPTIMIZERS = {
@@ -177,3 +178,16 @@ def test_a_worker_returns_with_a_peers_moments_in_its_own_tensors(new_run):
     run = new_run(captured()).start().train(3)
     run.kill(1)
     assert_kept(run.train(1).start(1, returning=True).prepare_return(1).train().finish())
+
+
+def test_a_state_that_leads_back_into_a_pass_has_the_rate_of_that_pass():
+    optimizer = torch.optim.AdamW([torch.zeros(1, requires_grad=True)], torch.tensor(0.5))
+    ends = PassEnds()
+
+    def place():
+        return {"groups": {"AdamW": [[0]]}, "states": {"AdamW": optimizer.state_dict()}, "pace": {"lanes": {}}}
+
+    ends.add(lambda: False, place())
+    optimizer.param_groups[0]["lr"].fill_(0.25)
+
+    assert ends.rewound(place())["states"]["AdamW"]["param_groups"][0]["lr"] == 0.5

@@ -24,7 +24,10 @@ class PassEnds:
     def add(self, is_settled: Callable[[], bool], place: SavedState) -> None:
         """The place shares the script's tensors, so it takes no memory for them."""
         self._forget_settled()
-        self._ends.append((is_settled, copied(place, tensors=False)))
+        kept = copied(place, tensors=False)
+        for state in map(kept["states"].__getitem__, kept["groups"]):
+            state["param_groups"] = copied(state.get("param_groups"))  # A schedule changes a tensor's rate in place.
+        self._ends.append((is_settled, kept))
 
     def _forget_settled(self) -> None:
         while self._ends and self._ends[0][0]():

@@ -346,7 +346,8 @@ class LateParameters:
             states[name] = self._fitted(name, optimizer, saved["states"][name], optimizer in self._loaded)
         new = [name for name, each in objects.all.items() if each in objects.schedulers and each not in self._loaded]
         states.update({name: saved["states"][name] for name in new if name in saved["states"]})
-        failed = object_states.load({name: objects.all[name] for name in states if name in objects.all}, states)
+        loaded = {name: objects.all[name] for name in states if name in objects.all}
+        failed = object_states.load(loaded, states, objects.in_model())
         for scheduler in objects.schedulers:
             late_groups.trim(scheduler)
         if failed:
