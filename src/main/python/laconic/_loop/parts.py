@@ -163,5 +163,6 @@ class Parts:
         lanes = Lanes(connection, self.rounds, deals, lambda: script.status.position(position.step))
         lanes.sites, lanes.before_suspect = script.sites, self.accidents.before_suspect
         self.accidents.lanes = lanes
+        self._tensors.late.dealt_step = timeline.step_of_batch
         self.pace = OwnPace(lanes, timeline, position)
         self.recovery.snapshots.follow(self.pace)

@@ -28,6 +28,7 @@ class Timeline:
     ) -> None:
         self._position, self.schedules, self.averages, self._warn = position, schedules, averages, warn
         self.clock: Clock | None = None  # of the open pass, or else of the last one
+        self._earlier: int | None = None  # the index of the present batch, if it has come out of order
         self.first: int | None = None  # the position at the beginning of that pass, if each of its numbers is a step
         self.before = 0  # the position before the batch in hand
         self.has_stepped = False  # whether the optimizer has taken a step with that batch
@@ -113,6 +114,7 @@ class Timeline:
         if not clock.is_threaded:
             self._end_cycle(clock)
         self.averages.count(skipped=max(0, index - clock.index - bool(clock.batches)))
+        self._earlier = index if index < clock.index else None
         clock.index, clock.batches, self.before = max(clock.index, index), clock.batches + 1, self._position.step
         self._reach(self._steps.now(clock) if self.first is None else self.step_at(clock.index))
         if not clock.is_threaded:
@@ -158,6 +160,10 @@ class Timeline:
         self.leapt += left_out
         self._reach(step)
         self.before = self._position.step
+
+    def step_of_batch(self) -> int:
+        """The position never goes back, but a lost worker's batch may belong to an earlier step."""
+        return self._position.step if self._earlier is None else self.step_at(self._earlier)
 
     def step_at(self, index: int) -> int:
         """The position before a batch of the pass."""

@@ -55,6 +55,7 @@ class LateParameters:
         self.slots: Slots = {}  # at the last look
         self._since, self._renews, self._described = 0, False, Layout()
         self._rebuilt: list[str] = []  # the late parameters that Laconic has made in place of the script
+        self.dealt_step: Callable[[], int] | None = None  # at its own pace, gives the step of the present batch
         self.has_loop_begun = False  # whether a script that resumes has come to its loop over steps
         self._saved: SavedState | None = None  # while its tensors wait
         self._local: dict[str, torch.Tensor] = {}  # those of them that never leave a site
@@ -258,7 +259,7 @@ class LateParameters:
     def _is_due(self) -> bool:
         """At its own pace a worker may get a step from before the change."""
         layout = self._saved_layout
-        return not (layout and self._connection.sharing.dealt_to and self._position.step < layout["since"])
+        return not (layout and self.dealt_step and self.dealt_step() < layout["since"])
 
     def before_step(self, optimizer: Optimizer) -> None:
         """Raises a UsageError if the model is not the saved one. The hook misses a compiled forward pass."""
