@@ -6,6 +6,7 @@ import pytest
 from dealer import Dealer, ListDealer
 from nets import torch
 
+from laconic._recovery.health import Health
 from laconic._rounds.rounds import AUTO
 
 MODEL = """
@@ -89,6 +90,8 @@ CHANGES = {
     "remove": "del model.layers[1]",
 }
 
+QUICK = "untie", "adapter", "grow"
+
 ONCE, AGAIN = "epoch == 1", "epoch >= 1 and not done"
 """A restarted script skips the change, or makes it again."""
 
@@ -117,7 +120,9 @@ def assert_one_model(run):
     assert not [each for each in run.warnings if "no saved state" in each or "do not exchange" in each]
 
 
-@pytest.mark.parametrize("change", CHANGES)
+@pytest.mark.parametrize(
+    "change", [each if each in QUICK else pytest.param(each, marks=pytest.mark.slow) for each in CHANGES]
+)
 def test_a_continued_run_ends_as_an_undisturbed_one(new_run, finished, change):
     expected = finished(epochs(change, ONCE))
     assert_one_model(expected)
@@ -125,6 +130,18 @@ def test_a_continued_run_ends_as_an_undisturbed_one(new_run, finished, change):
         run = new_run(epochs(change, condition)).start().train(5).resume().train().finish()
         assert_one_model(run)
         assert lists(run.model) == lists(expected.model)
+
+
+def test_spoiled_moments_begin_anew_if_the_saved_ones_have_another_shape():
+    p = torch.nn.Parameter(torch.ones(3))
+    optimizer = torch.optim.Adam([p])
+    p.grad = torch.full([3], torch.nan)
+    optimizer.step()
+    saved = {0: {"step": torch.tensor(5.0), "exp_avg": torch.ones(2), "exp_avg_sq": torch.ones(2)}}
+
+    Health._heal_moments(None, optimizer, saved, is_eager=False, are_all_spoiled=False)
+
+    assert lists(optimizer.state[p]) == {"step": 0, "exp_avg": [0, 0, 0], "exp_avg_sq": [0, 0, 0]}
 
 
 def losses(run, rank):

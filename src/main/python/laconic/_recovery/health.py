@@ -126,7 +126,7 @@ class Health:
             is_healthy = not state or not are_all_spoiled and _are_finite(_moments(state))
             if all(group.current.all_gather(is_healthy)) if sharded.is_sharded(p) else is_healthy:
                 continue
-            if earlier.keys() == state.keys() and _are_finite(_moments(earlier)):
+            if _shapes(earlier) == _shapes(state) and _are_finite(_moments(earlier)):
                 state.update(
                     {
                         key: sharded.assign(state[key], each) if torch.is_tensor(state[key]) else each
@@ -140,6 +140,11 @@ class Health:
                     each.zero_()
             else:
                 del inner.state[p]
+
+
+def _shapes(state: Mapping[str, Any]) -> dict[str, torch.Size | None]:
+    """A script may have resized a parameter since its last save."""
+    return {key: each.shape if torch.is_tensor(each) else None for key, each in state.items()}
 
 
 def _moments(state: Any) -> list[torch.Tensor]:
