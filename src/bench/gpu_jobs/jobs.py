@@ -162,10 +162,11 @@ class Job:
         return fields
 
     def progress(self, worker: int) -> list[dict[str, str]]:
-        """The lines of progress.csv in which this worker has sent and stepped."""
+        """The later half of the lines of progress.csv in which this worker has sent and stepped."""
         with (self.run_directory() / "progress.csv").open() as file:
             rows = [row for row in csv.DictReader(file) if int(row["worker"]) == worker]
-        return [row for row in rows if row["turn_steps"] and float(row["window_s"])]
+        rows = [row for row in rows if row["turn_steps"] and float(row["window_s"])]
+        return rows[len(rows) // 2 :]
 
 
 def _account(command: Command) -> str:

@@ -29,4 +29,4 @@ class Part:
         self._limit = 0
 
     def say(self, line: str) -> None:
-        print(f"{self.seconds():4.0f} s  {line}", flush=True)
+        print(f"{self.seconds():4.0f} s  {line}\n", end="", flush=True)  # One write keeps the threads' lines apart.

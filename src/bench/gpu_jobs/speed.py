@@ -130,8 +130,8 @@ def _show_end(job: Job, cells: dict[str, str]) -> None:
 
 
 def _show_exchange(job: Job, cells: dict[str, str], mbit: int, step_seconds: float) -> None:
-    """Of the later half of the lines in progress.csv. The link's use is that of the second machine's uplink."""
-    first, second = (rows[len(rows) // 2 :] for rows in map(job.progress, (0, 1)))
+    """The link's use is that of the second machine's uplink."""
+    first, second = job.progress(0), job.progress(1)
     if first and second:
         steps = median(float(row["turn_steps"]) for row in first)
         cells["sync interval"] = f"{steps:.0f} steps, {steps * step_seconds:.1f} s"

@@ -36,7 +36,7 @@ class Table:
                 traceback.print_exc()
             cells["verdict"] = "FAILED"
             self.failures.append(f"{name}: {error if isinstance(error, Failure) else repr(error)}")
-            self._part.say(f"{self.failures[-1]}")
+            self._part.say(self.failures[-1])
         else:
             cells["verdict"] = "ok"
             self._part.say(f"{name} has passed")
