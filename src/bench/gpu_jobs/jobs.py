@@ -65,9 +65,10 @@ class Job:
                 file.unlink()
 
     def start_alone(self) -> None:
-        """Starts each machine's script in a plain Python."""
+        """Starts each machine's script in a plain Python, with one GPU. A Trainer would take all."""
+        first_gpu = os.environ.get("CUDA_VISIBLE_DEVICES", "0").partition(",")[0]
         for number, folder in enumerate(self.folders):
-            self.start_python(number, folder, self._script)
+            self.start_python(number, folder, self._script, CUDA_VISIBLE_DEVICES=first_gpu)
 
     def start_python(self, number: int, folder: Path, words: Sequence[str], **variables: str) -> None:
         output = self.folder / f"output-{number}"
