@@ -312,7 +312,7 @@ def test_a_state_that_is_saved_before_the_first_step_keeps_what_waits(new_run, f
 
 
 EARLIER_RELEASE = """
-from laconic._script import late_parameters
+from laconic._recovery import late_parameters
 def completed(self, place):
     return {**place, "groups": {"Adam": [[max(-1, p) for p in each] for each in place["groups"]["Adam"]]}}
 late_parameters.LateParameters.completed = completed

@@ -13,6 +13,7 @@ import atexit
 import os
 import subprocess
 from contextlib import suppress
+from typing import BinaryIO
 
 GUARD = """
 trap '' HUP INT TERM
@@ -30,7 +31,7 @@ exec 3<&0
 The resource tracker of `multiprocessing` ignores SIGTERM, and so has a second to remove the script's shared memory.
 """
 
-_pipe: int | None = None
+_pipe: BinaryIO | None = None
 _has_begun = False
 
 
@@ -44,7 +45,8 @@ def begin() -> None:
         os.setsid()
     if os.getpgrp() != os.getpid():
         return
-    watched, _pipe = os.pipe()
+    watched, held = os.pipe()
+    _pipe = os.fdopen(held, "wb", buffering=0)
     os.register_at_fork(after_in_child=_close)
     atexit.register(_spare)  # The first handler runs last.
     command, nowhere = ["/bin/sh", "-c", GUARD, "laconic-guard", str(os.getpid())], subprocess.DEVNULL
@@ -61,14 +63,12 @@ def on_failure() -> None:
 
 def _spare() -> None:
     """A script that ends well may leave a process running, as under plain Python."""
-    if _pipe is not None:
+    if _pipe and not _pipe.closed:
         with suppress(OSError):
-            os.write(_pipe, b"\n")
+            _pipe.write(b"\n")
 
 
 def _close() -> None:
-    global _pipe
-    if _pipe is not None:
+    if _pipe:
         with suppress(OSError):
-            os.close(_pipe)
-        _pipe = None
+            _pipe.close()

@@ -14,8 +14,8 @@ from laconic._exchange.mirrors import Mirror, Mirrors
 from laconic._exchange.ranges import Ranges
 from laconic._loop.connected_script import ConnectedScript
 from laconic._pace.averages import Averages
+from laconic._recovery.late_parameters import LateParameters
 from laconic._script import optimizers
-from laconic._script.late_parameters import LateParameters
 
 
 class Tensors:

@@ -14,13 +14,13 @@ from laconic._pace.multiples import Multiples
 from laconic._pace.pooled_statistics import PooledStatistics
 from laconic._pace.sites import Sites
 from laconic._recovery.healthy_rates import HealthyRates
+from laconic._recovery.late_parameters import LateParameters
 from laconic._recovery.sizes import Yardstick
 from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.connection import Connection
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.peers import Peers
 from laconic._rounds.rounds import Rounds
-from laconic._script.late_parameters import LateParameters
 from laconic._script.position import Position
 from laconic._script.saved_objects import SavedObjects
 

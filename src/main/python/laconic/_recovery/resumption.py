@@ -13,10 +13,10 @@ from laconic._checks.script_checks import short_list
 from laconic._exchange.buffers import Buffers
 from laconic._exchange.weight_copies import WeightCopies
 from laconic._pace.own_pace import OwnPace
+from laconic._recovery.late_parameters import LateParameters
 from laconic._recovery.saved_state import SavedState
 from laconic._rounds.connection import Connection
 from laconic._script import object_states
-from laconic._script.late_parameters import LateParameters
 from laconic._script.opacus_noise import OpacusNoise
 from laconic._script.optimizer_settings import OptimizerSettings
 from laconic._script.position import Position

@@ -6,7 +6,7 @@ from __future__ import annotations
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
-from typing import Any
+from typing import Any, Protocol
 
 import torch
 
@@ -18,13 +18,20 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.exchange import Exchange
 from laconic._rounds.connection import Connection, Request
 from laconic._rounds.rounds import Rounds
-from laconic._script.late_parameters import LateParameters
 from laconic.errors import UsageError
 
 Evaluate = Callable[[], Mapping[str, Any]]
 
 Weights = Callable[[], "Mapping[str, torch.Tensor] | None"]
 """Gives a `state_dict` of the unwrapped model, or None for the common model."""
+
+
+class Waiting(Protocol):
+    """The saved tensors for which a restarted script's model has no place yet."""
+
+    def with_waiting(self, arrays: dict[str, model_file.LazyArray]) -> dict[str, model_file.LazyArray]: ...
+
+    def finish(self) -> None: ...
 
 
 class CommonModel:
@@ -37,7 +44,7 @@ class CommonModel:
         exchange: Exchange,
         model: torch.nn.Module,
         buffers: Buffers,
-        late: LateParameters,
+        late: Waiting,
         evaluate: Evaluate | None,
         site: Callable[[], str],
         final_weights: Weights,
