@@ -140,12 +140,12 @@ def test_a_machine_that_may_differ_gets_a_warning(new_run):
 
 
 def test_other_settings_and_versions_are_named_and_the_run_goes_on(new_run):
-    loop = "del loader\ntorch.__version__ = ['2.5.1+cu121', '2.5.1+cpu', '2.6.0'][toy.rank()]" + STEPS
+    loop = "del loader\ntorch.__version__ = ['2.15.1+cu130', '2.15.1+cpu', '2.16.0'][toy.rank()]" + STEPS
     configs = [{"length": 4, "smoothing": each, "data": f"/mnt/{rank}"} for rank, each in enumerate([0, 0, 0.5])]
     run = train(machines(new_run, loop, *configs).start()).finish()
     assert not run.errors
     assert sorted(each.partition(". ")[0] for each in run.warnings if "same update" not in each) == [
-        "Worker 0 has torch 2.5.1, but worker 2 has torch 2.6.0",
+        "Worker 0 has torch 2.15.1, but worker 2 has torch 2.16.0",
         "config.json differs from line 3 on between worker 0 and worker 2, so they may train with different settings",
     ]
 
