@@ -372,6 +372,7 @@ HUGGING_FACE = """
 """
 
 
+@pytest.mark.slow
 @pytest.mark.parametrize("tied", ["True", "False"])
 def test_resized_token_embeddings_survive_a_restart(new_run, finished, tied):
     text = HUGGING_FACE.replace("TIED", tied)
@@ -402,6 +403,7 @@ TRAINER = """
 """
 
 
+@pytest.mark.slow
 def test_an_adapter_that_a_trainers_callback_adds_survives_a_restart(new_run, finished):
     run = new_run(TRAINER).start().train(5).resume().train().finish()
     assert run.codes == {0: 0, 1: 0} and any("lora_B" in name for name in run.model)

@@ -47,9 +47,12 @@ def test_a_module_starts_as_in_python(module, file, processes, tmp_path):
     assert launched == output("-m", module) * processes
 
 
+DEFAULT = "forkserver" if sys.version_info >= (3, 14) else "fork"
+
+
 @pytest.mark.parametrize(
     "lines, method",
-    [("", "fork"), ("if __name__ == '__main__': pass", "forkserver"), ("set_start_method('spawn')", "spawn")],
+    [("", "fork"), ("if __name__ == '__main__': pass", DEFAULT), ("set_start_method('spawn')", "spawn")],
 )
 def test_only_a_script_without_a_guard_forks_by_default(lines, method, tmp_path):
     write(tmp_path, {"train.py": f"from multiprocessing import *\n{lines}\nprint(get_start_method())"})

@@ -41,9 +41,7 @@ if args.fsdp:
     backend = "nccl" if DEVICE == "cuda" else "gloo"
     if DEVICE == "cuda":
         torch.cuda.set_device(process)
-    dist.init_process_group(
-        backend, store=dist.FileStore("store") if processes == 1 else None, rank=process, world_size=processes
-    )
+    dist.init_process_group(backend, f"file://{os.path.abspath('store')}", rank=process, world_size=processes)
 
 is_light = os.path.exists(record.LIGHT)
 rows, length = (1, 16) if is_light else (args.rows, args.length)
