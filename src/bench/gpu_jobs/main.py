@@ -44,7 +44,7 @@ def parse() -> argparse.Namespace:
     parser.add_argument("parts", nargs="*", metavar="PART")
     parser.add_argument("--tiny", action="store_true", help="rehearses on the CPU, with tiny models")
     parser.add_argument("--only", metavar="ROWS", help="of checks or speed, such as autocast,ring")
-    parser.add_argument("--out", type=Path, default=ROOT / "target/gpu", help="(default: target/gpu)")
+    parser.add_argument("--out", type=Path, default=ROOT / "target/gpu", help="(default: target/gpu, or beside a pack)")
     args = parser.parse_args()
     if unknown := set(args.parts) - {*PARTS, "pack"}:
         refuse(f"{min(unknown)} is no part; there are {', '.join(PARTS)} and pack")

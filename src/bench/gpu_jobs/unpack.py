@@ -1,6 +1,6 @@
 """Unpacks Laconic into the folder laconic-gpu beside this file, and checks it on the GPU with this Python.
 
-The arguments are those of .ci/gpu: --help lists them. It needs neither a network nor Java.
+With the argument "unpack" it only unpacks. Other arguments go to .ci/gpu. It needs neither a network nor Java.
 """
 
 from __future__ import annotations
@@ -59,6 +59,9 @@ def main() -> None:
     except (OSError, subprocess.CalledProcessError) as error:
         print(f"laconic-gpu.py: {error}", file=sys.stderr)
         sys.exit(2)
+    if sys.argv[1:] == ["unpack"]:
+        print(f"the command laconic is {tree / 'laconic'}")
+        return
     gpu = str(tree / ".ci/gpu")
     os.execve(gpu, [gpu, "--out", str(here), *sys.argv[1:]], {**os.environ, "LACONIC_PYTHON": sys.executable})
 

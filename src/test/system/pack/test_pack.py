@@ -64,6 +64,6 @@ def test_a_part_passes_at_the_tiny_size(node, without_java, part):
 
 
 def test_the_demonstration_ends_with_its_table(node, without_java):
-    assert without_java(node, "python3", "laconic-gpu.py", "--help").returncode == 0
+    assert without_java(node, "python3", "laconic-gpu.py", "unpack").returncode == 0
     done = without_java(node, "laconic-gpu/laconic", "try")
     assert done.returncode == 0 and "all-reduce, same batches" in done.stdout
