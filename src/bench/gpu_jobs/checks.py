@@ -21,8 +21,8 @@ from gpu_jobs.scripts import record
 from gpu_jobs.table import Table, require
 
 STEPS, TINY_STEPS = 600, 200
-STEP_SECONDS = 0.05
-"""Steps are padded, so that a sync interval has few of them."""
+PADDED_SECONDS = 60
+"""Of all steps together. A much shorter job would end before the automatic settings have sent the whole model."""
 
 JOB_SECONDS = 240
 CORES_PER_JOB = 3
@@ -140,7 +140,7 @@ class Checks:
 
     def by_token(self, name: str, alone: Future[record.Result]) -> None:
         check = CHECKS[name]
-        script = [*check.script, *self._options, f"--step-seconds={STEP_SECONDS}"]
+        script = [*check.script, *self._options, f"--step-seconds={PADDED_SECONDS / self._steps}"]
         # NCCL refuses two processes on one GPU.
         is_group = "--fsdp" in script and torch.cuda.device_count() != 1
         with self.table.row(name) as cells, Job(self._part, name, check.machines, script, JOB_SECONDS) as job:

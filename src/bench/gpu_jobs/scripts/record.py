@@ -14,7 +14,7 @@ import torch
 from torch.distributed.tensor import DTensor
 
 SLOW, LIGHT, ENOUGH = "slow", "light", "enough"
-"""Empty files. With the first, a step waits half a second. The others are for `loop.py`."""
+"""Empty files. The first slows the steps, and the others are for `loop.py`."""
 
 DUMP_SIGNAL = signal.SIGUSR1
 DEVICE = "cuda" if torch.cuda.is_available() else "cpu"
@@ -34,6 +34,14 @@ def sum_of(tensor: torch.Tensor) -> float:
     return float(whole.detach().abs().sum(dtype=torch.float64))
 
 
+def _slow_seconds() -> float:
+    """A slowed step grows with the time, so that the remaining steps outlast a fault also on a busy computer."""
+    try:
+        return 0.5 + (time.time() - os.path.getmtime(SLOW)) / 20
+    except FileNotFoundError:
+        return 0.0
+
+
 class Recorder:
     """A script's side. Of a group only the first process writes."""
 
@@ -48,7 +56,7 @@ class Recorder:
 
     def step(self) -> None:
         """Does not wait for the GPU."""
-        time.sleep(0.5 if os.path.exists(SLOW) else max(0.0, self._last + self._step_seconds - time.monotonic()))
+        time.sleep(max(_slow_seconds(), self._last + self._step_seconds - time.monotonic()))
         self._last = time.monotonic()
         if self._writes:
             os.write(self._steps, f"{self._last:.4f}\n".encode())
