@@ -149,7 +149,7 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
                 case STOP -> stop(out);
                 case REMOVE -> remove(in.readUTF(), out);
                 case LOG, OUTPUT -> LogSender.serve(call, in, out, folder, closed, () -> hasSuccessor);
-                case STATUS, PAGE, CODE -> throw new IllegalArgumentException("the machine answers " + call);
+                case STATUS, PAGE, CODE, REFUSAL -> throw new IllegalArgumentException("the machine answers " + call);
             }
             out.flush();
         } finally {

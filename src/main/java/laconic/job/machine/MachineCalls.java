@@ -12,6 +12,7 @@ import laconic.job.election.Standing;
 import laconic.job.leader.LocalServer;
 import laconic.job.setup.JoinSetup;
 import laconic.job.status.JobPage;
+import laconic.job.status.Refusals;
 import laconic.job.status.RunStatus;
 import laconic.job.status.StatusMaker;
 import laconic.job.status.TermView;
@@ -51,6 +52,7 @@ final class MachineCalls implements RunCall.Service {
         switch (call) {
             case STATUS -> out.write(status(term).json().getBytes(StandardCharsets.UTF_8));
             case CODE -> shareCode(term, in, out);
+            case REFUSAL -> Refusals.receive(in, out);
             case PAGE -> JobPage.send(JobPage.json(status(term), Optional.of(leading(term))), out);
             case MIRROR, STOP, REMOVE, OUTPUT, LOG ->
                 leading(server.get()).calls().answer(call, in, out);

@@ -26,7 +26,9 @@ public enum RunCall {
     /** The answer is what a live page shows. */
     PAGE(Hello.Purpose.PAGE, false),
     /** The answer is the list of the shared files, or their contents. */
-    CODE(Hello.Purpose.CODE, false);
+    CODE(Hello.Purpose.CODE, false),
+    /** The request is a machine's name, and why it cannot take part. One byte comes back. */
+    REFUSAL(Hello.Purpose.REFUSAL, false);
 
     /** One end's part of a call. */
     @FunctionalInterface

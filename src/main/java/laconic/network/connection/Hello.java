@@ -34,7 +34,8 @@ public sealed interface Hello {
         LOG,
         STATUS,
         PAGE,
-        CODE
+        CODE,
+        REFUSAL
     }
 
     /**
