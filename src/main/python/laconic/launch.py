@@ -13,7 +13,7 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import ModuleType
 from typing import Any
 
-from laconic._channel import group, session, sigterm
+from laconic._channel import channel, group, session, sigterm
 from laconic._data import generators
 from laconic._script import modules, opened_files, ranks
 
@@ -70,6 +70,7 @@ def main() -> None:
 def _finish(error: BaseException | None, code: int) -> None:
     if code:
         session.on_failure()
+        channel.print_missing_file(sys.exception())
     if "laconic._loop.loop" in sys.modules:
         sys.modules["laconic._loop.loop"].finish(error)
     group.current.end(code)

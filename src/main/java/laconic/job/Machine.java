@@ -49,6 +49,9 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     record WorkersEnded(Ending why) implements Event {}
 
+    /** This machine's script does not start, so its workers have ended. */
+    record Refused(Ending why) implements Event {}
+
     /** @param hasGivenUp whether the term has found that this machine cannot work as the leader */
     record TermYielded(boolean hasGivenUp) implements Event {}
 
@@ -99,6 +102,9 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     /** The time for the election's last messages to leave. */
     private static final Duration LAST_MESSAGES = Duration.ofMillis(50);
+
+    /** A refused leader's term gets this time to have the other scripts start. They may all have the same error. */
+    private static final Duration LAST_QUESTIONS = Duration.ofSeconds(1);
 
     private record OwnTerm(long number, Consumer<Term.Event> mailbox) {}
 
@@ -233,6 +239,7 @@ public final class Machine implements StateMachine<Machine.Event> {
             }
             case WorkersJoined _ -> onWorkersJoined();
             case WorkersEnded ended -> onWorkersEnded(ended.why());
+            case Refused refused -> onRefused(refused.why());
             case TermYielded yielded -> onTermYielded(yielded.hasGivenUp());
             case TermClosed _ -> onTermClosed();
             case TermEnding _ -> isTermEnding = true;
@@ -360,6 +367,21 @@ public final class Machine implements StateMachine<Machine.Event> {
         workersEnd = Optional.of(why);
         if (!isSignalled) {
             dismiss(why);
+        }
+    }
+
+    /** A leader's command must end, too, so that it can be typed again. Without a standby the run ends with it. */
+    private void onRefused(Ending why) {
+        onWorkersEnded(why);
+        if (phases.is(Phase.LEADING)) {
+            Steps steps = phases.steps();
+            steps.supervise(steps.pause(LAST_QUESTIONS).thenRun(() -> {
+                if (lacksSuccessor()) {
+                    tellTerm(new Term.Failed(why));
+                } else {
+                    abort(why);
+                }
+            }));
         }
     }
 

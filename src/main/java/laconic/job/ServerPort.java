@@ -55,8 +55,11 @@ public interface ServerPort {
     /** Gives the members their shares, and has a script complete the experiment. Returns false if that script's machine is lost. */
     CompletableFuture<Boolean> completeExperiment(List<String> members);
 
-    /** Starts the other members' scripts meanwhile. Returns false if that must be tried again. */
-    boolean startOtherScripts();
+    /** Whether the other members' scripts can start meanwhile, and then become the run's. */
+    boolean startsScriptsEarly();
+
+    /** Completes when the script of the member in this seat has answered; with false if that member has left. */
+    CompletableFuture<Boolean> startScript(String member, int seat);
 
     /** Submits or resumes the run, and records it until its end. */
     CompletableFuture<Ending> train();

@@ -45,6 +45,12 @@ public final class Term implements StateMachine<Term.Event> {
     /** {@code laconic remove}. The answer is whether every later leader will refuse that name's token. */
     public record RemovalRequested(String name, CompletableFuture<Boolean> isStored) implements Event {}
 
+    /** The machine with this identity leaves, because its script does not start there. */
+    public record Refused(String machine, String cause) implements Event {}
+
+    /** This machine's own script does not start, and no standby could take over. */
+    record Failed(Ending why) implements Event {}
+
     /** A signal has come, and no standby stays. */
     record Stop() implements Event {}
 
@@ -105,6 +111,7 @@ public final class Term implements StateMachine<Term.Event> {
     private final Siblings siblings;
     private final Terminal terminal;
     private final Health health;
+    private final RefusedMachines refused;
     private final List<CompletableFuture<Stopped>> stopRequests = new ArrayList<>();
 
     private Standing standing;
@@ -146,6 +153,7 @@ public final class Term implements StateMachine<Term.Event> {
         phases = new Phases<>(host, Phase.PREPARING);
         lasting = new Steps(host);
         health = new Health(host, lasting, server, job.timeouts().disk());
+        refused = new RefusedMachines(job.members());
         standing = elected;
         number = elected.term();
         address = job.addresses().get(elected.self().place());
@@ -188,6 +196,8 @@ public final class Term implements StateMachine<Term.Event> {
             }
             case StopRequested request -> onStopRequested(request.answer());
             case RemovalRequested request -> remove(request.name()).thenAccept(request.isStored()::complete);
+            case Refused refusal -> onRefused(refusal);
+            case Failed failed -> fail(Failure.shared(failed.why()));
             case Stop _ -> stop();
             case Yield _ -> yieldLead(false);
             case Observed observed -> onStanding(observed.standing());
@@ -293,7 +303,7 @@ public final class Term implements StateMachine<Term.Event> {
             }
         });
         steps.then(
-                new Start(host, steps, job, server, terminal).run(remainingMembers),
+                new Start(host, steps, job, server, terminal, refused).run(remainingMembers),
                 started -> serve(),
                 this::onFailure);
     }
@@ -307,6 +317,29 @@ public final class Term implements StateMachine<Term.Event> {
         unlessDiskHasFailed(end, () -> end(end, Steps.done(true)));
     }
 
+    /** An error that all machines have is the run's. */
+    private void onRefused(Refused refusal) {
+        if (refused.add(refusal.machine(), refusal.cause()) && phases.mayEnter(Phase.ENDING)) {
+            Failure failure = Failure.shared(Ending.badInput("all machines have the same error: " + refusal.cause()));
+            lasting.supervise(lasting.until(
+                            () -> server.members().names().isEmpty(),
+                            job.timeouts().lateMember())
+                    .thenAccept(haveAllLeft -> {
+                        if (haveAllLeft) {
+                            fail(failure);
+                        }
+                    }));
+        }
+    }
+
+    private void fail(Failure failure) {
+        if (phases.is(Phase.PREPARING)) {
+            onUnprepared(failure);
+        } else if (phases.mayEnter(Phase.ENDING)) {
+            onFailure(failure);
+        }
+    }
+
     /** Machines that were started together with this one shall learn of the failure, too. */
     private void onFailure(Failure failure) {
         unlessDiskHasFailed(failure.ending(), () -> {
@@ -316,7 +349,7 @@ public final class Term implements StateMachine<Term.Event> {
                     failure.forOthers(),
                     lasting.until(
                             () -> isToldToStop
-                                    || server.members().names().size()
+                                    || server.members().names().size() + refused.machines()
                                             >= job.members().min(),
                             left));
         });

@@ -67,6 +67,7 @@ final class Workers implements StateMachine<Workers.Event> {
 
     private long served;
     private boolean isAdvised;
+    private boolean isRefused;
     private OptionalLong crashed = OptionalLong.empty();
 
     Workers(
@@ -113,6 +114,7 @@ final class Workers implements StateMachine<Workers.Event> {
         served = host.now();
         machine.accept(new Machine.WorkersJoined());
         steps.supervise(steps.watch(port.dismissal()).thenAccept(this::onDismissal));
+        steps.supervise(steps.watch(port.refusal()).thenAccept(this::onRefusal));
         steps.supervise(steps.watch(port.replacement()).thenAccept(this::goOnAlone));
         steps.every(NOTICE_INTERVAL, () -> port.takeNotices().forEach(terminal::notice));
         if (!isFirst) {
@@ -131,7 +133,7 @@ final class Workers implements StateMachine<Workers.Event> {
         }
         Optional<String> refusal = port.refusalOfReturn();
         if (refusal.isPresent()) {
-            onDismissal(Ending.badInput(refusal.get()));
+            withdraw(refusal.get());
             return;
         }
         boolean isInjected = crashed.isPresent() && served - crashed.getAsLong() < advice.toNanos();
@@ -142,6 +144,25 @@ final class Workers implements StateMachine<Workers.Event> {
                     + " If the run has ended meanwhile, or the first machine is gone for good, Ctrl-C ends the wait");
         }
         isAdvised = isLong;
+    }
+
+    private void onRefusal(String error) {
+        isRefused = true;
+        String cause = error.lines().findFirst().orElse("");
+        terminal.notice("this machine is refused; when its set-up is mended, the same command joins the run"
+                + error.substring(cause.length()));
+        withdraw(cause);
+    }
+
+    /** The leader learns the cause before it misses the member. */
+    private void withdraw(String cause) {
+        phases.enter(Phase.ENDING);
+        CompletableFuture<Optional<String>> reported = port.reportRefusal(cause).thenApply(done -> Optional.empty());
+        leave(
+                tell("tell its leader", job.timeouts().reply(), reported)
+                        .thenCompose(told -> checkpoint())
+                        .thenRun(() -> {}),
+                Ending.badInput(cause));
     }
 
     private void onDismissal(Ending why) {
@@ -255,7 +276,7 @@ final class Workers implements StateMachine<Workers.Event> {
 
     private void end(Ending why) {
         phases.enter(Phase.ENDED);
-        machine.accept(new Machine.WorkersEnded(why));
+        machine.accept(isRefused ? new Machine.Refused(why) : new Machine.WorkersEnded(why));
         host.stop();
     }
 }

@@ -15,6 +15,12 @@ public interface WorkersPort {
     /** Completes if the server has dismissed the member, or if the member or a script cannot take part any more. */
     CompletableFuture<Ending> dismissal();
 
+    /** Completes if this machine's script does not start, or its workers do not fit. The first line is the cause, and the script's output follows. */
+    CompletableFuture<String> refusal();
+
+    /** Tells the leader why this machine leaves. */
+    CompletableFuture<Void> reportRefusal(String cause);
+
     /** Completes with a sentence if another run has taken the first machine's place. */
     CompletableFuture<String> replacement();
 

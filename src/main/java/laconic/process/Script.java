@@ -147,11 +147,11 @@ public record Script(
         }
     }
 
-    /** Guesses from the source, because a script may fail on its rows before it says that it has {@code data="own"}. */
+    /** Guesses from the source and the arguments, because a script may fail on its rows before it says that it has {@code data="own"}. */
     public boolean seemsToHaveOwnData() {
         try {
             String text = Files.readString(file, StandardCharsets.ISO_8859_1);
-            return OWN_DATA.matcher(text).find();
+            return OWN_DATA.matcher(text).find() || String.join(" ", arguments).matches(".*\\bdata[= ]own\\b.*");
         } catch (IOException e) {
             return false; // Starting it will report the error.
         }

@@ -20,7 +20,7 @@ from contextlib import suppress
 from pathlib import Path
 from typing import Any
 
-from laconic._channel import session
+from laconic._channel import missing_files, session
 from laconic._channel.gate import Gate
 from laconic.errors import BadRowError, UsageError
 
@@ -208,10 +208,18 @@ def describe_error(error: BaseException) -> str:
     if isinstance(error, BadRowError) and isinstance(error.__cause__, Exception):
         return f"{error}: {describe_error(error.__cause__)}"
     text = traceback.format_exception_only(type(error), error)[-1].strip()
+    if remark := missing_files.remark(error):
+        text = text.splitlines()[0]  # A loader's error has a whole traceback.
     for frame in reversed(traceback.extract_tb(error.__traceback__)):
         if _is_of_script(os.path.abspath(frame.filename)):
-            return f"{text} ({os.path.basename(frame.filename)}, line {frame.lineno})"
-    return text
+            return f"{text} ({os.path.basename(frame.filename)}, line {frame.lineno}){remark}"
+    return text + remark
+
+
+def print_missing_file(error: BaseException | None) -> None:
+    """The JVM reads the error of a script that has not connected in its output."""
+    if error and missing_files.remark(error):
+        print(describe_error(error), file=sys.stderr)
 
 
 def _is_of_script(file: str) -> bool:

@@ -15,6 +15,7 @@ from collections.abc import Mapping
 from typing import Any, NamedTuple
 
 from laconic._channel.channel import WITHHELD
+from laconic._channel.missing_files import UNNAMED
 from laconic._gate.shapes import (
     NONE,
     NOTHING,
@@ -224,7 +225,7 @@ def kinds(shared: Shared) -> list[Kind]:
         Kind(
             "the class of the script's error, without the text",
             "when the script fails",
-            {"field error": matching(WITHHELD.format(r"\S+"))},
+            {"field error": matching(WITHHELD.format(r"\S+") + f"(?:{UNNAMED})?")},
         ),
     ]
 

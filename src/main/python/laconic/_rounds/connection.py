@@ -183,7 +183,8 @@ class Connection:
         self.state.on("report error")
         is_refusal, text = isinstance(error, UsageError), describe_error(error)
         if self.channel.gate.withholds_errors and not is_refusal:
-            text = WITHHELD.format(type(error).__name__)
+            is_missing = missing_files.remark(error) and not isinstance(error, ImportError)
+            text = WITHHELD.format(type(error).__name__) + (missing_files.UNNAMED if is_missing else "")
         if self.site and is_refusal and not has_started:  # Later the hub adds the name.
             text = f"{self.site}: {text}"
         if not has_started or not self.channel.is_child:

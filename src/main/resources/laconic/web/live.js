@@ -271,7 +271,8 @@ function machines(list) {
   const cell = text => element('td', {}, text || '–'), gpus = gpuColumn('machines-gpu', list);
   byId('machines').replaceChildren(...list.map(machine => element('tr', {},
       cell(machine.name + (machine.site && machine.site !== machine.name ? ` (${machine.site})` : '')),
-      element('td', machine.state === 'lost' ? { class: 'bad' } : {}, machine.state),
+      element('td', ['lost', 'refused'].includes(machine.state) ? { class: 'bad' } : {},
+        machine.cause ? `${machine.state}: ${machine.cause}` : machine.state),
       cell(number(machine.loss)), cell(quantity(machine.memory_bytes, 'B')), ...gpus(machine), cell(percent(machine.step_share)),
       cell(machine.role), cell(machine.workers.join(', ')), cell(machine.address))));
 }

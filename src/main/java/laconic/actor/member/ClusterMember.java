@@ -12,9 +12,9 @@ import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import laconic.actor.host.Program;
 import laconic.actor.member.JoinDiagnosis.Finding;
@@ -301,24 +301,6 @@ public final class ClusterMember {
         return membership.workerMembers(first).stream().map(Addresses::name).toList();
     }
 
-    /**
-     * Has each member but the first resolve an experiment for the worker that it will host in a new run, and does not wait for that.
-     *
-     * @param first the members that are to host the first workers, as host:port; at least one
-     * @param experiment the text for each worker
-     * @return false, with nothing sent, unless the cluster has exactly these members
-     */
-    public boolean resolveOnOthers(int members, List<String> first, IntFunction<String> experiment) {
-        List<ActorRef<Commands.Member>> found = membership.workerMembers(first);
-        if (found.size() != members || !Addresses.name(found.get(0)).equals(first.get(0))) {
-            return false;
-        }
-        for (int worker = 1; worker < members; worker++) {
-            found.get(worker).tell(new Control.Resolve(experiment.apply(worker), membership.system.ignoreRef()));
-        }
-        return true;
-    }
-
     /** Has a member, host:port, resolve an experiment. The result is a {@link ClusterException} if the member declines or is lost. */
     public CompletableFuture<String> resolveOn(String member, String experiment) {
         CompletableFuture<String> answer = new CompletableFuture<>();
@@ -330,7 +312,8 @@ public final class ClusterMember {
         if (asked == null) {
             return CompletableFuture.failedFuture(ResolveActor.lost(member));
         }
-        membership.system.systemActorOf(ResolveActor.create(asked, experiment, answer), "resolve", Props.empty());
+        membership.system.systemActorOf(
+                ResolveActor.create(asked, experiment, answer), "resolve-" + UUID.randomUUID(), Props.empty());
         return answer;
     }
 

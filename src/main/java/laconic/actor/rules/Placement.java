@@ -88,6 +88,9 @@ public final class Placement<M, N> {
     private long deadline;
     private String timeoutReason;
 
+    /** For how long the run has lacked a member that had left before the run's start. */
+    private long lackedNanos;
+
     /**
      * @param order of members, which is that of their slots
      * @param now the time of any clock in nanoseconds
@@ -135,10 +138,13 @@ public final class Placement<M, N> {
 
     /** Advances the clock, retries unanswered requests, and handles time-outs. */
     public void tick(long to) {
+        long passed = to - now;
         now = to;
         open.retry(now);
         surplus.repeatRefusals();
-        if (phase == Phase.RECALLING && now >= deadline) {
+        if (lacksHosts()) {
+            awaitHosts(passed);
+        } else if (phase == Phase.RECALLING && now >= deadline) {
             resumeRun();
         } else if (phase == Phase.WAITING && now >= deadline) {
             int there = roster.presentMembers();
@@ -151,6 +157,28 @@ public final class Placement<M, N> {
             }
         } else if (phase != Phase.RUNNING && phase != Phase.OVER && now >= deadline) {
             end(ClusterException.NOT_FINISHED, timeoutReason);
+        }
+    }
+
+    /** Whether a member of a cluster for one run has left while the scripts start, as when it is refused. */
+    private boolean lacksHosts() {
+        return phase == Phase.HOSTING
+                && terms.most() > 0
+                && recalling.slots() == 0
+                && roster.hosts().size() < terms.least();
+    }
+
+    /** The member that comes gets the whole time to start its script. */
+    private void awaitHosts(long passed) {
+        int here = roster.hosts().size();
+        lackedNanos += passed;
+        deadline = now + SETUP_TIMEOUT.toNanos();
+        reportWaiting(Roster.waiting(terms.least(), here));
+        if (lackedNanos >= terms.timeout().toNanos()) {
+            end(
+                    ClusterException.NOT_FINISHED,
+                    "only " + here + " of " + terms.least() + " members have come within "
+                            + terms.timeout().toSeconds() + " s");
         }
     }
 

@@ -12,7 +12,6 @@ import laconic.actor.member.ClusterMember;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.experiment.Hocon;
-import laconic.job.MemberRange;
 import laconic.job.actor.Calls;
 import laconic.job.resume.JoinState;
 import laconic.job.setup.JoinSetup;
@@ -34,25 +33,27 @@ final class Completion {
             "workers",
             "topology.edges");
 
-    /** The scripts that are starting, for a known list of members. */
-    private record Placed(Experiment experiment, List<String> members) {}
-
     private final JoinTraining asked;
     private final ServerNetwork network;
     private final Optional<JoinWorkers> besideServer;
     private final Consumer<String> notices;
     private final Experiment initial;
     private final boolean isResumed;
+    private final Calls calls;
 
     /** The experiment as far as this machine alone can complete it. Never done if a member's script must answer. */
     private final CompletableFuture<Experiment> first;
 
-    private volatile Optional<Placed> placed = Optional.empty();
+    /** The experiment with the members' shares; empty if the initial one has them. */
+    private volatile CompletableFuture<Optional<Experiment>> withShares = new CompletableFuture<>();
+
+    private int expected;
 
     /** @param besideServer a fixed leader's own workers. Their script starts now, while the cluster forms */
     Completion(
             JoinSetup setup, ServerNetwork network, Optional<JoinWorkers> besideServer, JoinState state, Calls calls) {
         this.network = network;
+        this.calls = calls;
         this.besideServer = besideServer;
         asked = setup.asked();
         notices = setup.notices();
@@ -80,6 +81,14 @@ final class Completion {
         return first.isCompletedExceptionally();
     }
 
+    /** Call it before {@link #complete}. A member that replaces another takes over its share, because a new share would restart all scripts. */
+    void expect(int members) {
+        if (members != expected) {
+            expected = members;
+            withShares = new CompletableFuture<>();
+        }
+    }
+
     /**
      * Empty if the member that must answer is lost.
      *
@@ -105,19 +114,15 @@ final class Completion {
 
     private Optional<Experiment> ofNewRun(ClusterMember hub, List<String> members, boolean needsShares)
             throws InterruptedException, ExecutionException {
-        Optional<Experiment> shared =
-                network.choosesShares() && needsShares ? network.withShares(members) : Optional.empty();
-        Experiment experiment = shared.orElse(initial);
-        placed = Optional.of(new Placed(experiment, members));
-        try {
-            if (asksMember()) {
-                return completedBy(hub, members.get(0), experiment);
-            }
-            return Optional.of(
-                    shared.isPresent() && first.get().isAutomatic() ? completedHere(experiment) : first.get());
-        } finally {
-            placed = Optional.empty();
+        if (!withShares.isDone()) {
+            withShares.complete(network.choosesShares() && needsShares ? network.withShares(members) : Optional.empty());
         }
+        Optional<Experiment> shared = withShares.get();
+        Experiment experiment = shared.orElse(initial);
+        if (asksMember()) {
+            return completedBy(hub, members.get(0), experiment);
+        }
+        return Optional.of(shared.isPresent() && first.get().isAutomatic() ? completedHere(experiment) : first.get());
     }
 
     private Experiment completedHere(Experiment experiment) {
@@ -136,11 +141,15 @@ final class Completion {
                     experiment,
                     hub.resolveOn(member, question(experiment, null)).get()));
         } catch (ExecutionException e) {
-            if (e.getCause() instanceof ClusterException why && why.exitCode() == ClusterException.NOT_FINISHED) {
+            if (isLoss(e)) {
                 return Optional.empty();
             }
             throw e;
         }
+    }
+
+    private static boolean isLoss(Throwable wrapped) {
+        return wrapped.getCause() instanceof ClusterException why && why.exitCode() == ClusterException.NOT_FINISHED;
     }
 
     /** Reads a member's answer. All machines will run that experiment, so it must have the first machine's command. */
@@ -165,20 +174,21 @@ final class Completion {
         return Experiment.parse(answer, "the script's answer", Path.of(""), List.of());
     }
 
-    /** The other scripts can start when all members have joined, and so know their workers. Returns false until then. */
-    boolean startOtherScripts(ClusterMember hub) {
-        return placed.filter(now -> {
-                    Experiment experiment = now.experiment;
-                    MemberRange range = asked.members();
-                    boolean startsEarly = experiment.needsScript()
-                            && (experiment.localSteps() > 0
-                                    || experiment.preset().isPresent())
-                            && experiment.workers() == range.max();
-                    int present = Math.max(range.min(), now.members.size());
-                    return !startsEarly
-                            || hub.resolveOnOthers(present, now.members, worker -> question(experiment, worker));
-                })
-                .isPresent();
+    /** Only a member with one worker knows how to start its script before the run has placed it. */
+    boolean startsScriptsEarly() {
+        return !isResumed
+                && initial.needsScript()
+                && (initial.localSteps() > 0 || initial.preset().isPresent())
+                && initial.workers() == asked.members().max();
+    }
+
+    /** A member that answers with an error stays, and declines its worker later. That happens only with {@code --server}. */
+    CompletableFuture<Boolean> startScript(ClusterMember hub, String member, int seat) {
+        Integer worker = startsScriptsEarly() ? seat : null;
+        return withShares
+                .thenCompose(shared -> calls.get(() -> hub.resolveOn(member, question(shared.orElse(initial), worker))))
+                .thenCompose(answer -> answer)
+                .handle((answer, failure) -> failure == null || !isLoss(failure));
     }
 
     private String question(Experiment experiment, Integer worker) {

@@ -260,6 +260,7 @@ public final class LocalServer implements ServerPort {
     @Override
     public CompletableFuture<Boolean> completeExperiment(List<String> members) {
         program.assignFirstWorkers(members.isEmpty() ? own : members);
+        completion.expect(members.size());
         return calls.get(() -> {
             complete = completion.complete(hub(), program.firstMembers()).orElse(null);
             return complete != null;
@@ -271,8 +272,20 @@ public final class LocalServer implements ServerPort {
     }
 
     @Override
-    public boolean startOtherScripts() {
-        return completion.startOtherScripts(hub());
+    public boolean startsScriptsEarly() {
+        return completion.startsScriptsEarly();
+    }
+
+    @Override
+    public CompletableFuture<Boolean> startScript(String member, int seat) {
+        return completion.startScript(hub(), member, seat);
+    }
+
+    /** As {@link Term.Refused}. */
+    public void onRefused(String machine, String cause) {
+        if (!line.isClosed()) {
+            term.accept(new Term.Refused(machine, cause));
+        }
     }
 
     @Override

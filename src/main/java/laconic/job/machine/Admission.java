@@ -6,9 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
+import laconic.job.Failure;
 import laconic.job.actor.Calls;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
@@ -74,7 +76,7 @@ final class Admission {
     private void admit() throws ClusterException, InterruptedException {
         boolean isFirst = request.first().isPresent();
         endpoint = isFirst ? Optional.empty() : network.awaitAdmission();
-        JoinSetup agreed = endpoint.map(request.agreement()).orElse(request.setup());
+        JoinSetup agreed = endpoint.map(this::agree).orElse(request.setup());
         setup.complete(agreed);
         endpoint.filter(any -> network.hasFixedLeader()).ifPresent(this::refuseClone);
         if (!request.trains()) {
@@ -87,14 +89,25 @@ final class Admission {
             agreed.notices().accept("this machine looks for its cluster at " + server);
         }
         JoinMembers members = network.members();
+        Optional<Consumer<String>> leader =
+                endpoint.map(any -> cause -> network.reportRefusal(identity.stored().id(), cause));
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
-                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host)),
+                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader)),
                 endpoint.filter(any -> network.hasFixedLeader())
                         .map(WorkerEndpoint::refusal)
                         .orElseGet(CompletableFuture::new),
                 calls)));
+    }
+
+    private JoinSetup agree(WorkerEndpoint own) {
+        try {
+            return request.agreement().apply(own);
+        } catch (Failure e) {
+            network.reportRefusal("", e.getMessage());
+            throw e;
+        }
     }
 
     /** A member that declines its workers fails a new run. So a repeated command answers only when it has left, and its place stays free. */
@@ -128,11 +141,11 @@ final class Admission {
                 .completeOnTimeout(null, Timeouts.current().handshake().toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         if (objection.isDone()) {
-            own.reportRefusal(objection.join());
+            network.reportRefusal("", objection.join());
             throw new BadInputException(objection.join());
         }
         objection.thenAccept(sentence -> calls.run(() -> {
-            own.reportRefusal(sentence);
+            network.reportRefusal("", sentence);
             dismiss(sentence);
         }));
     }

@@ -24,6 +24,7 @@ import laconic.job.resume.FirstInvitation;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
 import laconic.job.status.Attendee;
+import laconic.job.status.Refusals;
 import laconic.job.status.RunStatus;
 import laconic.network.ClusterException;
 import laconic.network.auth.TlsIdentity;
@@ -62,6 +63,8 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     private final String ownTerms;
     private final ElectionNetwork network;
     private final Map<String, Participant> heard = new ConcurrentHashMap<>();
+    private final long started = System.nanoTime();
+    private final Refusals refusals = new Refusals();
     private final CompletableFuture<String> objection = new CompletableFuture<>();
     private final CompletableFuture<Void> leaderHeard = new CompletableFuture<>();
 
@@ -100,12 +103,24 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
         return Caller.of(way.token, way.key);
     }
 
+    /** What other machines have reported here. */
+    Refusals refusals() {
+        return refusals;
+    }
+
+    @Override
+    public void reportRefusal(String id, String cause) {
+        Refusals.report(caller(), id, way.token.pass().machine(), cause);
+    }
+
     /** This machine, and then those that have dialled it. */
     List<Attendee> attendees(Standing standing) {
         Participant self = standing.self();
         boolean leads = standing.leadsIn(standing.term());
         List<Attendee> all = new ArrayList<>();
         all.add(new Attendee(
+                self.id(),
+                started,
                 way.token.pass().machine(),
                 self.hasPlace() ? addresses().get(self.place()) : null,
                 leads ? RunStatus.Role.LEADER : roleOf(self),
@@ -115,6 +130,8 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
         for (ElectionLinks.Visitor visitor : network.links().visitors()) {
             Optional<Participant> known = Optional.ofNullable(heard.get(visitor.id()));
             all.add(new Attendee(
+                    visitor.id(),
+                    visitor.started(),
                     visitor.pass().machine(),
                     known.filter(Participant::hasPlace)
                             .flatMap(each -> addresses().stream()
@@ -244,6 +261,7 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
     @Override
     public void follow(Standing standing) {
         trains = standing.self().trains();
+        refusals.update(attendees(standing));
         network.follow(standing.term(), standing.self().place(), standing.leaderPlace());
     }
 

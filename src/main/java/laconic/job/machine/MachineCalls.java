@@ -4,6 +4,7 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import laconic.job.ElectionNews;
@@ -11,6 +12,7 @@ import laconic.job.code.SharedCode;
 import laconic.job.election.Standing;
 import laconic.job.leader.LocalServer;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Attendee;
 import laconic.job.status.JobPage;
 import laconic.job.status.Refusals;
 import laconic.job.status.RunStatus;
@@ -52,11 +54,18 @@ final class MachineCalls implements RunCall.Service {
         switch (call) {
             case STATUS -> out.write(status(term).json().getBytes(StandardCharsets.UTF_8));
             case CODE -> shareCode(term, in, out);
-            case REFUSAL -> Refusals.receive(in, out);
+            case REFUSAL -> onRefusal(network.refusals().receive(in, out));
             case PAGE -> JobPage.send(JobPage.json(status(term), Optional.of(leading(term))), out);
             case MIRROR, STOP, REMOVE, OUTPUT, LOG ->
                 leading(server.get()).calls().answer(call, in, out);
         }
+    }
+
+    private void onRefusal(Refusals.Refusal refusal) {
+        if (!refusal.id().equals(standing.get().self().id())) {
+            setup.get().notices().accept("warning: " + refusal.machine() + " is refused: " + refusal.cause());
+        }
+        server.get().filter(any -> !refusal.id().isEmpty()).ifPresent(own -> own.onRefused(refusal.id(), refusal.cause()));
     }
 
     private static <T> T leading(Optional<T> part) throws IOException {
@@ -74,7 +83,8 @@ final class MachineCalls implements RunCall.Service {
     private RunStatus status(Optional<TermView> term) {
         JoinSetup own = setup.get();
         Standing now = standing.get();
-        StatusMaker maker = new StatusMaker(own.experiment().name(), network.attendees(now), network.removed());
+        List<Attendee> here = network.attendees(now);
+        StatusMaker maker = new StatusMaker(own.experiment().name(), here, network.removed(), network.refusals().update(here));
         return term.map(maker::of)
                 .orElseGet(() -> maker.withoutTerm(Optional.of(now)
                         .filter(each -> !each.hearsLeader() && !network.hasFixedLeader())

@@ -51,6 +51,13 @@ interface MachineNetwork extends AutoCloseable {
         return new CompletableFuture<>();
     }
 
+    /**
+     * Tells the leader why this machine cannot take part. Blocks for some seconds at most.
+     *
+     * @param id as in {@link laconic.job.status.Refusals.Refusal}
+     */
+    default void reportRefusal(String id, String cause) {}
+
     /** The configuration of this machine's members, once it is admitted or leads for good. */
     JoinMembers members();
 

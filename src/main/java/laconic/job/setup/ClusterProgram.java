@@ -47,7 +47,7 @@ public class ClusterProgram implements Program.Assembler {
     private final Scripts scripts;
     private final Optional<Endpoint> endpoint;
     private final LocalClient localClient = new LocalClient();
-    private final EarlyScript early = new EarlyScript(this::trial);
+    private final EarlyScript early = new EarlyScript(this::ownTrial, this::isPermanent);
     private volatile Optional<Supplier<String>> jobPage = Optional.empty();
 
     /**
@@ -90,6 +90,16 @@ public class ClusterProgram implements Program.Assembler {
     @Override
     public LocalClient localClient() {
         return localClient;
+    }
+
+    /** Starts the script, and reads the data. */
+    protected Trial ownTrial(String text, List<Integer> nodes) {
+        return trial(text, nodes);
+    }
+
+    /** As {@link EarlyScript#close}. */
+    public void closeEarlyScript() {
+        early.close();
     }
 
     /** Error messages omit the line number: it refers to the completed text, which the author has never seen. */

@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
@@ -15,41 +16,51 @@ import laconic.node.ScriptQuestion;
 /** A training loop that is started before its run, to complete the experiment's settings. It keeps running and becomes a worker. */
 final class EarlyScript {
 
-    /** How long a started script waits for the other members; as long as a run does. */
+    /** How long a permanent member keeps a script for a client that may have gone. */
     private static final long WAITING_MINUTES = 10;
 
     private record Waiting(String submittedText, int worker, Trial trial) {}
 
     private final BiFunction<String, List<Integer>, Trial> trials;
+    private final BooleanSupplier isPermanent;
     private final AtomicReference<Waiting> waiting = new AtomicReference<>();
-    /** Completes when the script of a question's worker has started; at once if the run's request for nodes came first. */
-    private final AtomicReference<CompletableFuture<Void>> start = new AtomicReference<>();
 
-    /** @param trials makes the trial of a text for these workers */
-    EarlyScript(BiFunction<String, List<Integer>, Trial> trials) {
+    /** Is held while the script of a run's member starts, so that this machine never loads its model twice at once. */
+    private final Object start = new Object();
+
+    private boolean hasNodes;
+    private volatile boolean isClosed;
+
+    /**
+     * @param trials makes the trial of a text for these workers
+     * @param isPermanent whether the member serves several clients
+     */
+    EarlyScript(BiFunction<String, List<Integer>, Trial> trials, BooleanSupplier isPermanent) {
         this.trials = trials;
+        this.isPermanent = isPermanent;
     }
 
     /** Answers a {@link laconic.node.ScriptQuestion} with the completed experiment, unless {@code check} refuses that. */
     String resolve(String text, Consumer<Experiment> check) {
         Integer worker = ScriptQuestion.parse(text).worker();
-        if (worker == null) {
+        if (worker == null && isPermanent.getAsBoolean()) {
             return resolve(text, List.of(), check);
         }
-        CompletableFuture<Void> started = new CompletableFuture<>();
-        try {
-            return start.compareAndSet(null, started) ? resolve(text, List.of(worker), check) : "";
-        } finally {
-            started.complete(null);
+        synchronized (start) {
+            if (worker == null) {
+                return resolve(text, List.of(), check);
+            }
+            return hasNodes ? "" : resolve(text, List.of(worker), check);
         }
     }
 
     /** @param worker the one worker whose script starts; empty for worker 0 */
     private String resolve(String text, List<Integer> worker, Consumer<Experiment> check) {
         Waiting earlier = waiting.get();
-        if (earlier != null && earlier.submittedText.equals(text)) { // The client missed the reply.
+        if (earlier != null && earlier.submittedText.equals(text)) { // The client asks again.
             return earlier.trial.experiment().text();
         }
+        close(waiting.getAndSet(null));
         Trial trial = trials.apply(text, worker);
         try {
             check.accept(trial.experiment());
@@ -58,14 +69,27 @@ final class EarlyScript {
             throw e;
         }
         if (trial.experiment().hasLoop() && trial.runsScripts()) {
-            Waiting now = new Waiting(text, worker.isEmpty() ? 0 : worker.get(0), trial);
-            close(waiting.getAndSet(now));
-            CompletableFuture.delayedExecutor(WAITING_MINUTES, TimeUnit.MINUTES)
-                    .execute(() -> close(waiting.compareAndSet(now, null) ? now : null));
+            keep(new Waiting(text, worker.isEmpty() ? 0 : worker.get(0), trial));
         } else {
             trial.close();
         }
         return trial.experiment().text();
+    }
+
+    private void keep(Waiting now) {
+        close(waiting.getAndSet(now));
+        if (isClosed) {
+            close();
+        } else if (isPermanent.getAsBoolean()) {
+            CompletableFuture.delayedExecutor(WAITING_MINUTES, TimeUnit.MINUTES)
+                    .execute(() -> close(waiting.compareAndSet(now, null) ? now : null));
+        }
+    }
+
+    /** Ends a script that no run has taken. One that is still starting ends when it has answered. */
+    void close() {
+        isClosed = true;
+        close(waiting.getAndSet(null));
     }
 
     private static void close(Waiting unused) {
@@ -76,8 +100,9 @@ final class EarlyScript {
 
     /** The waiting trial if it serves the first of these nodes; else a new one. */
     Trial trialFor(String text, List<Integer> nodes) {
-        start.compareAndSet(null, CompletableFuture.completedFuture(null));
-        start.get().join();
+        synchronized (start) {
+            hasNodes = true;
+        }
         Waiting taken = nodes.isEmpty() ? null : waiting.getAndSet(null);
         if (taken != null
                 && nodes.get(0) == taken.worker

@@ -50,24 +50,19 @@ public record JoinSetup(
             String machine,
             boolean continues,
             Consumer<String> notices) {
-        try {
-            TrainingDescription first = TrainingDescription.parse(endpoint.terms());
-            if (typed != null && !typed.equals(first.members())) {
-                throw new BadInputException("--members " + typed + " differs from the first machine's "
-                        + first.members() + (endpoint.hasElection() ? "; give that" : "; leave it out"));
-            }
-            if (continues && !first.continues()) {
-                throw new BadInputException(
-                        "the leader's command lacks --continue; give that option to all machines that may lead, or to none");
-            }
-            JoinSetup setup =
-                    of(withSettingsOf(first, command.apply(first.members()), notices), machine, continues, notices);
-            setup.check.require(first);
-            return setup;
-        } catch (BadInputException e) {
-            endpoint.reportRefusal(e.getMessage());
-            throw e;
+        TrainingDescription first = TrainingDescription.parse(endpoint.terms());
+        if (typed != null && !typed.equals(first.members())) {
+            throw new BadInputException("--members " + typed + " differs from the first machine's "
+                    + first.members() + (endpoint.hasElection() ? "; give that" : "; leave it out"));
         }
+        if (continues && !first.continues()) {
+            throw new BadInputException(
+                    "the leader's command lacks --continue; give that option to all machines that may lead, or to none");
+        }
+        JoinSetup setup =
+                of(withSettingsOf(first, command.apply(first.members()), notices), machine, continues, notices);
+        setup.check.require(first);
+        return setup;
     }
 
     /** This machine's own overrides come last, so that the check finds those that contradict the first machine's. */

@@ -5,9 +5,13 @@ import java.util.function.Predicate;
 /**
  * A machine that is connected now.
  *
+ * @param id its stored identity
+ * @param started when its command was typed, by this process's clock
  * @param hasEndpoint whether an endpoint's name is this machine's
  */
 public record Attendee(
+        String id,
+        long started,
         String name,
         String address,
         RunStatus.Role role,

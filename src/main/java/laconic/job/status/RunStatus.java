@@ -66,7 +66,13 @@ public record RunStatus(
         /** It trains nothing, or its script has reported no step yet. */
         CONNECTED,
         TRAINING,
-        LOST
+        LOST,
+        /** Its command has ended, because it cannot take part as it is set up. */
+        REFUSED;
+
+        boolean isAbsent() {
+            return this == LOST || this == REFUSED;
+        }
     }
 
     /** @param directory the run directory, on that machine */
@@ -76,6 +82,7 @@ public record RunStatus(
      * @param site null without {@code site=}
      * @param hasOwnToken whether {@code laconic remove} can revoke its token
      * @param stepShare its share of all machines' recent steps
+     * @param cause why it is refused; null in any other state
      */
     public record Machine(
             String name,
@@ -89,7 +96,8 @@ public record RunStatus(
             Double stepShare,
             Double loss,
             Long memoryBytes,
-            List<Gpus.Gpu> gpus) {
+            List<Gpus.Gpu> gpus,
+            String cause) {
 
         public Machine {
             gpus = gpus == null ? List.of() : gpus;

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import laconic.job.status.Refusals.Refusal;
 import laconic.job.status.RunStatus.Presence;
 import laconic.job.status.RunStatus.State;
 import laconic.node.event.LoopProgress;
@@ -24,9 +25,18 @@ import laconic.report.terminal.ProgressLine;
  * @param name the experiment's
  * @param here the connected machines, this one first
  */
-public record StatusMaker(String name, List<Attendee> here, List<String> removed) {
+public record StatusMaker(String name, List<Attendee> here, List<String> removed, List<Refusal> refusals) {
 
     private static final String WAITING = "waiting for ";
+
+    /** A refused machine is still connected for a moment. */
+    public StatusMaker {
+        List<Attendee> connected = here;
+        here = IntStream.range(0, connected.size())
+                .filter(k -> k == 0 || refusals.stream().noneMatch(each -> each.isOf(connected.get(k))))
+                .mapToObj(connected::get)
+                .toList();
+    }
 
     /** @param election what the election lacks; empty if another machine leads */
     public RunStatus withoutTerm(Optional<String> election) {
@@ -104,10 +114,11 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
     private static Optional<String> awaitedInRun(
             ProgressLine.Reading progress, LiveRun.Snapshot run, List<RunStatus.Machine> machines) {
         List<String> lost = machines.stream()
-                .filter(each -> each.state() == Presence.LOST)
+                .filter(each -> each.state().isAbsent() && !each.workers().isEmpty())
                 .map(RunStatus.Machine::name)
                 .toList();
-        boolean lacksQuorum = 2 * lost.size() > machines.size();
+        long connected = machines.stream().filter(each -> !each.state().isAbsent()).count();
+        boolean lacksQuorum = lost.size() > connected;
         if (!progress.standsStill() && run.wanted().isEmpty() && !lacksQuorum) {
             return Optional.empty();
         }
@@ -128,21 +139,33 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                         nameOf(worker, run).map(WorkerNames.Name::machine).orElse("worker " + worker)));
         lost.keySet().removeAll(removed);
         all.stream().filter(each -> each.workers().isEmpty()).forEach(returning -> lost.remove(returning.name()));
-        lost.forEach((machine, workers) -> all.add(new RunStatus.Machine(
-                machine,
+        for (Refusal each : refusals) {
+            if (!removed.contains(each.machine())) {
+                List<Integer> workers = Objects.requireNonNullElse(lost.remove(each.machine()), List.of());
+                all.add(absent(each.machine(), workers, each.cause(), run));
+            }
+        }
+        lost.forEach((machine, workers) -> all.add(absent(machine, workers, null, run)));
+        all.sort(Comparator.comparing(RunStatus.Machine::role).thenComparing(RunStatus.Machine::name));
+        return all;
+    }
+
+    /** @param cause null for a lost machine */
+    private static RunStatus.Machine absent(String name, List<Integer> workers, String cause, LiveRun.Snapshot run) {
+        return new RunStatus.Machine(
+                name,
                 siteOf(workers, run),
                 null,
                 RunStatus.Role.WORKER,
-                Presence.LOST,
+                cause == null ? Presence.LOST : Presence.REFUSED,
                 false,
                 workers,
                 null,
                 null,
                 null,
                 null,
-                List.of())));
-        all.sort(Comparator.comparing(RunStatus.Machine::role).thenComparing(RunStatus.Machine::name));
-        return all;
+                List.of(),
+                cause);
     }
 
     private static RunStatus.Machine connected(Attendee machine, LiveRun.Snapshot run) {
@@ -170,7 +193,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 known(own.sum(Field.STEP_SHARE) / run.loops().sum(Field.STEP_SHARE)),
                 known(own.trainLoss()),
                 whole(own.max(Field.MEMORY_BYTES)),
-                run.gpus().of(workers));
+                run.gpus().of(workers),
+                null);
     }
 
     private static Optional<WorkerNames.Name> nameOf(int worker, LiveRun.Snapshot run) {

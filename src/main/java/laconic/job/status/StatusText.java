@@ -38,6 +38,7 @@ public final class StatusText {
         add(lines, "results", status.leader() == null ? null : status.leader().directory(), text -> text);
         add(lines, "limit", status.limit(), text -> text);
         add(lines, "removed", status.removed().isEmpty() ? null : status.removed(), names -> String.join(", ", names));
+        status.machines().forEach(each -> add(lines, "refused", each.cause(), cause -> each.name() + ": " + cause));
         status.warnings().stream()
                 .skip(Math.max(0, status.warnings().size() - WARNINGS_MAX))
                 .forEach(warning -> add(lines, "warning", warning, text -> text));
@@ -69,13 +70,12 @@ public final class StatusText {
     }
 
     private static List<String> row(RunStatus.Machine machine) {
-        boolean isLost = machine.state() == RunStatus.Presence.LOST;
         return List.of(
                 machine.name() + (machine.site() == null ? "" : " (" + machine.site() + ")"),
                 cell("%s", machine.address()),
                 machine.role().word(),
                 machine.state().word(),
-                isLost ? "-" : machine.hasOwnToken() ? "own" : "common",
+                machine.state().isAbsent() ? "-" : machine.hasOwnToken() ? "own" : "common",
                 machine.workers().isEmpty()
                         ? "-"
                         : machine.workers().stream().map(String::valueOf).collect(Collectors.joining(",")),

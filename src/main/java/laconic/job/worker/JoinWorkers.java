@@ -11,6 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
@@ -47,9 +48,11 @@ public final class JoinWorkers extends ClusterProgram {
      * @param isBesideServer whether the member shares the server's endpoint or address for good
      * @param variables for the scripts' environment
      * @param admission is called before a trial's workers start
+     * @param leader tells the leader why this machine is refused. Empty on a first machine, and with {@code --server}: there a bad set-up
+     *     ends a new run
      */
     public record Setting(
-            boolean isBesideServer, Map<String, String> variables, BiConsumer<Experiment, List<Integer>> admission) {}
+            boolean isBesideServer, Map<String, String> variables, BiConsumer<Experiment, List<Integer>> admission, Optional<Consumer<String>> leader) {}
 
     /** The checkpoints of a run with slices or a training loop. */
     private record Kept(KeptRun run, boolean isSliced, boolean outlivesEnd) {}
@@ -60,6 +63,8 @@ public final class JoinWorkers extends ClusterProgram {
     private final Set<String> toldFaults = ConcurrentHashMap.newKeySet();
     private final CompletableFuture<Report.ModelFile> exported = new CompletableFuture<>();
     private final CompletableFuture<String> tooSmall = new CompletableFuture<>();
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
+    private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
     private volatile Optional<Kept> kept = Optional.empty();
 
@@ -68,7 +73,7 @@ public final class JoinWorkers extends ClusterProgram {
         this.setup = setup;
         this.members = members;
         this.setting = setting;
-        MemoryExit.install(setup.notices());
+        MemoryExit.install(setup.notices(), this::reportRefusal);
     }
 
     public boolean isBesideServer() {
@@ -88,6 +93,38 @@ public final class JoinWorkers extends ClusterProgram {
     @Override
     public String resolve(String text) {
         return ScriptQuestion.parse(text).training() != null ? setup.check().answer(text) : super.resolve(text);
+    }
+
+    @Override
+    protected Trial ownTrial(String text, List<Integer> nodes) {
+        try {
+            return super.ownTrial(text, nodes);
+        } catch (BadInputException e) {
+            withdraw(e);
+            throw e;
+        }
+    }
+
+    /** A member that answers with an error fails a new run. So this one answers only when it has left, and its place is free again. */
+    private void withdraw(BadInputException error) {
+        if (setting.leader.isPresent()) {
+            refusal.complete(error.getMessage());
+            left.join();
+        }
+    }
+
+    /** As {@link laconic.job.WorkersPort#refusal}. */
+    CompletableFuture<String> refusal() {
+        return refusal;
+    }
+
+    void reportRefusal(String cause) {
+        setting.leader.ifPresent(leader -> leader.accept(cause));
+    }
+
+    void onLeft() {
+        left.complete(null);
+        closeEarlyScript();
     }
 
     @Override
@@ -120,6 +157,7 @@ public final class JoinWorkers extends ClusterProgram {
         try {
             trial.planMemory(setting.isBesideServer, nodes);
         } catch (BadInputException e) {
+            withdraw(e);
             // The server must learn the reason first. It then ends a new run on all machines.
             tooSmall.completeOnTimeout(
                     e.getMessage(), Timeouts.current().reply().toNanos(), TimeUnit.NANOSECONDS);

@@ -99,6 +99,7 @@ public final class LocalWorkers implements WorkersPort {
                     failure == null
                             ? new Ending(code, DismissalCause.OTHER, "")
                             : Failure.of(failure).ending());
+            program.onLeft();
             left.complete(null);
         });
     }
@@ -106,6 +107,16 @@ public final class LocalWorkers implements WorkersPort {
     @Override
     public CompletableFuture<Ending> dismissal() {
         return dismissal;
+    }
+
+    @Override
+    public CompletableFuture<String> refusal() {
+        return program.refusal();
+    }
+
+    @Override
+    public CompletableFuture<Void> reportRefusal(String cause) {
+        return calls.run(() -> program.reportRefusal(cause));
     }
 
     @Override

@@ -12,11 +12,14 @@ final class MemoryExit {
 
     private MemoryExit() {}
 
-    static void install(Consumer<String> notices) {
+    static void install(Consumer<String> notices, Consumer<String> leader) {
         MemoryKills.onShortage(sentence -> {
             if (!HAS_BEGUN.getAndSet(true)) {
                 notices.accept("laconic: " + sentence);
-                new Thread(() -> System.exit(ExitCodes.BAD_INPUT), "laconic-exit").start();
+                Thread.ofPlatform().name("laconic-exit").start(() -> {
+                    leader.accept(sentence);
+                    System.exit(ExitCodes.BAD_INPUT);
+                });
             }
         });
     }

@@ -27,7 +27,7 @@ public enum RunCall {
     PAGE(Hello.Purpose.PAGE, false),
     /** The answer is the list of the shared files, or their contents. */
     CODE(Hello.Purpose.CODE, false),
-    /** The request is a machine's name, and why it cannot take part. One byte comes back. */
+    /** The request is a machine's identity and name, and why it cannot take part. One byte comes back. */
     REFUSAL(Hello.Purpose.REFUSAL, false);
 
     /** One end's part of a call. */

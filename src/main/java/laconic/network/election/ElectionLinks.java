@@ -78,7 +78,7 @@ public final class ElectionLinks {
      *
      * @param fingerprint of its process
      */
-    public record Visitor(String id, Pass pass, String host, byte[] fingerprint) {}
+    public record Visitor(String id, Pass pass, String host, byte[] fingerprint, long started) {}
 
     /**
      * A process that has dialled this machine.
@@ -157,7 +157,7 @@ public final class ElectionLinks {
         List<Visitor> live = new ArrayList<>();
         callers.forEach((machine, caller) -> {
             if (caller.channel.wasHeardSince(since)) {
-                live.add(new Visitor(machine, caller.pass, caller.host, caller.fingerprint));
+                live.add(new Visitor(machine, caller.pass, caller.host, caller.fingerprint, caller.started));
             }
         });
         return live;

@@ -23,7 +23,7 @@ public record Packet(Kind kind, String from, String to, CompositeBuffer content)
         FRAME,
         /** From the server endpoint: the directory of all endpoints. */
         DIRECTORY,
-        /** A sentence for the user. To the server endpoint: why the sender is refused. */
+        /** A sentence for the user. */
         NOTICE,
         /** From the server endpoint: begin to measure the links. See {@link Filler}. */
         MEASURE,

@@ -366,14 +366,6 @@ public final class ServerEndpoint extends Endpoint {
     void onOwnPacket(Packet packet) {
         if (packet.kind() == Packet.Kind.RATE) {
             onReport(packet.from(), packet.content().toBytes());
-        } else if (packet.kind() == Packet.Kind.NOTICE) {
-            String why = new String(packet.content().toBytes(), StandardCharsets.UTF_8);
-            String line = "%.500s".formatted(why).replaceAll("\\p{Cc}", " ");
-            LOG.warn("{} is refused, and reads: {}", MemberNames.readable(packet.from() + ":0"), line);
-            Link link = links().get(packet.from());
-            if (link != null) {
-                link.close("the endpoint is refused");
-            }
         }
     }
 

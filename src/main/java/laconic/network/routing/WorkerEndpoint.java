@@ -61,7 +61,6 @@ public final class WorkerEndpoint extends Endpoint {
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final CompletableFuture<String> exclusion = new CompletableFuture<>();
     private final CompletableFuture<Void> end = new CompletableFuture<>();
-    private final CompletableFuture<Link> firstLink = new CompletableFuture<>();
     private final Set<String> dialled = ConcurrentHashMap.newKeySet();
     private final PeerGate gate = new PeerGate();
     private volatile Function<String, Optional<String>> objection = terms -> Optional.empty();
@@ -256,7 +255,6 @@ public final class WorkerEndpoint extends Endpoint {
     private void start(Link link) {
         add(link);
         link.filler().assume(measured.uplink());
-        firstLink.complete(link);
     }
 
     /** Keeps a link to another worker endpoint, for as long as the directory says that this endpoint dials it. */
@@ -300,15 +298,6 @@ public final class WorkerEndpoint extends Endpoint {
     /** What the server endpoint has said of its run. */
     public String terms() {
         return welcome.join().terms();
-    }
-
-    /** Tells the server endpoint why this one cannot join. That endpoint confirms by ending the link. */
-    public void reportRefusal(String why) {
-        Packet notice = new Packet(Packet.Kind.NOTICE, name(), serverName(), why.getBytes(StandardCharsets.UTF_8));
-        firstLink.thenAccept(link -> link.send(notice, sent -> {}));
-        CompletableFuture<String> ended =
-                firstLink.thenCompose(link -> link.lifetime().ended());
-        ended.completeOnTimeout("", PEER_RETRY_MILLIS, TimeUnit.MILLISECONDS).join();
     }
 
     /** Completes with a sentence if another run has taken the first machine's place. */

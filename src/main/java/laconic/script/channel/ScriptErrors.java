@@ -55,7 +55,7 @@ public final class ScriptErrors {
         String how = source.describeExit();
         if (source.exitCode() != 0) {
             List<String> output = source.output();
-            String error = output.isEmpty() ? how : how + ": " + output.getLast();
+            String error = output.isEmpty() ? how : how + ": " + MissingFile.withAdvice(MissingFile.lineIn(output));
             last = new ProcessException(error, output, source.exitCode());
             noteCode(source.exitCode());
         }

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import laconic.process.Modules;
 import laconic.process.Script;
 import laconic.process.Timeouts;
+import laconic.script.channel.MissingFile;
 import laconic.script.channel.ProcessGoneException;
 import laconic.script.channel.ProcessSource;
 import laconic.script.channel.SocketPath;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ChildProcesses implements ProcessSource {
 
     private static final int LINES = 10;
+    private static final String TRACEBACK = "Traceback (most recent call last):";
     private static final int LINES_BYTES = 1 << 13;
     private static final long EXIT_GRACE_SECONDS =
             Timeouts.current().scriptExit().toSeconds();
@@ -105,7 +107,7 @@ public final class ChildProcesses implements ProcessSource {
                         e.getMessage() + " and had not called laconic.sync, laconic.steps or laconic.serve:"
                                 + " put its training loop into a block of laconic.sync(model, optimizer)");
             }
-            String why = shareable(output.getLast());
+            String why = shareable(MissingFile.lineIn(output));
             throw new ProcessGoneException(e.getMessage() + ": " + why + remedy(why));
         }
     }
@@ -121,7 +123,8 @@ public final class ChildProcesses implements ProcessSource {
             return "; give -m " + module + " in place of the file, in the folder " + Modules.root(file, module);
         }
         if (error.startsWith("ModuleNotFoundError")) {
-            return " for " + String.join(" ", script.python()) + "; " + PYTHON_HINT;
+            String python = String.join(" ", script.python());
+            return (MissingFile.isIn(error) ? "; else install it for " : " for ") + python + "; " + PYTHON_HINT;
         }
         return error.contains("MASTER_ADDR")
                 ? "; leave out init_process_group, whose place Laconic takes, or give --processes-per-worker"
@@ -199,13 +202,13 @@ public final class ChildProcesses implements ProcessSource {
     @Override
     public String shareable(String error) {
         if (!isPrivate()) {
-            return error;
+            return MissingFile.withAdvice(error);
         }
         if (!hasConnected) { // Later, ScriptOutput shows these lines.
             lastLines().forEach(LOG::info);
         }
         LOG.info("{} has failed: {}", this, error);
-        return "an error whose text stays at its site";
+        return "an error whose text stays at its site" + MissingFile.adviceAtSite(error);
     }
 
     @Override
@@ -222,7 +225,9 @@ public final class ChildProcesses implements ProcessSource {
                     .lines()
                     .filter(line -> !line.isBlank())
                     .toList();
-            return lines.subList(Math.max(0, lines.size() - LINES), lines.size());
+            int first = Math.max(0, lines.size() - LINES);
+            int traceback = lines.lastIndexOf(TRACEBACK);
+            return lines.subList(traceback < 0 ? first : Math.min(first, traceback), lines.size());
         } catch (IOException e) {
             return List.of("(" + output + " cannot be read: " + e.getMessage() + ")");
         }
