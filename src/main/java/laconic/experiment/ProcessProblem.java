@@ -302,10 +302,7 @@ public final class ProcessProblem {
 
     /** The error message with the script's last output. */
     private static String sentence(Throwable e) {
-        List<String> output = e instanceof ProcessException why ? why.output() : List.of();
-        return output.isEmpty()
-                ? e.getMessage()
-                : e.getMessage() + "\n  the script's last output:\n    " + String.join("\n    ", output);
+        return e instanceof ProcessException why ? why.withOutput() : e.getMessage();
     }
 
     /** @param root of an experiment whose run has begun */

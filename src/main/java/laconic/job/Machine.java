@@ -49,8 +49,8 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     record WorkersEnded(Ending why) implements Event {}
 
-    /** This machine's script does not start, so its workers have ended. */
-    record Refused(Ending why) implements Event {}
+    /** This machine's script cannot take part, so its workers leave. */
+    record Refused(Ending why, boolean hasRunBegun) implements Event {}
 
     /** @param hasGivenUp whether the term has found that this machine cannot work as the leader */
     record TermYielded(boolean hasGivenUp) implements Event {}
@@ -239,7 +239,7 @@ public final class Machine implements StateMachine<Machine.Event> {
             }
             case WorkersJoined _ -> onWorkersJoined();
             case WorkersEnded ended -> onWorkersEnded(ended.why());
-            case Refused refused -> onRefused(refused.why());
+            case Refused refused -> onRefused(refused);
             case TermYielded yielded -> onTermYielded(yielded.hasGivenUp());
             case TermClosed _ -> onTermClosed();
             case TermEnding _ -> isTermEnding = true;
@@ -370,19 +370,17 @@ public final class Machine implements StateMachine<Machine.Event> {
         }
     }
 
-    /** A leader's command must end, too, so that it can be typed again. Without a standby the run ends with it. */
-    private void onRefused(Ending why) {
-        onWorkersEnded(why);
-        if (phases.is(Phase.LEADING)) {
-            Steps steps = phases.steps();
-            steps.supervise(steps.pause(LAST_QUESTIONS).thenRun(() -> {
-                if (lacksSuccessor()) {
-                    tellTerm(new Term.Failed(why));
-                } else {
-                    abort(why);
-                }
-            }));
-        }
+    /** A leader's command must end, too, so that it can be typed again. Without a standby it ends a run that has not begun, and else leads on. */
+    private void onRefused(Refused refused) {
+        lasting.supervise(lasting.until(() -> workers.isEmpty(), job.timeouts().checkpoint())
+                .thenCompose(left -> lasting.pause(LAST_QUESTIONS))
+                .thenRun(() -> {
+                    if (phases.is(Phase.LEADING) && !lacksSuccessor()) {
+                        abort(refused.why());
+                    } else if (phases.is(Phase.LEADING) && !refused.hasRunBegun()) {
+                        tellTerm(new Term.Failed(refused.why()));
+                    }
+                }));
     }
 
     /** If a leader has admitted this machine, that leader has compared the commands. */

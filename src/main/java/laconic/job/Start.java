@@ -79,6 +79,7 @@ final class Start {
         hasLostMember = false;
         startsOtherScripts = server.startsScriptsEarly();
         scripts.clear();
+        members.stream().limit(1).forEach(this::expectAnswerOf);
         CompletableFuture<Boolean> answer = steps.call("start a script", SCRIPT, server.completeExperiment(members));
         return await(answer::isDone, SCRIPT)
                 .thenCompose(inTime -> answer)
@@ -93,6 +94,11 @@ final class Start {
                     follow();
                     return Steps.done(false);
                 });
+    }
+
+    /** The script that completes the experiment needs no other start. */
+    private void expectAnswerOf(String member) {
+        scripts.put(member, Steps.done(true));
     }
 
     private boolean isDecided() {
@@ -112,15 +118,16 @@ final class Start {
         ServerPort.Members here = server.members();
         if (seats.members().isEmpty() && startsOtherScripts && areEnough(here)) {
             seats.settle(here.names(), job.members().max());
+            expectAnswerOf(seats.members().getFirst());
         }
         hasLostMember |= !here.names().containsAll(seats.members())
                 || scripts.values().stream().anyMatch(script -> !script.getNow(true));
+        scripts.keySet().retainAll(here.names());
         if (here.hasOwn()) {
             seats.refill(here.names());
         }
         List<String> seated = seats.members();
-        // The script of the first seat is the one that completes the experiment.
-        for (int seat = 1; seat < seated.size() && startsOtherScripts; seat++) {
+        for (int seat = 0; seat < seated.size() && startsOtherScripts; seat++) {
             String member = seated.get(seat);
             if (here.names().contains(member) && !scripts.containsKey(member)) {
                 scripts.put(member, steps.watch(server.startScript(member, seat)));

@@ -67,7 +67,6 @@ final class Workers implements StateMachine<Workers.Event> {
 
     private long served;
     private boolean isAdvised;
-    private boolean isRefused;
     private OptionalLong crashed = OptionalLong.empty();
 
     Workers(
@@ -114,7 +113,7 @@ final class Workers implements StateMachine<Workers.Event> {
         served = host.now();
         machine.accept(new Machine.WorkersJoined());
         steps.supervise(steps.watch(port.dismissal()).thenAccept(this::onDismissal));
-        steps.supervise(steps.watch(port.refusal()).thenAccept(this::onRefusal));
+        steps.supervise(steps.watch(port.refusal()).thenAccept(error -> withdraw(error, false)));
         steps.supervise(steps.watch(port.replacement()).thenAccept(this::goOnAlone));
         steps.every(NOTICE_INTERVAL, () -> port.takeNotices().forEach(terminal::notice));
         if (!isFirst) {
@@ -131,9 +130,9 @@ final class Workers implements StateMachine<Workers.Event> {
             goOnAlone("there has been no server for " + timeout.toSeconds() + " s");
             return;
         }
-        Optional<String> refusal = port.refusalOfReturn();
+        Optional<String> refusal = port.refusalOfScript();
         if (refusal.isPresent()) {
-            withdraw(refusal.get());
+            withdraw(refusal.get(), true);
             return;
         }
         boolean isInjected = crashed.isPresent() && served - crashed.getAsLong() < advice.toNanos();
@@ -146,23 +145,20 @@ final class Workers implements StateMachine<Workers.Event> {
         isAdvised = isLong;
     }
 
-    private void onRefusal(String error) {
-        isRefused = true;
-        String cause = error.lines().findFirst().orElse("");
-        terminal.notice("this machine is refused; when its set-up is mended, the same command joins the run"
-                + error.substring(cause.length()));
-        withdraw(cause);
-    }
-
-    /** The leader learns the cause before it misses the member. */
-    private void withdraw(String cause) {
+    /** Leaves the run for this machine's own error. The leader learns the cause before it misses the member. */
+    private void withdraw(String error, boolean hasRunBegun) {
         phases.enter(Phase.ENDING);
+        String cause = error.lines().findFirst().orElse("");
+        Ending why = Ending.badInput(cause);
+        terminal.notice("this machine is refused; when the error is mended, the same command joins the run"
+                + error.substring(cause.length()));
+        machine.accept(new Machine.Refused(why, hasRunBegun));
         CompletableFuture<Optional<String>> reported = port.reportRefusal(cause).thenApply(done -> Optional.empty());
         leave(
                 tell("tell its leader", job.timeouts().reply(), reported)
                         .thenCompose(told -> checkpoint())
                         .thenRun(() -> {}),
-                Ending.badInput(cause));
+                why);
     }
 
     private void onDismissal(Ending why) {
@@ -276,7 +272,7 @@ final class Workers implements StateMachine<Workers.Event> {
 
     private void end(Ending why) {
         phases.enter(Phase.ENDED);
-        machine.accept(isRefused ? new Machine.Refused(why) : new Machine.WorkersEnded(why));
+        machine.accept(new Machine.WorkersEnded(why));
         host.stop();
     }
 }

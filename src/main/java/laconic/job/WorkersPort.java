@@ -24,8 +24,8 @@ public interface WorkersPort {
     /** Completes with a sentence if another run has taken the first machine's place. */
     CompletableFuture<String> replacement();
 
-    /** Why a script cannot take part in a run that has begun without this machine. */
-    Optional<String> refusalOfReturn();
+    /** As {@link #refusal}, for a script that cannot take part in the rounds. */
+    Optional<String> refusalOfScript();
 
     /** Whether the member is in a cluster that has a server. */
     boolean hasServer();

@@ -5,6 +5,7 @@ The remark states only the fact. `MissingFile.java` adds the advice, because tha
 
 from __future__ import annotations
 
+import dis
 import os
 import re
 import sys
@@ -56,11 +57,14 @@ def _causes(error: BaseException, depth: int = 0) -> Iterator[BaseException]:
 
 
 def _handled(error: BaseException) -> BaseException | None:
-    """The error in whose handler this one was raised. One from deeper inside is the handler's own."""
+    """The error that a handler has answered with this one. A mistake in the handler has another cause."""
+    last = error.__traceback__
+    while last and last.tb_next:
+        last = last.tb_next
+    is_raised = last and dis.opname[last.tb_frame.f_code.co_code[last.tb_lasti]] == "RAISE_VARARGS"
     earlier = error.__context__
-    frames = [frame for frame, _ in traceback.walk_tb(error.__traceback__)]
-    is_answer = earlier and earlier.__traceback__ and frames and earlier.__traceback__.tb_frame is frames[-1]
-    return earlier if is_answer else None
+    is_in_handler = last and earlier and earlier.__traceback__ and earlier.__traceback__.tb_frame is last.tb_frame
+    return earlier if is_in_handler and (is_raised or isinstance(error, SystemExit)) else None
 
 
 def _missing_path(error: BaseException) -> str | None:

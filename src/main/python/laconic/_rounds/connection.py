@@ -13,7 +13,7 @@ from collections.abc import Callable, Iterator
 from contextlib import contextmanager
 from typing import Any, NoReturn
 
-from laconic._channel import group, sigterm
+from laconic._channel import group, missing_files, sigterm
 from laconic._channel.channel import BAD_INPUT, SCRIPT_ERROR, WITHHELD, Channel, describe_error
 from laconic._data.sharing import Sharing
 from laconic._rounds.worker_state import Phase, WorkerState

@@ -10,7 +10,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -25,6 +27,7 @@ final class SiteMachines implements AutoCloseable {
     private final Path directory;
     private final String scriptName;
     private final String script;
+    private final Map<String, String> variables = new HashMap<>();
     private final List<Process> processes = new ArrayList<>();
     private final List<String> names = new ArrayList<>();
 
@@ -32,6 +35,11 @@ final class SiteMachines implements AutoCloseable {
         this.directory = directory;
         this.scriptName = scriptName;
         this.script = script;
+    }
+
+    /** For the machines that start from now on. */
+    void set(String variable, String value) {
+        variables.put(variable, value);
     }
 
     /** Starts the first machine. */
@@ -49,7 +57,7 @@ final class SiteMachines implements AutoCloseable {
     }
 
     private void start(String name, String... options) throws IOException {
-        Path folder = Files.createDirectory(directory.resolve(name));
+        Path folder = Files.createDirectories(directory.resolve(name));
         Files.writeString(folder.resolve(scriptName), script);
         List<String> command = new ArrayList<>(ChildProcess.laconic("join", "--name", name, "--set", "name=train"));
         command.addAll(List.of(options));
@@ -59,6 +67,7 @@ final class SiteMachines implements AutoCloseable {
                 .redirectErrorStream(true)
                 .redirectOutput(folder.resolve("terminal").toFile());
         program.environment().put("LACONIC_STATE", folder.resolve("state").toString());
+        program.environment().putAll(variables);
         if (command.contains("--no-training")) {
             program.environment()
                     .put("LACONIC_PYTHON", folder.resolve("no-python").toString());
@@ -89,6 +98,13 @@ final class SiteMachines implements AutoCloseable {
         Matcher found = pattern.matcher(terminal(name));
         assertThat(found.find()).as(terminal(name)).isTrue();
         return found.group(1);
+    }
+
+    /** Waits until this machine's newest command has ended. */
+    int exitCode(String name) throws IOException, InterruptedException {
+        Process process = processes.get(names.lastIndexOf(name));
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as(terminal(name)).isTrue();
+        return process.exitValue();
     }
 
     /** Waits until all machines have ended. */

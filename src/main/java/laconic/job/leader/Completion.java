@@ -184,7 +184,7 @@ final class Completion {
 
     /** A member that answers with an error stays, and declines its worker later. That happens only with {@code --server}. */
     CompletableFuture<Boolean> startScript(ClusterMember hub, String member, int seat) {
-        Integer worker = startsScriptsEarly() ? seat : null;
+        Integer worker = startsScriptsEarly() && seat > 0 ? seat : null;
         return withShares
                 .thenCompose(shared -> calls.get(() -> hub.resolveOn(member, question(shared.orElse(initial), worker))))
                 .thenCompose(answer -> answer)

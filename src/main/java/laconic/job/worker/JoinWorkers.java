@@ -134,6 +134,7 @@ public final class JoinWorkers extends ClusterProgram {
         trial.processes().ifPresent(each -> each.setMachineName(setup.machine()));
         trial.processes().filter(each -> setup.continues()).ifPresent(ModelProcesses::markContinued);
         trial.processes().filter(each -> !setting.isBesideServer).ifPresent(ModelProcesses::markLeavingIfRefused);
+        trial.processes().filter(each -> setting.leader.isPresent()).ifPresent(ModelProcesses::markLeavingIfUnfit);
         boolean isSliced = trial.slices() != null;
         Optional<KeptRun> run = Optional.ofNullable(
                         isSliced || trial.experiment().hasLoop() ? folder.get() : null)

@@ -125,9 +125,9 @@ public final class LocalWorkers implements WorkersPort {
     }
 
     @Override
-    public Optional<String> refusalOfReturn() {
+    public Optional<String> refusalOfScript() {
         return program.loops()
-                .map(TrainingLoop::refusalOfReturn)
+                .map(TrainingLoop::refusalOfScript)
                 .filter(Objects::nonNull)
                 .findFirst();
     }

@@ -24,6 +24,13 @@ public final class ProcessException extends RuntimeException {
         return code;
     }
 
+    /** The message, and below it the script's last output. */
+    public String withOutput() {
+        return output.isEmpty()
+                ? getMessage()
+                : getMessage() + "\n  the script's last output:\n    " + String.join("\n    ", output);
+    }
+
     /** The last lines that the process printed; empty if this JVM did not start it. */
     public List<String> output() {
         return output;

@@ -2,6 +2,7 @@ package laconic.script.channel;
 
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import laconic.script.message.ScriptExit;
 
 /** Records a script's errors across restarts, and decides whether to restart it. External signals count only after the run's end. */
@@ -10,7 +11,12 @@ public final class ScriptErrors {
     /** Linux's exit codes for SIGILL, SIGABRT, SIGBUS, SIGFPE and SIGSEGV: crashes, as opposed to external signals. */
     private static final Set<Integer> CRASHES = Set.of(132, 134, 135, 136, 139);
 
+    /** What a machine lacks, and a restart does not bring. */
+    private static final Pattern OF_SET_UP = Pattern.compile(
+            "\\b(FileNotFound|Permission|ModuleNotFound|Import|Memory)Error|(?i:out ?of ?memory)|has not travelled|is missing there");
+
     private int count;
+    private boolean hasFailedToStart;
     private boolean hasExitedEarly;
     private int firstCode;
     /** The current process's error; null for none. */
@@ -33,6 +39,7 @@ public final class ScriptErrors {
 
     /** Records a failure before the first round as a refusal, since a restart would fail too. */
     public synchronized void onStartFailure(ProcessException error) {
+        hasFailedToStart = true;
         onErrorReply(new ProcessException(error.getMessage(), error.output(), ScriptExit.REFUSED));
     }
 
@@ -84,6 +91,18 @@ public final class ScriptErrors {
     /** Why Laconic cannot train the script; null if it can. */
     public synchronized String refusal() {
         return refusal;
+    }
+
+    /**
+     * For a script that has taken no step: its error, if that is this machine's own; else null.
+     *
+     * @param doOthersTrain whether the script works on another machine. One error may then still be chance
+     */
+    public synchronized ProcessException ofSetUp(boolean doOthersTrain) {
+        boolean isOwn = last != null
+                && refusal == null
+                && (OF_SET_UP.matcher(last.getMessage()).find() || doOthersTrain && count > 1);
+        return isOwn || hasFailedToStart ? last : null;
     }
 
     public synchronized ScriptExit toExit() {

@@ -119,4 +119,7 @@ public sealed interface LoopRequest<R> {
 
     /** The file of an {@link laconic.script.choice.EarlierChoice}. */
     record StoredChoice() implements ToScript<byte[]> {}
+
+    /** True if the script has taken a step; else null. */
+    record HasStepped() implements ToScript<Boolean> {}
 }

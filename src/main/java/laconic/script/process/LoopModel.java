@@ -131,7 +131,7 @@ final class LoopModel extends WorkerModel<LoopModel.Result> {
         if (prepared == null) {
             prepared = processes.loop(worker).prepareReturn(Math.max(0, round));
         }
-        return prepared.isDone() && processes.loop(worker).refusalOfReturn() == null;
+        return prepared.isDone() && processes.loop(worker).refusalOfScript() == null;
     }
 
     @Override

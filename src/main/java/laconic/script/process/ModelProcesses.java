@@ -47,6 +47,7 @@ public final class ModelProcesses implements AutoCloseable {
     private volatile String machineName;
     private volatile boolean isContinued;
     private volatile boolean leavesIfRefused;
+    private volatile boolean leavesIfUnfit;
     private volatile Backend kind;
     /** Tests whether a vector is the run's initial model; null if the first process has that model. */
     private volatile Predicate<StoredVector> isStart;
@@ -112,9 +113,18 @@ public final class ModelProcesses implements AutoCloseable {
         leavesIfRefused = true;
     }
 
+    /** This machine also ends its command if a script cannot take its first step here. Call it before any request. */
+    public void markLeavingIfUnfit() {
+        leavesIfUnfit = true;
+    }
+
+    boolean leavesIfUnfit() {
+        return leavesIfUnfit;
+    }
+
     /** Whether this machine is about to leave the run, because it cannot take part with this worker's script. */
     boolean isLeavingFor(int worker) {
-        return leavesIfRefused && loop(worker).refusalOfReturn() != null;
+        return leavesIfRefused && loop(worker).refusalOfScript() != null;
     }
 
     /** Null if the experiment fixes the settings. */

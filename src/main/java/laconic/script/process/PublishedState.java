@@ -60,6 +60,9 @@ final class PublishedState {
     // The last lines with a round's times, and with the loop's position.
     final AtomicReference<JsonNode> times = new AtomicReference<>();
 
+    /** Whether a process has completed a round with steps. */
+    volatile boolean hasStepped;
+
     volatile JsonNode position = NullNode.instance;
 
     /** Until the node takes them. */
@@ -114,6 +117,7 @@ final class PublishedState {
                     fields.path("brief").asBoolean());
         } else if (fields.has("trained")) {
             times.set(fields);
+            hasStepped |= fields.path("steps").asLong() > 0;
         } else if (fields.has("logged")) {
             logged.accumulateAndGet(loggedIn(fields.get("logged")), Logged::plus);
         } else if (fields.has("kept")) {

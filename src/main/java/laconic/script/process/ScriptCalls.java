@@ -86,6 +86,8 @@ final class ScriptCalls {
             return stop.request(it.round());
         } else if (request instanceof LoopRequest.StoredChoice && machine.automatic() instanceof EarlierChoice it) {
             return CompletableFuture.completedFuture(it.stored());
+        } else if (request instanceof LoopRequest.HasStepped && published.hasStepped) {
+            return CompletableFuture.completedFuture(true);
         } else if (request instanceof LoopRequest.StopEarly) {
             process.fields.put("stop", true);
         }

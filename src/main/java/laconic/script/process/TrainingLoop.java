@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 import laconic.math.Ranges;
@@ -18,6 +19,7 @@ import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
 import laconic.node.event.RunEvent;
 import laconic.script.channel.DealChannel;
+import laconic.script.channel.ProcessException;
 import laconic.script.choice.Calibration;
 import laconic.script.choice.EarlierChoice;
 import laconic.script.choice.SettingsSchedule;
@@ -73,6 +75,7 @@ public final class TrainingLoop implements Loop {
     private volatile double effectiveWorkers = Double.NaN;
     private volatile boolean hasLastState;
     private volatile boolean isEnding;
+    private volatile boolean doOthersTrain;
 
     /** The model from before the last series of jumps. Its export begins while the script still holds the jump's report. */
     private volatile CompletableFuture<Report.ModelFile> healthyModel = CompletableFuture.completedFuture(null);
@@ -202,9 +205,21 @@ public final class TrainingLoop implements Loop {
                 : CompletableFuture.completedFuture(null);
     }
 
-    /** Why the script cannot take part in a run that has begun without this machine; null if it can. */
-    public String refusalOfReturn() {
-        return isReturning() ? script.errors.refusal() : null;
+    /** Why this machine cannot take part, although the others can; null if it can. Lines of the script's output may follow. */
+    public String refusalOfScript() {
+        return errorOfSetUp().orElseGet(() -> isReturning() ? script.errors.refusal() : null);
+    }
+
+    private Optional<String> errorOfSetUp() {
+        return machine.leavesIfUnfit() && !published.hasStepped
+                ? Optional.ofNullable(script.errors.ofSetUp(doOthersTrain)).map(ProcessException::withOutput)
+                : Optional.empty();
+    }
+
+    private void onFailure() {
+        if (machine.leavesIfUnfit() && !published.hasStepped) {
+            peers.first(new LoopRequest.HasStepped()).thenAccept(answer -> doOthersTrain |= answer != null);
+        }
     }
 
     /** Whether a hub has told the script to end. Another hub can get nothing from it. */
@@ -229,7 +244,10 @@ public final class TrainingLoop implements Loop {
         models.onRound(steps.round(), x);
         commonStop.onRequest(steps);
         CompletableFuture<Map<String, Double>> answer = process.ask(request, x);
-        answer.thenAccept(this::onReport);
+        answer.thenAccept(this::onReport).exceptionally(failure -> {
+            onFailure();
+            return null;
+        });
         if (steps.keeps() && published.checkpoints.begun() != null) {
             answer.thenRun(process::flushSaves); // After the checkpoint of a stop, there may be no further round.
         }
@@ -271,8 +289,8 @@ public final class TrainingLoop implements Loop {
 
     @Override
     public String refusal() {
-        // The refusal of a worker that returns must not end the run.
-        return script.isRestarted ? null : script.errors.refusal();
+        // The refusal of a worker that returns, or of one machine's set-up, must not end the run.
+        return script.isRestarted || errorOfSetUp().isPresent() ? null : script.errors.refusal();
     }
 
     @Override

@@ -34,11 +34,11 @@ class StatusMakerTest {
     private static StatusMaker maker(List<String> removed, String... others) {
         List<Attendee> here = new ArrayList<>(List.of(attendee("north", RunStatus.Role.LEADER)));
         Stream.of(others).forEach(name -> here.add(attendee(name, RunStatus.Role.WORKER)));
-        return new StatusMaker("train", here, removed);
+        return new StatusMaker("train", here, removed, List.of());
     }
 
     private static Attendee attendee(String name, RunStatus.Role role) {
-        return new Attendee(name, "127.0.0.1", role, role == RunStatus.Role.WORKER, true, ("at-" + name)::equals);
+        return new Attendee(name, 0, name, "127.0.0.1", role, role == RunStatus.Role.WORKER, true, ("at-" + name)::equals);
     }
 
     private TermView term(List<String> former, ProgressLine.Reading progress, boolean isEnding) {
@@ -132,9 +132,9 @@ class StatusMakerTest {
 
     @Test
     void aRemovedMachineIsNotLostAndAReturningOneIsListedOnce() {
-        Attendee returning = new Attendee("oslo", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
+        Attendee returning = new Attendee("oslo", 0, "oslo", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
         var maker =
-                new StatusMaker("train", List.of(attendee("north", RunStatus.Role.LEADER), returning), List.of("lima"));
+                new StatusMaker("train", List.of(attendee("north", RunStatus.Role.LEADER), returning), List.of("lima"), List.of());
 
         assertThat(maker.of(training(0)).machines())
                 .extracting("name", "state")
@@ -173,7 +173,7 @@ class StatusMakerTest {
 
     @Test
     void aMachineWithoutATermNamesNoLeader() {
-        var maker = new StatusMaker("train", List.of(attendee("oslo", RunStatus.Role.STANDBY)), List.of());
+        var maker = new StatusMaker("train", List.of(attendee("oslo", RunStatus.Role.STANDBY)), List.of(), List.of());
 
         RunStatus status = maker.withoutTerm(Optional.of("a majority"));
 
@@ -252,5 +252,33 @@ class StatusMakerTest {
                 .allMatch(line -> line.matches("[ -~]*"))
                 .filteredOn(line -> line.contains("%s [2J"))
                 .hasSize(5);
+    }
+
+    @Test
+    void aRefusedMachineIsShownWithItsCauseUntilItComesBack() {
+        Refusals refusals = new Refusals();
+        refusals.add(new Refusals.Refusal("lima", "lima", "no data.txt", 5));
+        List<Attendee> leaving = List.of(attendee("north", RunStatus.Role.LEADER), attendee("lima", RunStatus.Role.WORKER));
+
+        RunStatus status = new StatusMaker("train", leaving, List.of(), refusals.update(leaving)).of(term(List.of(), null, false));
+
+        assertThat(status.waitsFor()).isEqualTo("2 more of its 3 machines");
+        assertThat(status.json()).containsOnlyOnce("\"lima\"").contains("\"state\":\"refused\"", "\"cause\":\"no data.txt\"");
+        assertThat(StatusText.lines(status)).contains("  refused   lima: no data.txt");
+        Attendee back = new Attendee("new disk", 6, "lima", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
+        assertThat(refusals.update(List.of(back))).isEmpty();
+        assertThat(refusals.update(List.of())).isEmpty();
+    }
+
+    @Test
+    void theLeaderKeepsOnlyTheNewestRefusals() {
+        Refusals refusals = new Refusals();
+        for (int k = 0; k < 1000; k++) {
+            refusals.add(new Refusals.Refusal("", "machine-" + k / 2, "cause " + k, k));
+        }
+
+        assertThat(refusals.update(List.of()))
+                .hasSize(100)
+                .endsWith(new Refusals.Refusal("", "machine-499", "cause 999", 999));
     }
 }

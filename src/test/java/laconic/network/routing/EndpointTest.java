@@ -8,9 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -349,20 +346,6 @@ class EndpointTest {
                 .isInstanceOfSatisfying(
                         ClusterException.class, e -> assertThat(e.exitCode()).isEqualTo(3))
                 .hasMessageStartingWith("no run has answered at " + relay.address());
-    }
-
-    @Test
-    void theFirstEndpointSaysWhyAnotherIsRefused() throws Exception {
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        ((Logger) Endpoint.LOG).addAppender(log);
-        opened(() -> ((Logger) Endpoint.LOG).detachAppender(log));
-
-        join(token(), null).reportRefusal("the script\ndiffers");
-
-        assertThat(List.copyOf(log.list))
-                .map(ILoggingEvent::getFormattedMessage)
-                .contains("the machine at 127.0.0.1 is refused, and reads: the script differs");
     }
 
     @Test

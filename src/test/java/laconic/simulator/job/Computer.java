@@ -46,6 +46,9 @@ final class Computer {
     final SimulatedDisk runDisk;
     Files files;
 
+    /** The error with which the script ends here before its first answer; empty if it works. */
+    Optional<String> scriptError = Optional.empty();
+
     private final World world;
     private Command command;
     private int disks;

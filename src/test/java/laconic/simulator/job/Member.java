@@ -11,6 +11,7 @@ import laconic.compress.coding.SavedState;
 import laconic.job.Ending;
 import laconic.job.Failure;
 import laconic.job.Machine;
+import laconic.job.Term;
 import laconic.job.WorkersPort;
 import laconic.node.DismissalCause;
 import laconic.node.Message;
@@ -37,7 +38,11 @@ final class Member implements WorkersPort {
     private final Consumer<Machine.Event> machine;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
     private final CompletableFuture<Ending> dismissal = new CompletableFuture<>();
+    private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private boolean hasLeft;
+
+    /** The seat for which the script has started before the run; -1 for none. */
+    private int seat = -1;
 
     Member(World world, Command command, Consumer<Machine.Event> machine) {
         this.world = world;
@@ -55,6 +60,20 @@ final class Member implements WorkersPort {
 
     void onDismissed(Ending why) {
         dismissal.complete(why);
+    }
+
+    /** Returns whether the script works. */
+    boolean startScript(int ofSeat) {
+        if (seat != ofSeat) {
+            seat = ofSeat;
+            world.story.tell(command, "starts its script for seat " + seat);
+        }
+        return !isRefused();
+    }
+
+    boolean isRefused() {
+        command.computer.scriptError.ifPresent(refusal::complete);
+        return refusal.isDone();
     }
 
     /** Keeps a worker of this run, unless a hub has ended its script. Returns whether the member has one. */
@@ -105,12 +124,25 @@ final class Member implements WorkersPort {
     }
 
     @Override
+    public CompletableFuture<String> refusal() {
+        return refusal;
+    }
+
+    @Override
+    public CompletableFuture<Void> reportRefusal(String cause) {
+        command.link.send(
+                command.link.listener,
+                () -> command.link.listener.serving().ifPresent(leader -> leader.term.accept(new Term.Refused(command.files.identity, cause))));
+        return command.mailbox.pause(POLL);
+    }
+
+    @Override
     public CompletableFuture<String> replacement() {
         return new CompletableFuture<>();
     }
 
     @Override
-    public Optional<String> refusalOfReturn() {
+    public Optional<String> refusalOfScript() {
         return Optional.empty();
     }
 

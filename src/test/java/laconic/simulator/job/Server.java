@@ -160,12 +160,29 @@ final class Server implements ServerPort {
     public CompletableFuture<Boolean> completeExperiment(List<String> members) {
         return command.mailbox
                 .pause(world.seconds(0.1, 3))
-                .thenApply(answered -> members.isEmpty() || members().names().contains(members.get(0)));
+                .thenCompose(loaded -> members.isEmpty() ? CompletableFuture.completedFuture(true) : startScript(members.get(0), 0));
     }
 
     @Override
-    public boolean startOtherScripts() {
-        return true;
+    public boolean startsScriptsEarly() {
+        return stored == null;
+    }
+
+    /** A member whose script fails does not answer until it has left. */
+    @Override
+    public CompletableFuture<Boolean> startScript(String member, int seat) {
+        Optional<Command> asked = cluster.members().stream()
+                .filter(each -> each.toString().equals(member))
+                .findFirst();
+        return asked.isEmpty() || asked.get().member.startScript(seat)
+                ? CompletableFuture.completedFuture(asked.isPresent())
+                : departureOf(asked.get());
+    }
+
+    private CompletableFuture<Boolean> departureOf(Command member) {
+        return cluster.members().contains(member)
+                ? command.mailbox.pause(TICK / 10).thenCompose(paused -> departureOf(member))
+                : CompletableFuture.completedFuture(false);
     }
 
     @Override
