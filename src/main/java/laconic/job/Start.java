@@ -77,7 +77,7 @@ final class Start {
     private CompletableFuture<Boolean> complete(List<String> members) {
         int refusals = refused.reports();
         hasLostMember = false;
-        startsOtherScripts = server.startsScriptsEarly();
+        startsOtherScripts = server.startsScriptsEarly() && !server.hasScriptFailed();
         scripts.clear();
         members.stream().limit(1).forEach(this::expectAnswerOf);
         CompletableFuture<Boolean> answer = steps.call("start a script", SCRIPT, server.completeExperiment(members));
