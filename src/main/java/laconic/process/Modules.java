@@ -16,6 +16,9 @@ public final class Modules {
 
     private static final String INIT = "__init__.py";
 
+    /** Matches the names of the folders with Python's libraries. */
+    private static final String LIBRARIES = "(site|dist)-packages|python3\\.\\d+t?";
+
     private Modules() {}
 
     /** The file that {@code python -m} would run, if the folder has it. */
@@ -47,6 +50,14 @@ public final class Modules {
                 ? 1
                 : pathOf(module, file).map(Path::getNameCount).orElse(1);
         return file.resolve("../".repeat(depth)).normalize();
+    }
+
+    /** The {@link #root}. For an installed module it is the outermost package, because the libraries beside that are not the script's. */
+    public static Path ownFolder(Path file, String module) {
+        Path root = root(file, module);
+        boolean isInstalled =
+                module != null && String.valueOf(root.getFileName()).matches(LIBRARIES);
+        return isInstalled ? root.resolve(root.relativize(file).getName(0)) : root;
     }
 
     /** The name that a file would have as a module of a package. The file's folder counts even without {@code __init__.py}. */

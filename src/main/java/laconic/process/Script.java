@@ -127,10 +127,15 @@ public record Script(
         return new Script(python, file, module, arguments, directory, environment, other);
     }
 
+    /** The file that has a file's content for this script: its {@link Pin pinned} copy, or else the file itself. */
+    public Path pinned(Path any) {
+        return Pin.in(environment).flatMap(pin -> pin.copyOf(any)).orElse(any);
+    }
+
     /** Guesses from the source whether the script serves a model. Otherwise it has a training loop, perhaps in an imported file. */
     public boolean seemsToServe() {
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String text = Files.readString(pinned(file), StandardCharsets.ISO_8859_1);
             return SERVES.matcher(text).find() && !LOOPS.matcher(text).find();
         } catch (IOException e) {
             return true; // Starting it will report the error.
@@ -140,7 +145,7 @@ public record Script(
     /** Whether the script's own file names a function for training loops, and not {@code laconic.serve}. */
     public boolean seemsToLoop() {
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String text = Files.readString(pinned(file), StandardCharsets.ISO_8859_1);
             return LOOPS.matcher(text).find() && !SERVES.matcher(text).find();
         } catch (IOException e) {
             return false; // Starting it will report the error.
@@ -150,7 +155,7 @@ public record Script(
     /** Guesses from the source and the arguments, because a script may fail on its rows before it says that it has {@code data="own"}. */
     public boolean seemsToHaveOwnData() {
         try {
-            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            String text = Files.readString(pinned(file), StandardCharsets.ISO_8859_1);
             return OWN_DATA.matcher(text).find() || String.join(" ", arguments).matches(".*\\bdata[= ]own\\b.*");
         } catch (IOException e) {
             return false; // Starting it will report the error.

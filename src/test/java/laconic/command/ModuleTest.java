@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import laconic.job.MemberRange;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ExperimentOptions;
@@ -127,7 +128,7 @@ class ModuleTest {
         }
         Path file = write(root + "/shop/__main__.py", "import common, unused, shop.data\nfrom . import network");
 
-        List<String> names = SourceFile.withImports(file, "shop").stream()
+        List<String> names = SourceFile.withImports(new Script(List.of(), file, "shop", List.of(), null, Map.of(), null)).stream()
                 .map(SourceFile::name)
                 .toList();
 

@@ -65,7 +65,7 @@ public record TrainingDescription(
                 ? new TrainingDescription(members, List.of(), List.of(), settings, List.of(), false, null, null)
                 : new TrainingDescription(
                         members,
-                        SourceFile.withImports(script.file(), script.module()),
+                        SourceFile.withImports(script),
                         script.arguments(),
                         settings,
                         List.of(),

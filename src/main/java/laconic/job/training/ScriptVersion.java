@@ -21,8 +21,8 @@ final class ScriptVersion {
     }
 
     /** Stores the script's present hash. Returns a sentence if the run has had another one. */
-    Optional<String> update(Path script, String module) throws IOException {
-        List<SourceFile> sources = SourceFile.withImports(script, module);
+    Optional<String> update(Script script) throws IOException {
+        List<SourceFile> sources = SourceFile.withImports(script);
         if (sources.isEmpty()) {
             return Optional.empty();
         }

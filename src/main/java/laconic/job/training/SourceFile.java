@@ -7,12 +7,17 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.process.Modules;
+import laconic.process.Pin;
+import laconic.process.Script;
 
 /**
  * The hashes of a Python file. The kind of line ending makes no difference.
@@ -36,41 +41,57 @@ public record SourceFile(String name, String digest, String lines) {
 
     private static final Pattern NAME = Pattern.compile("(?:^|[(,])\\s*(\\w[\\w.]*)");
 
-    /** Matches the names of the folders with Python's libraries. */
-    private static final String LIBRARIES = "(site|dist)-packages|python3\\.\\d+t?";
-
-    /**
-     * The script, then the files of its folder that import statements reach. Empty if the script is no file.
-     *
-     * @param module null for a plain script. A module's folder is that of its outermost package, and its packages count as imported
-     */
-    public static List<SourceFile> withImports(Path script, String module) {
-        Path folder = Modules.root(script, module);
-        // The libraries beside an installed package are not the script's.
-        boolean isInstalled =
-                module != null && String.valueOf(folder.getFileName()).matches(LIBRARIES);
-        Path own = isInstalled ? folder.resolve(folder.relativize(script).getName(0)) : folder;
-        List<Path> files = new ArrayList<>(Files.isRegularFile(script) ? List.of(script) : List.of());
+    /** The script, then the files that its import statements reach in its folder and in its project. Empty if the script is no file. */
+    public static List<SourceFile> withImports(Script script) {
+        Path folder = Modules.root(script.file(), script.module());
+        Path project = Path.of(script.environment().getOrDefault(Pin.PROJECT, folder.toString()));
         List<SourceFile> sources = new ArrayList<>();
         int linesLeft = LINES_MAX;
-        for (int k = 0; k < Math.min(files.size(), FILES_MAX); k++) {
-            Path file = files.get(k);
-            List<String> lines = read(file);
-            String text = String.join("\n", lines);
+        for (Path file : filesOf(script, project)) {
+            List<String> lines = read(script.pinned(file));
             linesLeft -= lines.size();
             sources.add(new SourceFile(
-                    folder.relativize(file).toString(), Experiment.hash(text), linesLeft < 0 ? "" : hashes(lines)));
-            List<Path> imported = candidates(text, folder, file.getParent());
-            if (k == 0 && module != null) {
-                addModule(imported, folder, module);
+                    folder.relativize(file).toString(),
+                    Experiment.hash(String.join("\n", lines)),
+                    linesLeft < 0 ? "" : hashes(lines)));
+        }
+        return sources;
+    }
+
+    /** The files of {@link #withImports}. A module's folder is that of its outermost package, and its packages count as imported. */
+    public static List<Path> filesOf(Script script, Path project) {
+        Path folder = Modules.root(script.file(), script.module());
+        Path own = Modules.ownFolder(script.file(), script.module());
+        Predicate<Path> exists = file -> Files.isRegularFile(script.pinned(file));
+        List<Path> files = new ArrayList<>(exists.test(script.file()) ? List.of(script.file()) : List.of());
+        for (int k = 0; k < Math.min(files.size(), FILES_MAX); k++) {
+            Path file = files.get(k);
+            String text = String.join("\n", read(script.pinned(file)));
+            List<Path> imported = candidates(text, name -> baseOf(name, folder, project, exists), file.getParent());
+            if (k == 0 && script.module() != null) {
+                addModule(imported, folder, script.module());
             }
             for (Path each : imported) {
-                if (each.startsWith(own) && Files.isRegularFile(each) && !files.contains(each)) {
+                boolean isOwn = each.startsWith(own) || own.equals(folder) && each.startsWith(project);
+                if (isOwn && exists.test(each) && !files.contains(each)) {
                     files.add(each);
                 }
             }
         }
-        return sources;
+        return files.subList(0, Math.min(files.size(), FILES_MAX));
+    }
+
+    /** The folder in which an absolute import begins: the script's, or that of a package of the project. */
+    private static Path baseOf(String dotted, Path folder, Path project, Predicate<Path> exists) {
+        List<Path> bases = List.of(folder, project, project.resolve("src"));
+        for (Path base : bases) {
+            List<Path> files = new ArrayList<>();
+            addModule(files, base, dotted);
+            if (files.stream().anyMatch(exists)) {
+                return base;
+            }
+        }
+        return folder;
     }
 
     private static List<String> read(Path file) {
@@ -87,18 +108,18 @@ public record SourceFile(String name, String digest, String lines) {
                 .collect(Collectors.joining());
     }
 
-    /** The files that a text's imports may mean. Absolute imports begin in {@code folder}, and relative ones in {@code own}. */
-    private static List<Path> candidates(String text, Path folder, Path own) {
+    /** The files that a text's imports may mean. Absolute imports begin in their {@code bases}, and relative ones in {@code own}. */
+    private static List<Path> candidates(String text, Function<String, Path> bases, Path own) {
         List<Path> files = new ArrayList<>();
         Matcher statement = IMPORT.matcher(text.replaceAll("#.*", "").replace("\\\n", " "));
         while (statement.find()) {
             int dots = statement.group(1) == null ? 0 : statement.group(1).length();
-            Path base = dots == 0 ? folder : own.resolve("../".repeat(dots - 1)).normalize();
             String from = statement.group(2) == null ? "" : statement.group(2);
-            addModule(files, base, from);
-            NAME.matcher(statement.group(3))
-                    .results()
-                    .forEach(name -> addModule(files, base, from + "." + name.group(1)));
+            Stream<String> named = NAME.matcher(statement.group(3)).results().map(name -> from + "." + name.group(1));
+            for (String module : Stream.concat(Stream.of(from), named).toList()) {
+                Path base = dots == 0 ? bases.apply(module) : own.resolve("../".repeat(dots - 1)).normalize();
+                addModule(files, base, module);
+            }
         }
         return files;
     }

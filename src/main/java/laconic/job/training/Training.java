@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +30,7 @@ import laconic.node.event.RunEvent;
 import laconic.node.server.Participation;
 import laconic.process.ExitCodes;
 import laconic.process.Notice;
+import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.process.Timeouts;
 import laconic.report.Recorder;
@@ -67,6 +69,7 @@ public final class Training {
 
     /** The script of a run that can be continued; else null. */
     private Path script;
+    private Map<String, String> variables = Map.of();
 
     public Training(Experiment experiment, RunFolder folder, Console console) {
         this.experiment = experiment;
@@ -279,7 +282,12 @@ public final class Training {
 
     /** Allows the scripts beside the experiment file. Their output goes to the run directory. */
     Scripts localScripts() {
-        return experiment.scripts().printingTo(folder.scriptOutput().toAbsolutePath());
+        return experiment.scripts().with(variables).printingTo(folder.scriptOutput().toAbsolutePath());
+    }
+
+    /** @param pinned the variables with which the scripts find their pinned code */
+    public void useCode(Map<String, String> pinned) {
+        variables = pinned;
     }
 
     Trial trial(Scripts scripts) {
@@ -315,7 +323,7 @@ public final class Training {
                 : recording.andThen(progress).andThen(this::show);
         ScriptVersion version = new ScriptVersion(folder);
         if (script != null && resolved.hasLoop()) {
-            version.update(script, resolved.module())
+            version.update(new Script(List.of(), script, resolved.module(), List.of(), null, variables, null))
                     .ifPresent(change -> shown.accept(new Report.Script(0, 0, new RunEvent.Warning(change))));
         }
         String why = "nothing was left to happen";

@@ -1,0 +1,50 @@
+package laconic.process;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * A folder with copies of the files with which a command has begun. The copy of {@code /home/ada/train.py} is
+ * {@code FOLDER/copies/home/ada/train.py}. Links among a file's folders are resolved first.
+ */
+public record Pin(Path folder) {
+
+    /** The environment variable with the folder. */
+    public static final String VARIABLE = "LACONIC_PIN";
+
+    /** The environment variable with the project's folder. */
+    public static final String PROJECT = "LACONIC_PIN_PROJECT";
+
+    /** The environment variable with the folder in which a script notes the files that it writes. */
+    public static final String NOTES = "LACONIC_PIN_NOTES";
+
+    public static Optional<Pin> in(Map<String, String> environment) {
+        return Optional.ofNullable(environment.get(VARIABLE)).map(Path::of).map(Pin::new);
+    }
+
+    /** Where a file's copy is, or would be. */
+    public Path placeOf(Path file) {
+        Path real = inRealFolder(file.toAbsolutePath());
+        return folder.resolve("copies").resolve(real.getRoot().relativize(real));
+    }
+
+    public Optional<Path> copyOf(Path file) {
+        return Optional.of(placeOf(file)).filter(Files::isRegularFile);
+    }
+
+    /** The folder may have been deleted. */
+    private static Path inRealFolder(Path file) {
+        Path parent = file.getParent();
+        if (parent == null) {
+            return file;
+        }
+        try {
+            return parent.toRealPath().resolve(file.getFileName());
+        } catch (IOException missing) {
+            return inRealFolder(parent).resolve(file.getFileName()).normalize();
+        }
+    }
+}
