@@ -8,11 +8,12 @@ from pathlib import Path
 ROOT = Path(__file__).parents[2] / "main/python/laconic"
 
 BASE = {"errors", "tensorfile", "_checksums"}
-SHARED = {*BASE, "_device", "_channel", "_data", "_exchange"}
+SHARED = {*BASE, "_device", "_channel", "_data", "_exchange", "_pinned"}
 MAY_USE = {
     "_checksums": set(),
     "_device": set(),
     "_environment": set(),
+    "_pinned": set(),
     "_python_version": set(),
     "_channel": BASE,
     "_data": {*BASE, "_device"},

@@ -23,6 +23,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 import numpy as np
 
+from laconic._pinned import pin
 from laconic._script import imports, libraries, modules, source
 from laconic._trainers import versions
 
@@ -49,6 +50,7 @@ def main() -> None:
     """The argument is a script, if any. The file that calls this function is in a folder for shared memory."""
     folder, script = os.path.dirname(sys.argv[0]), sys.argv[1] if len(sys.argv) > 1 else None
     if script:
+        pin.begin()
         modules.set_path(script)
     for check in checks(folder, script):
         print(f"\n{PREFIX}{json.dumps(check._asdict())}", flush=True)  # A library may have left a line unfinished.

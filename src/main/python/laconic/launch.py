@@ -15,6 +15,7 @@ from typing import Any
 
 from laconic._channel import channel, group, session, sigterm
 from laconic._data import generators
+from laconic._pinned import pin
 from laconic._script import modules, opened_files, ranks
 
 OF_LAUNCHERS = "PMI_", "OMPI_", "MV2_", "MPI_LOCAL", "SLURM_NTASKS"
@@ -22,9 +23,6 @@ OF_LAUNCHERS = "PMI_", "OMPI_", "MV2_", "MPI_LOCAL", "SLURM_NTASKS"
 
 LIGHTNING_RANKS = "lightning.fabric.utilities.rank_zero", "lightning_fabric.utilities.rank_zero"
 """The modules that decide whether Lightning's loggers write in this process."""
-
-LAUNCHING = __name__, modules.__name__
-"""The modules whose frames come before the script's."""
 
 
 def main() -> None:
@@ -35,6 +33,7 @@ def main() -> None:
     sigterm.postpone()
     for name in [name for name in os.environ if name.startswith(OF_LAUNCHERS)]:
         del os.environ[name]
+    pin.begin()
     group.start()
     module = modules.set_path(script)  # The followers have inherited its variable by now.
     if type(group.current) is group.Group:
@@ -58,10 +57,8 @@ def main() -> None:
     except SystemExit as end:
         _finish(None, end.code if isinstance(end.code, int) else int(end.code is not None))
         raise
-    except BaseException as error:  # noqa: BLE001 (printed as Python would, without the launcher's frames)
-        while error.__traceback__ and error.__traceback__.tb_frame.f_globals.get("__name__") in LAUNCHING:
-            error.__traceback__ = error.__traceback__.tb_next
-        sys.excepthook(type(error), error, error.__traceback__)
+    except BaseException as error:  # noqa: BLE001
+        modules.print_error(error)
         _finish(error, 1)
         raise SystemExit(1) from None
     _finish(None, 0)

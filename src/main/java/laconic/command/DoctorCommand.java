@@ -8,6 +8,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import laconic.experiment.BadInputException;
+import laconic.job.pin.PinnedCode;
+import laconic.job.pin.WrittenFiles;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.ModuleOption;
 import laconic.process.ExitCodes;
@@ -49,7 +51,12 @@ final class DoctorCommand extends JsonCommand {
         Path file = script == null ? null : script.toAbsolutePath().normalize();
         Scripts scripts = Scripts.beside(file == null ? Path.of("") : file.getParent());
         Script checked = file == null ? null : scripts.script(file.toString(), module, List.of());
-        long failed = print(MachineChecks.run()) + print(PythonChecks.run(scripts, checked, PYTHON_LIMIT));
+        long failed = print(MachineChecks.run());
+        // The pin decides where the script's imports lead.
+        try (PinnedCode code = checked == null ? null : PinnedCode.of(checked, WrittenFiles.NONE)) {
+            failed += print(
+                    PythonChecks.run(scripts, code == null ? null : checked.with(code.variables()), PYTHON_LIMIT));
+        }
         if (!json) {
             out().println(
                             failed == 0

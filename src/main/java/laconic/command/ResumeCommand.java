@@ -75,15 +75,14 @@ final class ResumeCommand extends Subcommand {
                         + ": the run is on a cluster, whose members have agreed on its experiment, and keeps to it");
             }
             ResumeOverrides longer = ResumeOverrides.of(folder, changes);
-            return new LocalTraining(withMovedScript(longer.experiment()), folder, console(options))
-                    .resume(longer::begin);
+            return resumeHere(longer.experiment(), folder, longer::begin);
         }
         Experiment experiment = Experiment.read(folder.file("experiment.conf"), List.of());
         if (!ClusterRun.isIn(folder)) {
             if (cluster != null) {
                 throw new BadInputException("--cluster: the run of " + directory + " was not on a cluster");
             }
-            return new LocalTraining(withMovedScript(experiment), folder, console(options)).resume(folder::reopen);
+            return resumeHere(experiment, folder, folder::reopen);
         }
         ClusterRun run = ClusterRun.of(folder);
         return new Training(experiment, folder, console(options))
@@ -93,6 +92,13 @@ final class ResumeCommand extends Subcommand {
                         run.session(),
                         newest,
                         ProgressLine.notices(options.quiet(), err())));
+    }
+
+    private int resumeHere(Experiment stored, RunFolder folder, LocalTraining.Preparation preparation)
+            throws Exception {
+        Experiment experiment = withMovedScript(stored);
+        LocalTraining training = new LocalTraining(experiment, folder, console(options));
+        return LocalCode.run(experiment, code -> training.withCode(code).resume(preparation));
     }
 
     /** Finds a moved script. Starting it later verifies that its model and initial parameters are the run's. */

@@ -110,7 +110,7 @@ final class RunCommand extends Subcommand {
                 ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
                 training.watchWith(served::follow);
             }
-            return training.run();
+            return LocalCode.run(checked, code -> training.withCode(code).run());
         }
     }
 

@@ -86,14 +86,17 @@ final class SimulateCommand extends Subcommand {
         experiment.chooseRuleByPace(List.of());
         Experiment checked = experiment.read();
         Simulation.checkClock(checked);
-        return new Training(checked, output.folder(checked.name()), console(output)).run(trial -> {
-            if (checked.faults().odds().loss() > 0) {
-                ProgressLine.notices(output.quiet() || output.json(), err())
-                        .accept(
-                                "faults.loss loses messages for good, and the protocol repeats them late. On a network that"
-                                        + " sends lost packets again itself, as TCP does, take network.loss.");
-            }
-            return Simulation.of(trial)::run;
-        });
+        Training training = new Training(checked, output.folder(checked.name()), console(output));
+        return LocalCode.run(
+                checked,
+                code -> training.withCode(code).run(trial -> {
+                    if (checked.faults().odds().loss() > 0) {
+                        ProgressLine.notices(output.quiet() || output.json(), err())
+                                .accept(
+                                        "faults.loss loses messages for good, and the protocol repeats them late. On a network that"
+                                                + " sends lost packets again itself, as TCP does, take network.loss.");
+                    }
+                    return Simulation.of(trial)::run;
+                }));
     }
 }

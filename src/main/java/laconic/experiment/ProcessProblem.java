@@ -174,10 +174,11 @@ public final class ProcessProblem {
                 ? 0
                 : layers(s.get(LAYERS)).stream().mapToInt(Layer::size).sum();
         Script script = script(s, given.scripts()).inGroupsOf(group).inRun(given.evaluateEvery(), known);
-        if (!Files.exists(script.file()) || Files.isDirectory(script.file())) {
+        Path source = script.pinned(script.file());
+        if (!Files.exists(source) || Files.isDirectory(source)) {
             throw s.place(SCRIPT).refuse("= " + s.get(SCRIPT) + ": there is no file " + script.file());
         }
-        if (!Files.isRegularFile(script.file()) && !script.arguments().isEmpty()) {
+        if (!Files.isRegularFile(source) && !script.arguments().isEmpty()) {
             throw s.place(ARGUMENTS).refuse("are for a script; " + script.file() + " is a process that has begun");
         }
         ModelProcesses processes = started(script, s, given);
@@ -219,7 +220,7 @@ public final class ProcessProblem {
                     .with(LAYERS, texts(layers), null)
                     .with(SampleKeys.DATA_DIGEST, digest, about(model));
             check(SampleKeys.DATA_DIGEST, s, found);
-            if (group > 1 && !(model.loop() && Files.isRegularFile(script.file()))) {
+            if (group > 1 && !(model.loop() && Files.isRegularFile(source))) {
                 throw s.place(PROCESSES_PER_WORKER)
                         .refuse("is for a script with laconic.sync or laconic.prepare that Laconic starts");
             }

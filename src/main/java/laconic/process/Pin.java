@@ -21,13 +21,19 @@ public record Pin(Path folder) {
     /** The environment variable with the folder in which a script notes the files that it writes. */
     public static final String NOTES = "LACONIC_PIN_NOTES";
 
+    /** The environment variable with the time of the copies, in seconds. */
+    public static final String TIME = "LACONIC_PIN_TIME";
+
     public static Optional<Pin> in(Map<String, String> environment) {
         return Optional.ofNullable(environment.get(VARIABLE)).map(Path::of).map(Pin::new);
     }
 
     /** Where a file's copy is, or would be. */
     public Path placeOf(Path file) {
-        Path real = inRealFolder(file.toAbsolutePath());
+        Path absolute = file.toAbsolutePath();
+        Path real = absolute.getParent() == null
+                ? absolute
+                : real(absolute.getParent()).resolve(absolute.getFileName());
         return folder.resolve("copies").resolve(real.getRoot().relativize(real));
     }
 
@@ -35,16 +41,16 @@ public record Pin(Path folder) {
         return Optional.of(placeOf(file)).filter(Files::isRegularFile);
     }
 
-    /** The folder may have been deleted. */
-    private static Path inRealFolder(Path file) {
-        Path parent = file.getParent();
-        if (parent == null) {
-            return file;
-        }
+    /** The absolute path without links. Its end need not exist. */
+    public static Path real(Path path) {
+        Path absolute = path.toAbsolutePath();
         try {
-            return parent.toRealPath().resolve(file.getFileName());
+            return absolute.toRealPath();
         } catch (IOException missing) {
-            return inRealFolder(parent).resolve(file.getFileName()).normalize();
+            Path parent = absolute.getParent();
+            return parent == null
+                    ? absolute
+                    : real(parent).resolve(absolute.getFileName()).normalize();
         }
     }
 }

@@ -132,6 +132,10 @@ public record Script(
         return Pin.in(environment).flatMap(pin -> pin.copyOf(any)).orElse(any);
     }
 
+    public boolean isPinned() {
+        return !pinned(file).equals(file);
+    }
+
     /** Guesses from the source whether the script serves a model. Otherwise it has a training loop, perhaps in an imported file. */
     public boolean seemsToServe() {
         try {

@@ -12,6 +12,7 @@ import sys
 from collections.abc import Iterator
 from importlib import util
 
+from laconic._pinned import pin
 from laconic._script import modules, source
 
 PREFIX = "laconic-answer "
@@ -29,6 +30,7 @@ def print_file() -> None:
 
 def print_missing() -> None:
     """The argument is a script."""
+    pin.begin()
     modules.set_path(sys.argv[1])
     _answer(missing(sys.argv[1]))
 

@@ -11,10 +11,14 @@ from importlib.machinery import ModuleSpec, PathFinder
 from types import CodeType, ModuleType
 from typing import Any
 
+from laconic._pinned import pin
 from laconic._script import source
 
 VARIABLE = "LACONIC_MODULE"
 """Has the name after `-m`."""
+
+LAUNCHING = "laconic.launch", __name__
+"""The modules whose frames come before the script's."""
 
 
 def find(module: str) -> ModuleSpec | None:
@@ -84,7 +88,19 @@ def _fork_by_default() -> None:
     context._default_context._default_context = multiprocessing.get_context("fork")
 
 
+def print_error(error: BaseException) -> None:
+    """Prints the script's error as Python would, without the launcher's frames."""
+    while error.__traceback__ and error.__traceback__.tb_frame.f_globals.get("__name__") in LAUNCHING:
+        error.__traceback__ = error.__traceback__.tb_next
+    sys.excepthook(type(error), error, error.__traceback__)
+
+
 def run() -> None:
-    """Starts a module that serves a model. The arguments are its file, and its own."""
+    """Starts a script or module that serves a model. The arguments are its file, and its own."""
     del sys.argv[0]
-    exec(*new_main(sys.argv[0], set_path(sys.argv[0])))  # noqa: S102
+    pin.begin()
+    try:
+        exec(*new_main(sys.argv[0], set_path(sys.argv[0])))  # noqa: S102
+    except Exception as error:  # noqa: BLE001
+        print_error(error)
+        raise SystemExit(1) from None

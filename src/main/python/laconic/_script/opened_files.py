@@ -10,10 +10,12 @@ from collections.abc import Iterable
 from contextlib import suppress
 from typing import Any
 
+from laconic._pinned import pin
+from laconic._pinned.copies import SUFFIXES
+from laconic._pinned.writes import WRITING
 from laconic._script import source
 from laconic._script.settings_file import SettingsFile
 
-SUFFIXES = ".yaml", ".yml", ".json", ".json5", ".jsonnet", ".toml", ".ini", ".cfg", ".conf", ".gin", ".py"
 BYTES_MAX = 64 << 10
 FILES_MAX, WRITTEN_MAX = 32, 200
 
@@ -25,8 +27,6 @@ OF_MACHINE = re.compile(
     r"(?![a-z])|(^|/)(\.|(runs|out|outputs?|wandb|mlruns)/)"
 )
 """A path with one of these words, or a hidden one, is a machine's own: a secret, a cache, or an earlier output."""
-
-WRITING = os.O_WRONLY | os.O_RDWR
 
 
 class OpenedFiles:
@@ -55,7 +55,7 @@ class OpenedFiles:
             return
         path = os.path.abspath(path)
         name = next((path[len(each) :] for each in self._folders if path.startswith(each)), None)
-        if not name or OF_MACHINE.search(name.lower()) or source.is_library(path):
+        if not name or OF_MACHINE.search(name.lower()) or source.is_library(path) or pin.is_copy(path):
             return
         if writes:
             if len(self.written) < WRITTEN_MAX or name in self._read:
@@ -66,7 +66,7 @@ class OpenedFiles:
                 self._counts[folder] += 1
                 if self._counts[folder] <= IN_FOLDER_MAX:
                     self._read[name] = None  # The next line comes here again.
-                    self._read[name] = _small_content(path)
+                    self._read[name] = _small_content(pin.readable(path))
 
     def settings(self) -> dict[str, SettingsFile]:
         """The files as they were when the script opened them, without those that the script has written."""
@@ -80,13 +80,16 @@ class OpenedFiles:
 
     def close(self) -> None:
         """The training begins. What the script reads from now on is data."""
+        pin.on_training()
         self._settings = self.settings()
         self._read = dict.fromkeys(self._settings)
 
 
 def _is_reading_source() -> bool:
     """Whether an import, a traceback or `inspect` opens the file. The machines compare their modules anyway."""
-    caller = sys._getframe(3).f_globals.get("__name__", "")
+    frame = sys._getframe(3)
+    while (caller := frame.f_globals.get("__name__", "")).startswith("laconic._pinned") and frame.f_back:
+        frame = frame.f_back
     return bool(caller in ("tokenize", "linecache") or "importlib._bootstrap" in caller or "frozen_importlib" in caller)
 
 

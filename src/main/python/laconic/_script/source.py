@@ -16,6 +16,8 @@ from functools import cache, partial
 from types import FrameType, TracebackType
 from typing import Any
 
+from laconic._pinned import pin
+
 FILES = 200
 SCOPES = ast.FunctionDef, ast.AsyncFunctionDef, ast.ClassDef
 LIBRARIES = os.path.dirname(os.__file__), os.path.dirname(os.path.dirname(__file__))
@@ -128,7 +130,7 @@ def packages_around(script: str) -> list[str]:
     top = folder_of(script)
     parts = script[len(top) :].strip(os.sep).split(os.sep)
     files = (os.path.join(top, *parts[:depth], "__init__.py") for depth in range(1, len(parts)))
-    return list(filter(os.path.isfile, files))
+    return list(filter(pin.is_module, files))
 
 
 def is_library(file: str) -> bool:
@@ -150,7 +152,7 @@ def imported(node: ast.AST, file: str, script: str) -> Iterator[str]:
         modules = [each for each in modules if each.partition(".")[0] == package]
     for module in modules:
         stem = os.path.normpath(os.path.join(folder, *module.split(".")))
-        yield from filter(os.path.isfile, [f"{stem}.py", os.path.join(stem, "__init__.py")])
+        yield from filter(pin.is_module, [f"{stem}.py", os.path.join(stem, "__init__.py")])
 
 
 def in_loop(frame: FrameType | None) -> bool:

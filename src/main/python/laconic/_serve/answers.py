@@ -18,6 +18,7 @@ from laconic._channel.channel import open_channel
 from laconic._channel.protocol import check, limit_threads, mapped, memory
 from laconic._data.generators import seed_all
 from laconic._data.rows import Rows
+from laconic._pinned import pin
 from laconic.errors import UsageError
 
 ROWS_COMPARED = 256
@@ -197,6 +198,7 @@ def serve(make: Callable[[], Model], attach: str | None) -> None:
     """Handles requests to a served model until the channel closes."""
     if (channel := open_channel(attach)) is None:
         raise SystemExit("laconic.serve: nobody asks; let Laconic start this script, or wait for it at attach=PATH")
+    pin.on_training()
     with closing(channel):
         handler = RequestHandler(make, channel.progress)
         for request in channel.requests():

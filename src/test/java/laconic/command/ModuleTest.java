@@ -128,9 +128,10 @@ class ModuleTest {
         }
         Path file = write(root + "/shop/__main__.py", "import common, unused, shop.data\nfrom . import network");
 
-        List<String> names = SourceFile.withImports(new Script(List.of(), file, "shop", List.of(), null, Map.of(), null)).stream()
-                .map(SourceFile::name)
-                .toList();
+        List<String> names =
+                SourceFile.withImports(new Script(List.of(), file, "shop", List.of(), null, Map.of(), null)).stream()
+                        .map(SourceFile::name)
+                        .toList();
 
         assertThat(names)
                 .filteredOn(name -> name.startsWith("shop/"))

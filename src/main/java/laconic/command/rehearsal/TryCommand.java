@@ -15,11 +15,14 @@ import laconic.experiment.Experiment;
 import laconic.experiment.LinkRate;
 import laconic.experiment.Topologies;
 import laconic.job.MemberRange;
+import laconic.job.pin.PinnedCode;
+import laconic.job.pin.WrittenFiles;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.ModuleOption;
 import laconic.job.training.RunFolder;
 import laconic.process.ExitCodes;
+import laconic.process.Script;
 import laconic.script.process.doctor.PythonChecks;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -154,13 +157,17 @@ public final class TryCommand extends Subcommand {
     }
 
     /** Makes the last checks and the run directory, and says what begins. */
-    private RunFolder begin(JoinTraining training, String title, LinkRate link) {
+    private RunFolder begin(JoinTraining training, String title, LinkRate link) throws IOException {
         Experiment experiment = training.read();
         Optional<String> old = PythonChecks.oldVersion(experiment.scripts());
         if (old.isPresent()) {
             throw new BadInputException(old.get());
         }
-        Optional<String> lack = PythonChecks.missingImports(experiment.scriptIn(experiment.scripts()));
+        Script checked = experiment.scriptIn(experiment.scripts());
+        Optional<String> lack;
+        try (PinnedCode code = PinnedCode.of(checked, WrittenFiles.NONE)) {
+            lack = PythonChecks.missingImports(checked.with(code.variables()));
+        }
         if (lack.isPresent()) {
             throw new BadInputException(title + lack.get().substring(lack.get().lastIndexOf(" needs ")));
         }

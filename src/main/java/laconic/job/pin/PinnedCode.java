@@ -37,6 +37,7 @@ public final class PinnedCode implements AutoCloseable {
     private final Path project;
     private final WrittenFiles written;
     private final Pin pin;
+    private final Instant time = Instant.now();
     private final Thread toucher = Thread.ofVirtual().name("pinned-code").unstarted(this::keepFresh);
 
     private PinnedCode(Path folder, Path project, WrittenFiles written, Pin pin) {
@@ -55,11 +56,11 @@ public final class PinnedCode implements AutoCloseable {
      */
     public static PinnedCode of(Path folder, Script script, Collection<String> further, WrittenFiles written)
             throws IOException {
-        Path working = ProjectScan.real(folder);
-        Path own = ProjectScan.real(Modules.ownFolder(script.file(), script.module()));
+        Path working = Pin.real(folder);
+        Path own = Pin.real(Modules.ownFolder(script.file(), script.module()));
         Path project = own.startsWith(working) ? working : own;
         Pin pin = new Pin(Files.createTempDirectory(TemporaryFolder.onDisk(), "code-"));
-        PinnedCode code = new PinnedCode(working, project, written.in(project), pin);
+        PinnedCode code = new PinnedCode(working, project, written, pin);
         try {
             code.copyAll(script, own, further);
         } catch (IOException | RuntimeException e) {
@@ -68,6 +69,11 @@ public final class PinnedCode implements AutoCloseable {
         }
         code.toucher.start();
         return code;
+    }
+
+    /** For a command without shared code, in this process's working folder. */
+    public static PinnedCode of(Script script, WrittenFiles written) throws IOException {
+        return of(Path.of(""), script, List.of(), written);
     }
 
     /** @param name relative to the working folder, with slashes */
@@ -82,6 +88,8 @@ public final class PinnedCode implements AutoCloseable {
                 pin.folder().toString(),
                 Pin.PROJECT,
                 project.toString(),
+                Pin.TIME,
+                Double.toString(time.toEpochMilli() / 1000.0),
                 Pin.NOTES,
                 written.folder().map(Path::toString).orElse(""));
     }
@@ -100,15 +108,18 @@ public final class PinnedCode implements AutoCloseable {
     private void copyAll(Script script, Path own, Collection<String> further) throws IOException {
         written.forgetEdited();
         Set<Path> outputs = new HashSet<>();
-        written.created().forEach(name -> outputs.add(pin.placeOf(project.resolve(name))));
+        written.outputs().forEach(file -> outputs.add(pin.placeOf(file)));
         Map<Path, Path> originals = new HashMap<>();
-        written.originals().forEach((name, original) -> originals.put(pin.placeOf(project.resolve(name)), original));
+        written.originals().forEach((file, original) -> originals.put(pin.placeOf(file), original));
 
-        Path target = ProjectScan.real(script.file());
+        Path target = Pin.real(script.file());
         List<Path> certain = new ArrayList<>(List.of(script.file(), target));
         further.forEach(name -> certain.add(folder.resolve(name)));
         for (Path file : certain) {
             copy(file, originals);
+        }
+        if (!Files.isRegularFile(target)) {
+            return; // It is missing, or is the socket of a process that has begun.
         }
         List<Path> found = new ArrayList<>(SourceFile.filesOf(script, project));
         script.arguments().forEach(argument -> fileNamedBy(argument, script).ifPresent(found::add));
@@ -121,10 +132,10 @@ public final class PinnedCode implements AutoCloseable {
     }
 
     /** As in {@code --config=../base.yaml}. */
-    private static Optional<Path> fileNamedBy(String argument, Script script) {
+    private Optional<Path> fileNamedBy(String argument, Script script) {
         try {
             return Optional.of(script.directory().resolve(argument.substring(argument.indexOf('=') + 1)))
-                    .filter(ProjectScan::fits);
+                    .filter(file -> ProjectScan.fits(file) && !ProjectScan.isProgress(project, file));
         } catch (InvalidPathException noFile) {
             return Optional.empty();
         }

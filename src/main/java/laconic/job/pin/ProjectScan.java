@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import laconic.process.Pin;
 
 /** Finds a project's Python files and small settings files. It ends soon in any folder, also beside a million files of data. */
 final class ProjectScan {
@@ -31,11 +32,11 @@ final class ProjectScan {
     /** The same endings are in {@code laconic/_pinned/copies.py}. */
     private static final Pattern SETTINGS = Pattern.compile("(?is).*\\.(ya?ml|json5?|jsonnet|toml|ini|cfg|conf|gin)");
 
-    /** A script reads such a file to go on where it was, so it needs the newest content. */
+    /** A script reads such a JSON file to go on where it was, so it needs the newest content. */
     private static final Pattern PROGRESS = Pattern.compile(
             "(?<![a-z])(cache|checkpoint|ckpt|log|result|history|progress|state)s?(?![a-z])|(^|/)(out|outputs?)/");
 
-    /** The settings beside saved weights belong to those weights. */
+    /** The JSON files beside saved weights belong to those weights. */
     private static final Pattern WEIGHTS = Pattern.compile("(?s).*\\.(safetensors|ckpt|pth?|bin)");
 
     private static final Set<String> OF_TOOLS =
@@ -69,14 +70,6 @@ final class ProjectScan {
         return scan.files;
     }
 
-    static Path real(Path path) {
-        try {
-            return path.toRealPath();
-        } catch (IOException missing) {
-            return path.toAbsolutePath().normalize();
-        }
-    }
-
     /** Whether the file is small, and is named as code or settings. */
     static boolean fits(Path file) {
         boolean isCode = isCode(file);
@@ -90,7 +83,7 @@ final class ProjectScan {
     }
 
     private void visit(Folder folder) {
-        if (!seen.add(real(folder.path))) {
+        if (!seen.add(Pin.real(folder.path))) {
             return;
         }
         int limit = folder.isTop ? 10 * CROWD : CROWD;
@@ -109,7 +102,7 @@ final class ProjectScan {
                 continue;
             }
             if (fits(path)) {
-                if (hasRoom() && (isCode(path) || !isSavedModel && !isProgress(path))) {
+                if (hasRoom() && !(isSavedModel && isJson(path)) && !isProgress(project, path)) {
                     files.add(path);
                     bytes += path.toFile().length();
                 }
@@ -123,12 +116,15 @@ final class ProjectScan {
         return names.contains("pyvenv.cfg")
                 || names.contains("conda-meta")
                 || names.contains("experiment.conf") && (names.contains("rounds.csv") || names.contains("script.txt"))
-                || OF_RUNS.contains(nameOf(folder)) && project.equals(folder.getParent()) && !names.contains("__init__.py");
+                || OF_RUNS.contains(nameOf(folder))
+                        && project.equals(folder.getParent())
+                        && !names.contains("__init__.py");
     }
 
-    private boolean isProgress(Path file) {
-        return PROGRESS.matcher(project.relativize(file).toString().toLowerCase(Locale.ROOT))
-                .find();
+    static boolean isProgress(Path project, Path file) {
+        return isJson(file)
+                && PROGRESS.matcher(project.relativize(file).toString().toLowerCase(Locale.ROOT))
+                        .find();
     }
 
     private static List<Path> list(Path folder, int limit) {
@@ -137,6 +133,10 @@ final class ProjectScan {
         } catch (IOException | UncheckedIOException unreadable) {
             return List.of();
         }
+    }
+
+    private static boolean isJson(Path file) {
+        return nameOf(file).endsWith(".json");
     }
 
     private static boolean isCode(Path file) {

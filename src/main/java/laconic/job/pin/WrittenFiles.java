@@ -16,6 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 import laconic.experiment.Experiment;
+import laconic.process.Pin;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * folder, from {@code laconic/_pinned/writes.py}. Every method reads the notes anew, and takes a damaged note for none.
  */
 public final class WrittenFiles {
+
+    /** Knows no file, and lets no script note one. */
+    public static final WrittenFiles NONE = new WrittenFiles(null, Path.of(""));
 
     private static final String NOTE = ".note";
     private static final String ORIGINAL = ".original";
@@ -37,7 +41,7 @@ public final class WrittenFiles {
     private static final Duration WRITING = Duration.ofSeconds(2);
 
     /** @param replaces whether the file was pinned when the script wrote it */
-    private record Note(Path path, boolean replaces, String stamp, String name) {
+    private record Note(Path path, boolean replaces, String stamp, Path file) {
 
         Path original() {
             return path.resolveSibling(path.getFileName().toString().replace(NOTE, ORIGINAL));
@@ -56,7 +60,7 @@ public final class WrittenFiles {
 
     /** @param stateFolder null for none */
     public static WrittenFiles of(Path stateFolder, Path projectFolder) {
-        Path project = ProjectScan.real(projectFolder);
+        Path project = Pin.real(projectFolder);
         return new WrittenFiles(
                 stateFolder == null
                         ? null
@@ -79,20 +83,20 @@ public final class WrittenFiles {
         all().forEach(note -> note.original().toFile().delete());
     }
 
-    /** The same state folder's notes for another project. */
-    WrittenFiles in(Path otherProject) {
-        return of(notes == null ? null : notes.getParent().getParent(), otherProject);
+    /** The files of {@link #created}, and those beside a script outside the project's folder. */
+    List<Path> outputs() {
+        return current().filter(note -> !note.replaces).map(Note::file).toList();
     }
 
     Optional<Path> folder() {
         return Optional.ofNullable(notes);
     }
 
-    /** By name, what the overwritten files have had before. */
-    Map<String, Path> originals() {
+    /** What the overwritten files have had before. */
+    Map<Path, Path> originals() {
         return current()
                 .filter(note -> note.replaces && Files.isRegularFile(note.original()))
-                .collect(Collectors.toMap(Note::name, Note::original, (first, second) -> first));
+                .collect(Collectors.toMap(Note::file, Note::original, (first, second) -> first));
     }
 
     /** Deletes the notes of files that the user has edited or deleted. */
@@ -103,12 +107,15 @@ public final class WrittenFiles {
         });
     }
 
-    private static Set<String> namesOf(Stream<Note> notes) {
-        return notes.map(Note::name).collect(Collectors.toCollection(TreeSet::new));
+    private Set<String> namesOf(Stream<Note> some) {
+        return some.map(Note::file)
+                .filter(file -> file.startsWith(project))
+                .map(file -> project.relativize(file).toString())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private Stream<Note> current() {
-        return all().stream().filter(this::isCurrent);
+        return all().stream().filter(WrittenFiles::isCurrent);
     }
 
     private List<Note> all() {
@@ -130,15 +137,15 @@ public final class WrittenFiles {
             String[] lines = Files.readString(file).split("\n", 3);
             return lines.length < 3
                     ? Optional.empty()
-                    : Optional.of(new Note(file, lines[0].equals("replaced"), lines[1], lines[2]));
-        } catch (IOException damaged) {
+                    : Optional.of(new Note(file, lines[0].equals("replaced"), lines[1], Path.of(lines[2])));
+        } catch (IOException | InvalidPathException damaged) {
             return Optional.empty();
         }
     }
 
-    private boolean isCurrent(Note note) {
+    private static boolean isCurrent(Note note) {
         try {
-            Path file = project.resolve(note.name);
+            Path file = note.file;
             if (!Files.isRegularFile(file)) {
                 return false;
             }
@@ -146,7 +153,7 @@ public final class WrittenFiles {
                 return note.stamp.equals(stampOf(file));
             }
             return !note.replaces || changed(file).isBefore(changed(note.path).plus(WRITING));
-        } catch (IOException | InvalidPathException e) {
+        } catch (IOException e) {
             return false;
         }
     }

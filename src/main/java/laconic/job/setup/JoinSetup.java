@@ -12,6 +12,7 @@ import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
 import laconic.network.routing.WorkerEndpoint;
+import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.store.RunRecord;
 
@@ -32,9 +33,24 @@ public record JoinSetup(
     /** @throws BadInputException before any port opens */
     public static JoinSetup of(JoinTraining asked, String machine, boolean continues, Consumer<String> notices) {
         Experiment experiment = asked.read();
-        TrainingCheck check =
-                new TrainingCheck(asked.members(), experiment, allowed(experiment), asked.allowDifferent(), notices);
+        Scripts allowed = allowed(experiment);
+        TrainingCheck check = new TrainingCheck(
+                asked.members(),
+                experiment,
+                allowed == null ? null : allowed.with(asked.code()),
+                asked.allowDifferent(),
+                notices);
         return new JoinSetup(asked, experiment, check, machine, continues, notices);
+    }
+
+    /** The same training, from pinned code. */
+    public JoinSetup withCode(Map<String, String> variables) {
+        return of(asked.withCode(variables), machine, continues, notices);
+    }
+
+    /** The script as this machine runs it. The experiment must have one. */
+    public Script script() {
+        return experiment.scriptIn(experiment.scripts()).with(asked.code());
     }
 
     /**

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import laconic.actor.rules.Roster;
@@ -16,9 +17,23 @@ import laconic.job.training.ModuleOption;
 import laconic.network.auth.Token;
 import laconic.store.RunRecord;
 
-/** What a {@code laconic join} command says to train, as an experiment and as words. */
+/**
+ * What a {@code laconic join} command says to train, as an experiment and as words.
+ *
+ * @param code the variables with which the scripts find their pinned code
+ */
 public record JoinTraining(
-        ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
+        ExperimentOptions experiment,
+        List<String> arguments,
+        boolean allowDifferent,
+        MemberRange members,
+        Map<String, String> code) {
+
+    /** Without pinned code. */
+    public JoinTraining(
+            ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
+        this(experiment, arguments, allowDifferent, members, Map.of());
+    }
 
     public static boolean leavesSharesOpen(Experiment given) {
         return given.isAutomatic()
@@ -27,11 +42,15 @@ public record JoinTraining(
     }
 
     public JoinTraining with(MemberRange others) {
-        return new JoinTraining(experiment, arguments, allowDifferent, others);
+        return new JoinTraining(experiment, arguments, allowDifferent, others, code);
+    }
+
+    public JoinTraining withCode(Map<String, String> variables) {
+        return new JoinTraining(experiment, arguments, allowDifferent, members, variables);
     }
 
     public JoinTraining with(ExperimentOptions other) {
-        return new JoinTraining(other, arguments, allowDifferent, members);
+        return new JoinTraining(other, arguments, allowDifferent, members, code);
     }
 
     public RunRecord.Command command(boolean continues) {

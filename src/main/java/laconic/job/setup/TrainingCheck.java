@@ -83,7 +83,10 @@ public final class TrainingCheck implements Program.Survey {
 
     /** The scripts of this member; null for none. */
     Scripts scripts() {
-        return script == null ? allowed : allowed.replacing(named -> inOwnGroups(chosen(named)));
+        return script == null
+                ? allowed
+                : allowed.replacing(
+                        named -> inOwnGroups(chosen(allowed.replacement().apply(named))));
     }
 
     private Script inOwnGroups(Script chosen) {

@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
@@ -136,6 +137,9 @@ public record TrainingDescription(
             if (other != null && !other.digest().equals(file.digest())) {
                 return Optional.of("the script's module " + file.difference(other));
             }
+        }
+        if (Stream.of(own, servers).anyMatch(files -> files.values().stream().noneMatch(SourceFile::mayBeInstalled))) {
+            Stream.of(own, servers).forEach(files -> files.values().removeIf(SourceFile::mayBeInstalled));
         }
         return union(own, servers).stream()
                 .filter(name -> own.containsKey(name) != servers.containsKey(name))

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.actor.host.EmbeddedRun;
@@ -34,6 +35,12 @@ public final class LocalTraining {
         this.folder = folder;
         this.console = console;
         training = new Training(experiment, folder, console);
+    }
+
+    /** As {@link Training#withCode}. */
+    public LocalTraining withCode(Map<String, String> pinned) {
+        training.withCode(pinned);
+        return this;
     }
 
     /** Adds a consumer of the run's reports. */

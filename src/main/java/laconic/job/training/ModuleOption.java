@@ -37,7 +37,7 @@ public final class ModuleOption implements IParameterPreprocessor {
         }
     }
 
-    /** Relative to this folder if the file is below it. Python is asked only for a module that this folder lacks. */
+    /** Relative to this folder if the file is below it. Python is asked only for a module that this folder and its src lack. */
     private static Path fileOf(String module) {
         if (!module.matches(Modules.NAME)) {
             throw new BadInputException(
@@ -45,6 +45,7 @@ public final class ModuleOption implements IParameterPreprocessor {
         }
         Path here = Path.of("").toAbsolutePath();
         Path file = Modules.fileIn(here, module)
+                .or(() -> Modules.fileIn(here.resolve("src"), module))
                 .or(() -> PythonChecks.fileOfModule(Scripts.beside(here), module))
                 .orElseThrow(() -> PythonChecks.oldVersion(Scripts.beside(here))
                         .map(BadInputException::new)

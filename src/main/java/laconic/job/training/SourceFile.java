@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -51,7 +53,9 @@ public record SourceFile(String name, String digest, String lines) {
             List<String> lines = read(script.pinned(file));
             linesLeft -= lines.size();
             sources.add(new SourceFile(
-                    folder.relativize(file).toString(),
+                    (file.startsWith(folder) ? folder : Pin.real(folder))
+                            .relativize(file)
+                            .toString(),
                     Experiment.hash(String.join("\n", lines)),
                     linesLeft < 0 ? "" : hashes(lines)));
         }
@@ -62,7 +66,11 @@ public record SourceFile(String name, String digest, String lines) {
     public static List<Path> filesOf(Script script, Path project) {
         Path folder = Modules.root(script.file(), script.module());
         Path own = Modules.ownFolder(script.file(), script.module());
-        Predicate<Path> exists = file -> Files.isRegularFile(script.pinned(file));
+        // Under a pin, a file without a copy has come later, or is the script's own output.
+        Function<Path, Boolean> isThere =
+                script.isPinned() ? file -> !script.pinned(file).equals(file) : Files::isRegularFile;
+        Map<Path, Boolean> known = new HashMap<>();
+        Predicate<Path> exists = file -> known.computeIfAbsent(file, isThere);
         List<Path> files = new ArrayList<>(exists.test(script.file()) ? List.of(script.file()) : List.of());
         for (int k = 0; k < Math.min(files.size(), FILES_MAX); k++) {
             Path file = files.get(k);
@@ -117,7 +125,9 @@ public record SourceFile(String name, String digest, String lines) {
             String from = statement.group(2) == null ? "" : statement.group(2);
             Stream<String> named = NAME.matcher(statement.group(3)).results().map(name -> from + "." + name.group(1));
             for (String module : Stream.concat(Stream.of(from), named).toList()) {
-                Path base = dots == 0 ? bases.apply(module) : own.resolve("../".repeat(dots - 1)).normalize();
+                Path base = dots == 0
+                        ? bases.apply(module)
+                        : own.resolve("../".repeat(dots - 1)).normalize();
                 addModule(files, base, module);
             }
         }
@@ -133,6 +143,11 @@ public record SourceFile(String name, String digest, String lines) {
                 files.add(at.resolve("__init__.py"));
             }
         }
+    }
+
+    /** Whether the file is of a package of the project that does not lie beside the script. Another machine may have installed that. */
+    public boolean mayBeInstalled() {
+        return name.startsWith("src/") || name.startsWith("../");
     }
 
     /** A sentence for a file whose digest is not that of the server's. */

@@ -69,6 +69,7 @@ public final class Training {
 
     /** The script of a run that can be continued; else null. */
     private Path script;
+
     private Map<String, String> variables = Map.of();
 
     public Training(Experiment experiment, RunFolder folder, Console console) {
@@ -282,12 +283,16 @@ public final class Training {
 
     /** Allows the scripts beside the experiment file. Their output goes to the run directory. */
     Scripts localScripts() {
-        return experiment.scripts().with(variables).printingTo(folder.scriptOutput().toAbsolutePath());
+        return experiment
+                .scripts()
+                .with(variables)
+                .printingTo(folder.scriptOutput().toAbsolutePath());
     }
 
     /** @param pinned the variables with which the scripts find their pinned code */
-    public void useCode(Map<String, String> pinned) {
+    public Training withCode(Map<String, String> pinned) {
         variables = pinned;
+        return this;
     }
 
     Trial trial(Scripts scripts) {

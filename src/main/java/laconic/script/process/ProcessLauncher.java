@@ -24,7 +24,7 @@ record ProcessLauncher(Script script, ScriptSetup setup, Duration timeout, List<
 
     /** Whether the file is a script to start. Otherwise it is a socket on which a process listens. */
     boolean canStart() {
-        return Files.isRegularFile(script.file());
+        return Files.isRegularFile(script.pinned(script.file()));
     }
 
     /** Starts the process that describes the model. If it is a training loop, it belongs to this machine's first worker. */

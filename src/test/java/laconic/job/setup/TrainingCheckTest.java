@@ -110,6 +110,18 @@ class TrainingCheckTest {
     }
 
     @Test
+    void aPackageInSrcIsComparedUnlessAMachineHasInstalledIt() throws IOException {
+        for (String machine : List.of("first", "second")) {
+            write(machine + "/train.py", "from shop import labels");
+            write(machine + "/src/shop/labels.py", "NAME = '" + machine + "'");
+        }
+        server = member("first/train.py", false);
+        assertRefused("the script's module src/shop/labels.py differs from the first machine's in line 1");
+        Files.delete(directory.resolve("second/src/shop/labels.py"));
+        assertThat(member("second/train.py", false).answer(server.question())).isEmpty();
+    }
+
+    @Test
     void argumentsAndSettingsAreCompared() {
         assertRefused("the script's argument 1 differs: it is not given, but \"--lr\" on the first machine");
         assertRefused(

@@ -7,13 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import laconic.process.Pin;
 import laconic.process.Script;
 
 /** Starts a {@link Script}'s process, with Laconic's Python package on its path. */
 public final class ScriptStart {
 
     private static final String LOOP = "from laconic.launch import main\nmain()\n";
-    private static final String SERVED_MODULE = "from laconic._script.modules import run\nrun()\n";
+    private static final String SERVED = "from laconic._script.modules import run\nrun()\n";
 
     private ScriptStart() {}
 
@@ -21,11 +22,11 @@ public final class ScriptStart {
     public static Process start(Script script, Path socket, Path output) throws IOException {
         List<String> command = new ArrayList<>(script.python());
         String rank = script.environment().get(Script.RANK);
-        if (rank != null || script.module() != null) {
+        if (rank != null || script.module() != null || script.isPinned()) {
             // The launcher is a file, because the command need not be Python itself: it may be a profiler, or uv run.
             Path launcher = socket.resolveSibling(Script.LAUNCHER);
-            command.add(Files.writeString(launcher, rank != null ? LOOP : SERVED_MODULE)
-                    .toString());
+            command.add(
+                    Files.writeString(launcher, rank != null ? LOOP : SERVED).toString());
         }
         command.add(script.file().toAbsolutePath().toString());
         script.arguments().forEach(each -> command.add(rank == null ? each : each.replace("$RANK", rank)));
@@ -41,6 +42,8 @@ public final class ScriptStart {
         variables.compute("PYTHONHASHSEED", (name, seed) -> seed != null && seed.matches("[0-9]+") ? seed : "0");
         // Libraries such as experiment trackers record a script's environment.
         variables.keySet().removeAll(List.of("LACONIC_TOKEN", "LACONIC_SECRET"));
+        // A script may run this command. Its own pin is not that of this script.
+        variables.keySet().removeIf(name -> name.startsWith(Pin.VARIABLE));
         Path models = script.output() == null
                 ? Path.of("site-models")
                 : script.output().resolveSibling("site-models");

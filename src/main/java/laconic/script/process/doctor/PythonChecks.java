@@ -132,9 +132,10 @@ public final class PythonChecks {
         Path folder = Files.createTempDirectory(TemporaryFolder.inMemory(), "doctor-");
         try {
             Path launcher = Files.writeString(folder.resolve(Script.LAUNCHER), program);
-            Map<String, String> variables = script.module() == null ? Map.of() : Map.of(Script.MODULE, script.module());
-            return execute(
-                    new Script(script.python(), launcher, arguments, script.directory(), variables, null), limit);
+            Map<String, String> module = script.module() == null ? Map.of() : Map.of(Script.MODULE, script.module());
+            Script asking =
+                    new Script(script.python(), launcher, arguments, script.directory(), script.environment(), null);
+            return execute(asking.with(module), limit);
         } finally {
             TemporaryFolder.remove(folder);
         }
