@@ -22,6 +22,9 @@ final class FileNames {
 
     private static final Pattern ABSOLUTE = Pattern.compile("/|[A-Za-z]:");
 
+    /** The hidden files that a project may have. No folder may be hidden. */
+    private static final Pattern HIDDEN_FILE = Pattern.compile("\\.python-version|\\.project-root|\\.env(\\..+)?");
+
     private static final Pattern CODE =
             Pattern.compile(".*\\.(py|pyi|sh|yaml|yml|toml|cfg|ini|conf)|(requirements|constraints).*\\.txt");
 
@@ -45,14 +48,17 @@ final class FileNames {
         if (folded(parts.get(0)).equals(RUNS_FOLDER)) {
             return Optional.of("is in " + RUNS_FOLDER + "/");
         }
-        return parts.stream().flatMap(part -> faultOfPart(part).stream()).findFirst();
+        return parts.subList(0, parts.size() - 1).stream()
+                .flatMap(part -> faultOfPart(part, false).stream())
+                .findFirst()
+                .or(() -> faultOfPart(parts.getLast(), true));
     }
 
-    private static Optional<String> faultOfPart(String part) {
+    private static Optional<String> faultOfPart(String part, boolean isFile) {
         if (part.isEmpty()) {
             return Optional.of("has an empty part");
         }
-        if (part.startsWith(".")) {
+        if (part.startsWith(".") && !(isFile && HIDDEN_FILE.matcher(part).matches())) {
             return Optional.of(part.equals("..") ? "has .. as a part" : "has a hidden part");
         }
         if (bytes(part) > MAX_PART_BYTES) {
