@@ -6,37 +6,54 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.NavigableSet;
 import org.eclipse.jgit.ignore.IgnoreNode;
 
-/** The patterns of git that hold in one folder. Needs neither git nor a repository. */
+/** What git tracks and ignores in one folder. The patterns need neither git nor a repository. */
 final class IgnoreRules {
 
     /** The patterns of one file, and the folder that they are relative to. */
     private record Patterns(Path base, IgnoreNode node) {}
 
+    /** The names of the tracked files, and the folder that they are relative to. */
+    private record Tracked(Path base, NavigableSet<String> names) {}
+
+    private final Git git;
+    private final Tracked tracked;
+
     /** The strongest first. */
     private final List<Patterns> layers;
 
-    private IgnoreRules(List<Patterns> layers) {
+    private IgnoreRules(Git git, Tracked tracked, List<Patterns> layers) {
+        this.git = git;
+        this.tracked = tracked;
         this.layers = layers;
     }
 
-    /** What the repository around a folder says, without the folder's own .gitignore. */
-    static IgnoreRules around(Path folder) throws IOException {
-        IgnoreRules rules = new IgnoreRules(List.of());
+    /** The rules in a project's folder, with those of the repository around it. */
+    static IgnoreRules of(Path folder, Git git) throws IOException {
         Path root = folder;
-        while (root != null && !Files.exists(root.resolve(".git"))) {
+        while (root != null && !isRepository(root)) {
             root = root.getParent();
         }
         if (root == null) {
-            return rules;
+            return new IgnoreRules(git, new Tracked(folder, Collections.emptyNavigableSet()), List.of())
+                    .with(folder, git.usualIgnoreList())
+                    .withOwnList(folder);
         }
-        rules = rules.with(root, gitFolder(root).resolve("info/exclude"));
+        IgnoreRules rules = new IgnoreRules(git, new Tracked(folder, git.tracked(folder)), List.of())
+                .with(root, git.ignoreList(root))
+                .with(root, gitFolder(root).resolve("info/exclude"));
         for (Path above = root; !above.equals(folder); above = above.resolve(folder.getName(above.getNameCount()))) {
-            rules = rules.inside(above);
+            rules = rules.withOwnList(above);
         }
-        return rules;
+        return rules.withOwnList(folder);
+    }
+
+    static boolean isRepository(Path folder) {
+        return Files.exists(folder.resolve(".git"));
     }
 
     /** In a worktree or a submodule, .git is a file that names the folder. */
@@ -49,8 +66,12 @@ final class IgnoreRules {
         return Files.isRegularFile(common) ? git.resolve(text(common).strip()) : git;
     }
 
-    /** These rules with the folder's own .gitignore. */
+    /** The rules in a subfolder. A nested repository begins anew. */
     IgnoreRules inside(Path folder) throws IOException {
+        return isRepository(folder) ? of(folder, git) : withOwnList(folder);
+    }
+
+    private IgnoreRules withOwnList(Path folder) throws IOException {
         return with(folder, folder.resolve(".gitignore"));
     }
 
@@ -62,7 +83,7 @@ final class IgnoreRules {
         node.parse(file.toString(), new ByteArrayInputStream(text(file).getBytes(StandardCharsets.UTF_8)));
         List<Patterns> more = new ArrayList<>(layers);
         more.add(0, new Patterns(base, node));
-        return new IgnoreRules(more);
+        return new IgnoreRules(git, tracked, more);
     }
 
     /** Skips a byte order mark, as git does. */
@@ -70,6 +91,14 @@ final class IgnoreRules {
         return new String(Files.readAllBytes(file), StandardCharsets.UTF_8).replaceFirst("^\\x{FEFF}", "");
     }
 
+    /** Whether git tracks the file, or something in the folder. */
+    boolean tracks(Path path) {
+        String name = LocalFiles.name(tracked.base(), path);
+        String next = tracked.names().ceiling(name + "/");
+        return tracked.names().contains(name) || next != null && next.startsWith(name + "/");
+    }
+
+    /** By the patterns alone, and without regard to the folders above. */
     boolean ignores(Path path, boolean isFolder) {
         for (Patterns layer : layers) {
             Boolean verdict = layer.node().checkIgnored(LocalFiles.name(layer.base(), path), isFolder);

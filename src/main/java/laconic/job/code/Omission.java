@@ -1,17 +1,20 @@
 package laconic.job.code;
 
-/** Why a file or a folder does not travel. */
+/** Why a file or a folder stays, in the order of the printed lines. */
 enum Omission {
-    KEY("keys, credentials or tokens"),
-    OWN_DATA("neither code nor settings"),
-    LARGE("larger than " + Listing.size(Project.MAX_FILE_BYTES)),
-    LINK("links to anything but a shared file"),
+    DATA("data and other files, which --share PATH sends"),
+    ROWS("may hold rows, not settings"),
+    UNUSED("code or settings that the script does not seem to use"),
+    CREDENTIALS("named like credentials"),
+    IGNORED("ignored by .gitignore or git's other lists"),
+    WRITTEN("written by the script"),
+    LARGE("too large for code"),
+    LINK("links to folders, or to what may not travel"),
     NAME("names that other machines would refuse"),
     SPECIAL("special or unreadable files"),
-    IGNORED("ignored by .gitignore"),
     HIDDEN("hidden"),
     RUN("runs and their state"),
-    ENVIRONMENT("virtual environments or bytecode");
+    ENVIRONMENT("virtual environments, builds or bytecode");
 
     private final String words;
 

@@ -1,172 +1,152 @@
 package laconic.job.code;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
+import java.util.TreeSet;
 import laconic.experiment.BadInputException;
 
-/** Decides which files of a {@link FolderScan} travel, and reads them. */
+/** Chooses the files of a project that travel. Each needs a {@link Reason}, so what nobody has thought of stays. */
 final class Selection {
 
-    /** As an argument, a setting, an annotated field, an option's default, or an option. */
-    private static final Pattern OWN_DATA = Pattern.compile(
-            "(\\bdata[\"']?\\s*(:\\s*\\w+\\s*=|[=:]|,\\s*default\\s*=)\\s*|--data\\s+)[\"']?own(?![\\w./-])",
-            Pattern.CASE_INSENSITIVE);
+    /**
+     * Relative paths start at the folder.
+     *
+     * @param module null for a plain script
+     * @param words first the typed experiment file or script, then the script's arguments and the values of {@code --set}
+     * @param asked the files and folders of {@code --share}
+     * @param leftOut the run's own directories, its state and its invitation; they need not exist
+     * @param written the names of files that the script has written in earlier runs
+     * @param secrets the literal texts of this run's secret
+     */
+    record Request(
+            Path folder,
+            Path script,
+            String module,
+            List<String> words,
+            List<Path> asked,
+            List<Path> leftOut,
+            Set<String> written,
+            List<String> secrets) {}
 
-    private final Path root;
-    private final SortedMap<String, Omission> omissions;
-    private final SortedMap<String, byte[]> contents = new TreeMap<>();
+    private final SortedMap<String, Reason> files;
+    private final List<String> omissionLines;
 
-    /** The file that says that each site has data of its own. */
-    private final Optional<String> ownDataFile;
-
-    /** All paths are real paths. */
-    Selection(Path root, Set<Path> leftOut) throws IOException {
-        this.root = root;
-        FolderScan scan = new FolderScan(root, leftOut);
-        if (!scan.isComplete()) {
-            throw tooManyFiles(scan.sizes());
-        }
-        omissions = new TreeMap<>(scan.omissions());
-        ownDataFile = findOwnData(scan);
-        List<String> links = new ArrayList<>();
-        for (String name : scan.sizes().keySet()) {
-            if (ownDataFile.isPresent() && !FileNames.isCodeOrSettings(name)) {
-                omissions.put(name, Omission.OWN_DATA);
-            } else if (Files.isSymbolicLink(root.resolve(name))) {
-                links.add(name);
-            } else {
-                addFile(name);
+    private Selection(Request request, Git git) throws IOException {
+        Path root = request.folder().toRealPath();
+        String script = nameOf(request.script(), request.folder())
+                .orElseThrow(() -> new BadInputException("the script " + request.script()
+                        + " is outside the shared folder " + root + "; start in a folder that contains the script"));
+        Set<Path> leftOut = leftOut(root, request.leftOut());
+        Secrets secrets = new Secrets(request.secrets());
+        AskedFiles asked = new AskedFiles(root, askedNames(request), leftOut, secrets);
+        FolderScan scan = new FolderScan(root, leftOut, request.written(), git);
+        DefaultFiles defaults = new DefaultFiles(scan, asked, script, request.module(), request.words());
+        for (String name : defaults.files().keySet()) {
+            Optional<String> secret = asked.isNamed(name) ? Optional.empty() : secrets.in(name, scan.path(name));
+            if (secret.isPresent()) {
+                throw new BadInputException(name + " holds " + secret.get() + "; take that out, or add --share " + name
+                        + " to send the file as meant");
             }
         }
-        for (String name : links) {
-            addLink(name);
+        // No copy, because there may be a million names.
+        files = asked.files();
+        files.putAll(defaults.files());
+        requireDistinctNames();
+        omissionLines = new ArrayList<>(OmissionLines.of(scan, defaults, asked, files.keySet()));
+        if (git.hasFailed()) {
+            omissionLines.add("git ls-files has failed or git is missing, so no file counts as tracked");
         }
-        omitClashingNames();
     }
 
-    /** Which limits matter depends on the answer, so this also refuses a project that is too large, before the files are read. */
-    private Optional<String> findOwnData(FolderScan scan) throws IOException {
-        SortedMap<String, Long> code = new TreeMap<>(scan.sizes());
-        code.keySet().removeIf(name -> !FileNames.isCodeOrSettings(name));
-        checkLimits(code);
-        Optional<String> found = firstWithOwnData(Stream.concat(
-                code.keySet().stream().map(root::resolve),
-                scan.omittedCode().stream().limit(Project.MAX_FILES)));
-        if (found.isPresent()) {
-            return found;
-        }
-        checkLimits(scan.sizes());
-        return firstWithOwnData(scan.sizes().keySet().stream()
-                .filter(name -> name.endsWith(".json"))
-                .map(root::resolve));
+    /** @throws BadInputException if a secret would travel, if the script would not, or if {@code --share} names what cannot */
+    static Selection of(Request request) {
+        return of(request, System.getenv());
     }
 
-    private Optional<String> firstWithOwnData(Stream<Path> files) throws IOException {
-        for (Path file : files.toList()) {
-            String text = new String(LocalFiles.read(file), StandardCharsets.ISO_8859_1);
-            if (OWN_DATA.matcher(text).find()) {
-                return Optional.of(FileNames.printable(LocalFiles.name(root, file)));
+    /** @param environment the variables for git */
+    static Selection of(Request request, Map<String, String> environment) {
+        try {
+            return new Selection(request, new Git(environment));
+        } catch (IOException | UncheckedIOException | InvalidPathException e) {
+            throw new BadInputException(
+                    "the project in " + request.folder() + " cannot be read (" + e.getMessage()
+                            + "); only a readable folder can be shared",
+                    e);
+        }
+    }
+
+    /** The names are relative to the folder, and have slashes. Some may be links to the files that travel. */
+    SortedMap<String, Reason> files() {
+        return Collections.unmodifiableSortedMap(files);
+    }
+
+    /** What stays, and why. */
+    List<String> omissionLines() {
+        return Collections.unmodifiableList(omissionLines);
+    }
+
+    private static Set<String> askedNames(Request request) throws IOException {
+        Set<String> names = new TreeSet<>();
+        for (Path path : request.asked()) {
+            if (path.toString().isEmpty()) {
+                throw new BadInputException("--share has an empty path; give a file or a folder of the project");
+            }
+            names.add(
+                    nameOf(path, request.folder())
+                            .orElseThrow(
+                                    () -> new BadInputException(
+                                            "--share names " + path
+                                                    + ", which is outside the project's folder; link to it from there with ln -s, and name the link")));
+        }
+        return names;
+    }
+
+    /** The name as the user wrote it, if that lies in the folder: the other machines use the file by that name. */
+    private static Optional<String> nameOf(Path typed, Path project) throws IOException {
+        Path folder = project.toAbsolutePath().normalize();
+        Path path = folder.resolve(typed).normalize();
+        if (path.startsWith(folder)) {
+            return Optional.of(LocalFiles.name(folder, path));
+        }
+        for (Path above = path; above != null; above = above.getParent()) {
+            if (Files.isDirectory(above) && Files.isSameFile(above, folder)) {
+                return Optional.of(LocalFiles.name(above, path));
             }
         }
         return Optional.empty();
     }
 
-    private void checkLimits(Map<String, Long> sizes) {
-        if (sizes.size() > Project.MAX_FILES) {
-            throw tooManyFiles(sizes);
+    /** A project may itself lie in such a folder. */
+    private static Set<Path> leftOut(Path root, List<Path> paths) throws IOException {
+        Set<Path> real = new HashSet<>();
+        for (Path path : paths) {
+            if (Files.exists(root.resolve(path))) {
+                real.add(root.resolve(path).toRealPath());
+            }
         }
-        if (sizes.values().stream().mapToLong(Long::longValue).sum() > Project.MAX_BYTES) {
-            throw tooLarge(Listing.size(Project.MAX_BYTES), sizes, Comparator.comparingLong(Listing.Folder::bytes));
-        }
+        real.removeIf(root::startsWith);
+        return real;
     }
 
-    private BadInputException tooManyFiles(Map<String, Long> sizes) {
-        return tooLarge(Project.MAX_FILES + " files", sizes, Comparator.comparingInt(Listing.Folder::files));
-    }
-
-    private BadInputException tooLarge(String limit, Map<String, Long> sizes, Comparator<Listing.Folder> order) {
-        return new BadInputException("the project in " + root + " is past the limit of " + limit
-                + " for shared code, and its largest folders are " + Listing.largestFolders(sizes, order)
-                + "; list what need not travel in .gitignore");
-    }
-
-    private void addFile(String name) throws IOException {
-        byte[] content = LocalFiles.read(root.resolve(name));
-        if (content.length > Project.MAX_FILE_BYTES) {
-            omissions.put(name, Omission.LARGE);
-        } else if (Secrets.areIn(content)) {
-            omissions.put(name, Omission.KEY);
-        } else {
-            contents.put(name, content);
-        }
-    }
-
-    private void addLink(String name) throws IOException {
-        byte[] content = contents.get(LocalFiles.name(root, root.resolve(name).toRealPath()));
-        if (content == null) {
-            omissions.put(name, Omission.LINK);
-        } else {
-            contents.put(name, content);
-        }
-    }
-
-    private void omitClashingNames() {
+    private void requireDistinctNames() {
         DistinctNames names = new DistinctNames();
-        for (String name : List.copyOf(contents.keySet())) {
+        for (String name : files.keySet()) {
             if (!names.add(name)) {
-                contents.remove(name);
-                omissions.put(name, Omission.NAME);
+                throw new BadInputException(
+                        "the name " + name
+                                + " differs from another only by letter case, which some machines cannot tell apart; rename one");
             }
         }
-    }
-
-    SortedMap<String, byte[]> contents() {
-        return contents;
-    }
-
-    /** @throws BadInputException if the script does not travel */
-    void requireScript(String name) {
-        if (contents.containsKey(name)) {
-            return;
-        }
-        String script = "the script " + FileNames.printable(name);
-        for (Map.Entry<String, Omission> each : omissions.entrySet()) {
-            String omitted = each.getKey();
-            if (name.equals(omitted) || name.startsWith(omitted.endsWith("/") ? omitted : omitted + "/")) {
-                throw new BadInputException(script + " must travel, but " + FileNames.printable(omitted)
-                        + " is left out (" + each.getValue().words() + "); change that, or move the script");
-            }
-        }
-        throw new BadInputException(script + " is no file in " + root + "; name a script of the project");
-    }
-
-    /** What is left out, and why. */
-    List<String> lines() {
-        List<String> lines = new ArrayList<>();
-        ownDataFile.ifPresent(
-                name -> lines.add("only code and settings travel, because " + name + " has data=\"own\""));
-        for (Omission omission : Omission.values()) {
-            List<String> names = omissions.keySet().stream()
-                    .filter(name -> omissions.get(name) == omission)
-                    .sorted(Comparator.comparingInt(
-                            name -> FileNames.folders(name).size()))
-                    .toList();
-            if (!names.isEmpty()) {
-                lines.add("left out (" + omission.words() + "): " + Listing.names(names));
-            }
-        }
-        return lines;
     }
 }

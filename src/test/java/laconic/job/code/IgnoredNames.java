@@ -11,7 +11,7 @@ public final class IgnoredNames {
     private IgnoredNames() {}
 
     public static List<String> among(Path folder, String... files) throws IOException {
-        IgnoreRules rules = IgnoreRules.around(folder).inside(folder);
+        IgnoreRules rules = IgnoreRules.of(folder, new Git(System.getenv()));
         return Stream.of(files)
                 .filter(name -> rules.ignores(folder.resolve(name), false))
                 .toList();
