@@ -1,5 +1,7 @@
 package laconic.command;
 
+import laconic.command.rehearsal.ChildJoin;
+
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -93,6 +95,7 @@ public final class Main {
             err.println("laconic: " + e.getMessage());
             System.exit(ExitCodes.BAD_INPUT);
         }
+        ChildJoin.followParent();
         System.exit(execute(new PrintWriter(System.out, true, StandardCharsets.UTF_8), err, arguments));
     }
 

@@ -1,5 +1,7 @@
 package laconic.job;
 
+import java.util.Optional;
+
 import java.time.Duration;
 import java.util.List;
 import laconic.job.election.Rules;
@@ -13,6 +15,7 @@ import laconic.process.Timeouts;
  * @param hasFixedLeader true for {@code --invite} and {@code --server}. The first machine then leads at once and for good, and its run
  *     directory has all that the election would store
  * @param isStopFinal whether this command starts again by itself, as in a pod. It must then not continue a run that a keeper knows as stopped
+ * @param code empty unless this machine shares its code, or has received it
  */
 public record Job(
         String machine,
@@ -21,6 +24,7 @@ public record Job(
         List<String> addresses,
         boolean hasFixedLeader,
         boolean isStopFinal,
+        Optional<CodeVersion> code,
         Waits waits,
         Timeouts timeouts) {
 

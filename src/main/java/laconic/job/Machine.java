@@ -141,7 +141,11 @@ public final class Machine implements StateMachine<Machine.Event> {
     private boolean hasHandedOver;
     private boolean isTermEnding;
     private boolean doesDirectoryHang;
+
+    /** Or a machine that is on its way, without which there may be no leader. */
     private long heardLeader;
+
+    private long announcements;
     private long joinedTerm;
 
     /** The first reason to end. A leader's term goes on in spite of it. */
@@ -279,7 +283,9 @@ public final class Machine implements StateMachine<Machine.Event> {
 
     /** Acts on the election's standing, and on the time for which it has lasted. */
     private void review() {
-        heardLeader = standing.hearsLeader() ? host.now() : heardLeader;
+        long announced = port.announcements();
+        heardLeader = standing.hearsLeader() || announced != announcements ? host.now() : heardLeader;
+        announcements = announced;
         port.follow(standing, copy);
         if (!job.hasFixedLeader()) {
             dismissal = dismissal.or(this::reasonToEnd);
@@ -390,6 +396,11 @@ public final class Machine implements StateMachine<Machine.Event> {
                 voting.accept(new Voting.DismissAll(standing.term(), otherCommand()));
             }
             dismiss(otherCommand());
+            return;
+        }
+        if (copy.code() != null
+                && job.code().filter(own -> own.isCorrectedBy(copy.code())).isPresent()) {
+            dismiss(Ending.unfinished("this machine has missed a correction of the code, so it cannot lead"));
             return;
         }
         phases.enter(Phase.LEADING);

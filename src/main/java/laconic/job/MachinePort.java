@@ -37,6 +37,9 @@ public interface MachinePort {
     /** The progress line of this machine's term; empty before the run's first report. */
     Optional<String> progress();
 
+    /** Grows while another machine receives its files, or installs its packages. */
+    long announcements();
+
     /** Prints the leader's progress line. */
     void showProgress(String line);
 

@@ -100,4 +100,7 @@ public interface ServerPort {
 
     /** Completes when all calls have returned, and the run directory is released. */
     CompletableFuture<Void> close();
+
+    /** As {@link MachinePort#announcements}. */
+    long announcements();
 }

@@ -71,7 +71,12 @@ final class Start {
 
     private CompletableFuture<List<String>> replace() {
         long since = host.now();
-        return gather(patience).whenComplete((members, failure) -> patience = patience.minusNanos(host.now() - since));
+        long announced = server.announcements();
+        return gather(patience).whenComplete((members, failure) -> {
+            if (server.announcements() == announced) {
+                patience = patience.minusNanos(host.now() - since);
+            }
+        });
     }
 
     private CompletableFuture<Boolean> complete(List<String> members) {
@@ -149,8 +154,7 @@ final class Start {
     private CompletableFuture<List<String>> gather(Duration timeout) {
         MemberRange range = job.members();
         arrived = 0;
-        return await(() -> isComplete(server.members()) || server.hasScriptFailed(), timeout)
-                .thenApply(inTime -> {
+        return awaitMembers(timeout).thenApply(waited -> {
                     ServerPort.Members here = server.members();
                     if (areEnough(here)) {
                         seats.settle(here.names(), range.max());
@@ -163,6 +167,16 @@ final class Start {
                             + job.waits().members().toSeconds() + " s";
                     throw Failure.shared(Ending.unfinished(reason));
                 });
+    }
+
+    /** The time begins anew at each word of a machine that receives its files, or installs its packages. */
+    private CompletableFuture<Void> awaitMembers(Duration timeout) {
+        long announced = server.announcements();
+        BooleanSupplier isOver = () -> isComplete(server.members()) || server.hasScriptFailed();
+        return await(() -> isOver.getAsBoolean() || server.announcements() != announced, timeout)
+                .thenCompose(inTime -> inTime && !isOver.getAsBoolean()
+                        ? awaitMembers(job.waits().members())
+                        : Steps.done());
     }
 
     private boolean areEnough(ServerPort.Members here) {

@@ -248,7 +248,7 @@ public final class Term implements StateMachine<Term.Event> {
     /** Tells all machines where the run's files are, and which machine writes the trainer's files. */
     private CompletableFuture<Boolean> announce(String directory) {
         String writer = FileDuty.writer(standing, copy.writer(), lacksFirstWorker);
-        return commit(copy.at(number, address, directory, writer));
+        return commit(copy.at(number, address, directory, writer).running(job.code()));
     }
 
     private void keepWriter() {

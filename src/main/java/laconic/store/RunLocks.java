@@ -26,13 +26,24 @@ public final class RunLocks {
         return run.getParent().resolveSibling("running");
     }
 
-    /** Marks the run as running until this process ends. */
+    /** Marks the run as running until this process ends, or releases it. */
     public static synchronized void hold(Path run) {
         try {
             tryLock(run, true);
         } catch (IOException | OverlappingFileLockException e) {
             // The file system has no locks, or this process holds this one already.
         }
+    }
+
+    public static synchronized void releaseAll() {
+        for (FileChannel channel : OPEN.values()) {
+            try {
+                channel.close();
+            } catch (IOException e) {
+                // Its locks end with this process.
+            }
+        }
+        OPEN.clear();
     }
 
     /** Whether another process holds the run. */

@@ -1,5 +1,7 @@
 package laconic.job;
 
+import java.util.Optional;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -22,6 +24,7 @@ public final class Jobs {
                 addresses,
                 false,
                 false,
+                Optional.empty(),
                 new Job.Waits(PATIENCE, PATIENCE, Duration.ofHours(1)),
                 Timeouts.current());
     }

@@ -76,6 +76,7 @@ final class ManualHost<E> implements Host<E> {
 
     @Override
     public void stop() {
-        throw new UnsupportedOperationException("this host lasts as long as its test");
+        mailbox.clear();
+        timers.clear();
     }
 }

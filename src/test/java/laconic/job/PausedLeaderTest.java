@@ -87,6 +87,7 @@ class PausedLeaderTest {
                     Optional.empty(),
                     new Console(nowhere, nowhere, new ShowOptions()),
                     Optional.empty(),
+                    () -> 0,
                     workers::join);
             lead(system, seat, address, members);
             system.await(CompletableFuture.anyOf(trains, end));

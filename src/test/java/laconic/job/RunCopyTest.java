@@ -1,5 +1,7 @@
 package laconic.job;
 
+import java.util.Optional;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
@@ -16,11 +18,29 @@ class RunCopyTest {
             HexFormat.of().parseHex("010101060a010b3132372e302e302e313a37010672756e732f6101056e6f7274680103010203");
 
     private final RunCopy copy = new RunCopy(
-            RunRecord.State.STOPPED, 3, 5, "127.0.0.1:7", "runs/a", "north", new byte[] {1, 2, 3}, List.of());
+            RunRecord.State.STOPPED, 3, 5, "127.0.0.1:7", "runs/a", "north", new byte[] {1, 2, 3}, List.of(), null);
 
     @Test
     void theBytesOfAnEarlierReleaseAreRead() throws DecodeException {
         assertThat(RunCopy.decode(EARLIER)).usingRecursiveComparison().isEqualTo(copy);
+    }
+
+    @Test
+    void theBytesOfTheReleaseWithRemovalsAreRead() throws DecodeException {
+        byte[] bytes = HexFormat.of().parseHex(HexFormat.of().formatHex(EARLIER) + "010101046c696d61");
+
+        assertThat(RunCopy.decode(bytes)).usingRecursiveComparison().isEqualTo(copy.removing(List.of("lima")));
+    }
+
+    @Test
+    void theLeadersCodeOutlastsEveryChange() throws DecodeException {
+        CodeVersion code = new CodeVersion("abc", 7, true);
+        RunCopy changed = copy.running(Optional.of(code))
+                .with(RunRecord.State.BEGUN, 0, new byte[0])
+                .at(6, "127.0.0.1:8", "runs/b", "south")
+                .removing(List.of("oslo"));
+
+        assertThat(RunCopy.decode(changed.bytes()).code()).isEqualTo(code);
     }
 
     @Test

@@ -75,6 +75,11 @@ public record Program(
             return false;
         }
 
+        /** For a server: grows while a machine that is no member yet receives its files, or installs its packages. */
+        default long announcements() {
+            return 0;
+        }
+
         /** For a server that continues a run: the number of members that it waits for, if it has given up all others. */
         default OptionalInt remainingMembers() {
             return OptionalInt.empty();

@@ -110,6 +110,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
     /** The most workers that the run has had at once. Places that were never taken are not lost. */
     private int expected;
 
+    private long announcements;
     private long ticks;
     private boolean begun;
     private boolean over;
@@ -264,6 +265,7 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             return Behaviors.stopped();
         }
         sendStatus();
+        renewWaits();
         if (begun) {
             hub.tell(new NodeActor.Inquire(lacksNodes -> self.tell(new HubState(lacksNodes))));
         } else if (givesUp && run.resumes() && placement.missingMembers() != null) {
@@ -276,6 +278,17 @@ final class DeploymentActor extends AbstractBehavior<Commands.Deployment>
             members.values().forEach(this::offer);
             placement.tick(System.nanoTime());
         });
+    }
+
+    /** The run waits for a machine that receives its files or installs its packages, however long that takes. */
+    private void renewWaits() {
+        long announced = server.assembler().announcements();
+        if (announced != announcements) {
+            announcements = announced;
+            resumeWait.renew();
+            memberWait.renew();
+            placement.renewWait(System.nanoTime());
+        }
     }
 
     /** The hub must still run while the newest model is fetched, so the {@link RunActor} stops this actor. */

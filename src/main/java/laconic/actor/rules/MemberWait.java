@@ -41,6 +41,11 @@ public final class MemberWait {
         this.notices = notices;
     }
 
+    /** A machine is on its way, so the time begins anew. */
+    public void renew() {
+        awaited = null;
+    }
+
     /**
      * Returns the reason to end the run; null while it may wait, or does not.
      *

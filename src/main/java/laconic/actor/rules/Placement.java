@@ -136,6 +136,13 @@ public final class Placement<M, N> {
         }
     }
 
+    /** A machine is on its way, so the wait for members begins anew. */
+    public void renewWait(long at) {
+        if (phase == Phase.WAITING || phase == Phase.RECALLING && terms.resumes()) {
+            deadline = at + terms.timeout().toNanos();
+        }
+    }
+
     /** Advances the clock, retries unanswered requests, and handles time-outs. */
     public void tick(long to) {
         long passed = to - now;

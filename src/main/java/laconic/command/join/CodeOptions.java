@@ -1,5 +1,11 @@
 package laconic.command.join;
 
+import laconic.job.Attempts;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import laconic.job.setup.JoinMembers;
+
 import java.util.List;
 import java.util.Optional;
 import laconic.experiment.BadInputException;
@@ -10,6 +16,7 @@ final class CodeOptions {
 
     static final String ACCEPT = "--accept-code";
     static final String INSTALL = "--install";
+    static final String SHARE = "--share";
 
     /** The value of {@link #ACCEPT} without a hash. */
     static final String ANY = "any";
@@ -17,8 +24,15 @@ final class CodeOptions {
     @Option(
             names = "--share-code",
             description =
-                    "With --invite or an invitation: offers the files of this folder, and this command, to the other machines.")
+                    "With --invite or an invitation: offers this folder's code and settings, and this command, to the other machines.")
     boolean shares;
+
+    @Option(
+            names = SHARE,
+            paramLabel = "PATH",
+            description =
+                    "With --share-code: also sends this file or folder, of any size, such as the data; repeatable.")
+    List<Path> paths = new ArrayList<>();
 
     @Option(
             names = ACCEPT,
@@ -35,10 +49,18 @@ final class CodeOptions {
                     "Runs the script in an environment of its own, which uv or pip builds from the requirements.txt or pyproject.toml of this folder.")
     boolean installs;
 
+    /** Without a script, a token may also mean the built-in experiment. */
+    Attempts.Code source(boolean hasToken, boolean hasScript) {
+        if (accepted != null) {
+            return Attempts.Code.SHARED;
+        }
+        return hasToken && !hasScript ? Attempts.Code.SHARED_IF_ANY : Attempts.Code.OWN;
+    }
+
     /** A warning if one of these options has become an argument of the script. */
     static Optional<String> misplaced(List<String> arguments) {
         return arguments.stream()
-                .filter(word -> word.equals("--share-code") || word.startsWith(ACCEPT))
+                .filter(word -> word.equals("--share-code") || word.matches(SHARE + "(=.*)?") || word.startsWith(ACCEPT))
                 .findFirst()
                 .map(word -> "warning: " + word + " stands after the script's name, so only the script gets it");
     }
@@ -49,6 +71,9 @@ final class CodeOptions {
         if (shares && !mayLead) {
             throw new BadInputException(
                     "--share-code is for a machine that may lead, and needs --invite HOST:PORT, or an invitation");
+        }
+        if (!paths.isEmpty() && !shares) {
+            throw new BadInputException(SHARE + " " + paths.getFirst() + " needs --share-code, with which it travels");
         }
         if (accepted != null && (place.invite != null || place.server != null || shares)) {
             throw new BadInputException(
@@ -65,6 +90,10 @@ final class CodeOptions {
         }
         if (installs && place.trainsNothing) {
             throw new BadInputException(INSTALL + " contradicts --no-training, which needs no Python");
+        }
+        if (installs && JoinMembers.stateFolder().isEmpty()) {
+            throw new BadInputException(
+                    INSTALL + " builds its environment in LACONIC_STATE, which is empty; name a folder");
         }
     }
 }

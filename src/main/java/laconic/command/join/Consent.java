@@ -1,5 +1,7 @@
 package laconic.command.join;
 
+import laconic.job.Attempts;
+
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
@@ -12,8 +14,6 @@ import laconic.report.terminal.ProgressLine;
 
 /** Decides whether this machine may run shared code: by {@code --accept-code}, or by its user's answer. */
 final class Consent {
-
-    private static final Duration ANSWER = Duration.ofMinutes(10);
 
     /** Null without the option. */
     private final String option;
@@ -28,12 +28,6 @@ final class Consent {
         this.notices = notices;
     }
 
-    static void list(Offer offer, Consumer<String> lines) {
-        lines.accept("the run shares these files:");
-        offer.project().lines().forEach(line -> lines.accept("  " + line.strip()));
-        lines.accept("its command is: " + offer.command());
-    }
-
     /** @throws BadInputException without consent */
     void require(Offer offer) {
         String hash = offer.hash();
@@ -44,7 +38,7 @@ final class Consent {
             throw new BadInputException("the shared code has the hash " + hash + ", and " + CodeOptions.ACCEPT
                     + " admits only " + option + "; laconic fetch gets the new code for a review, and runs nothing");
         }
-        list(offer, notices);
+        offer.lines().forEach(notices);
         if (!ProgressLine.onTerminal() || !isAgreedTo()) {
             throw new BadInputException("the shared code is not accepted, so nothing is fetched; add "
                     + CodeOptions.ACCEPT + " to run it, or " + CodeOptions.ACCEPT + "=" + hash
@@ -56,7 +50,7 @@ final class Consent {
     private static boolean isAgreedTo() {
         String answer = CompletableFuture.supplyAsync(
                         () -> System.console().readLine("Fetch these files, and run them with your rights? [y/N] "))
-                .completeOnTimeout(null, ANSWER.toNanos(), TimeUnit.NANOSECONDS)
+                .completeOnTimeout(null, Attempts.CONSENT.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
         return answer != null && answer.strip().toLowerCase(Locale.ROOT).matches("y|yes");
     }

@@ -1,16 +1,18 @@
 package laconic.command.join;
 
 import java.io.IOException;
-import java.nio.file.Path;
-import java.util.function.Consumer;
+import java.time.Duration;
+import java.util.Optional;
 import laconic.command.option.Subcommand;
-import laconic.job.code.CodeSource;
+import laconic.job.Attempts;
+import laconic.job.AttemptsPort;
+import laconic.job.Job;
+import laconic.job.code.LocalAttempts;
 import laconic.job.code.Offer;
-import laconic.job.code.ProjectFolder;
+import laconic.job.setup.JoinMembers;
 import laconic.network.ClusterException;
 import laconic.process.ExitCodes;
 import laconic.process.Timeouts;
-import laconic.report.terminal.ProgressLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
@@ -25,19 +27,21 @@ public final class FetchCommand extends Subcommand {
 
     @Override
     public Integer call() throws ClusterException, IOException, InterruptedException {
-        Consumer<String> notices = ProgressLine.notices(false, err());
-        CodeSource source = new CodeSource(options.caller(), notices);
-        CodeSource.Found found = source.await(
-                each -> each.offer().isPresent() || each.leads(),
-                Timeouts.current().reply());
-        Offer offer = ReceivingJoin.offerOf(found);
-        ProjectFolder folder = new ProjectFolder(Path.of("").toAbsolutePath());
-        ProjectFolder.Plan plan = folder.plan(offer.project());
-        source.fetch(found, folder, plan);
-        Consent.list(offer, out()::println);
-        plan.changes().forEach(out()::println);
+        return LocalAttempts.run(
+                new LocalAttempts.Request(
+                        Attempts.Code.FOR_REVIEW,
+                        false,
+                        Optional.of(options.caller()),
+                        "",
+                        anyOffer -> {},
+                        err()),
+                (offer, python) -> report(offer.orElseThrow()));
+    }
+
+    private AttemptsPort.Outcome report(Offer offer) {
+        offer.lines().forEach(out()::println);
         out().println("the files are in this folder; after your review, add " + CodeOptions.ACCEPT + "=" + offer.hash()
                 + " to laconic join");
-        return ExitCodes.DONE;
+        return new AttemptsPort.Outcome(ExitCodes.DONE, false);
     }
 }

@@ -1,5 +1,7 @@
 package laconic.command.join;
 
+import java.util.stream.Stream;
+
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -114,7 +116,21 @@ final class InvitationOptions {
                 : read(file, run());
     }
 
+    /** The texts that must not reach a machine with a token. */
+    List<String> secrets() {
+        return Stream.concat(
+                        variables.find(SECRET_VARIABLE).stream(),
+                        file().map(each -> fields(each).getProperty("secret")).stream())
+                .map(String::strip)
+                .toList();
+    }
+
     static SharedInvitation read(Path file, String run) throws ClusterException {
+        Properties fields = fields(file);
+        return of(fields.getProperty("leaders"), fields.getProperty("secret"), run);
+    }
+
+    private static Properties fields(Path file) {
         Properties fields = new Properties();
         try (Reader in = Files.newBufferedReader(file)) {
             fields.load(in);
@@ -126,7 +142,7 @@ final class InvitationOptions {
                     + " lacks its leaders or its secret; give a file of laconic invite, or put a token into "
                     + JoinPlace.TOKEN_VARIABLE);
         }
-        return of(fields.getProperty("leaders"), fields.getProperty("secret"), run);
+        return fields;
     }
 
     private BadInputException missingSecret() {

@@ -1,5 +1,16 @@
 package laconic.command.join;
 
+import java.io.IOException;
+
+import laconic.job.Attempts;
+import laconic.job.AttemptsPort;
+import laconic.job.Failure;
+import laconic.job.code.Offer;
+import laconic.job.code.MachineCode;
+import laconic.job.code.Meter;
+import laconic.job.code.LocalAttempts;
+import laconic.job.setup.ScriptSetting;
+
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
@@ -26,7 +37,6 @@ import laconic.experiment.FaultsConfig;
 import laconic.experiment.Topologies;
 import laconic.job.Job;
 import laconic.job.MemberRange;
-import laconic.job.code.CodeSource;
 import laconic.job.code.SharedCode;
 import laconic.job.machine.Joining;
 import laconic.job.machine.Signals;
@@ -150,29 +160,90 @@ public final class JoinCommand extends Subcommand {
     private HostPort metricsAddress;
 
     private Consumer<String> notices;
-    private Optional<SharedCode> shared = Optional.empty();
-    private final Signals signals = new Signals();
+
+    /** The fields from here on belong to one attempt. */
+    private Optional<Offer> received = Optional.empty();
+
+    private Optional<Path> python = Optional.empty();
+    private MachineCode ownCode;
+    private Signals signals;
 
     @Override
     public Integer call() throws Exception {
-        try (signals) {
-            return join();
-        }
-    }
-
-    private int join() throws Exception {
         place.check();
         code.check(place, experiment.named());
-        experiment = participation.applyTo(gossip.applyTo(method.applyTo(experiment)));
+        ExperimentOptions typed = experiment;
+        experiment = withOptions(typed);
         Token token = place.token();
         // Java would remember a name for 30 s, and a replaced pod has a new address.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
         notices = ProgressLine.notices(false, err());
-        OptionalInt ofChild = ChildJoin.followParent() ? OptionalInt.empty() : joinInChild(token);
-        if (ofChild.isPresent()) {
-            return ofChild.getAsInt();
+        Attempts.Code source = code.source(token != null, experiment.named());
+        if (source == Attempts.Code.OWN && !code.installs) {
+            return attempt(token).exitCode();
         }
+        if (source == Attempts.Code.OWN) {
+            checkBeforeInstalling(token != null);
+        }
+        Optional<Caller> caller = token != null
+                ? Optional.of(Caller.of(token, Optional.empty()))
+                : place.hasInvitation() ? Optional.of(Caller.of(place.invitation.read())) : Optional.empty();
+        caller.ifPresent(each -> publishContact(each.token(), place.invitation.file().orElse(null), null));
+        Consent consent = new Consent(code.accepted, notices);
+        return LocalAttempts.run(
+                new LocalAttempts.Request(source, code.installs, caller, place.name(), consent::require, err()),
+                (offer, installed) -> {
+                    received = offer;
+                    python = installed;
+                    offer.ifPresent(each -> adopt(each, typed));
+                    try {
+                        return attempt(token);
+                    } catch (BadInputException e) {
+                        throw asTyped(e);
+                    }
+                });
+    }
+
+    private ExperimentOptions withOptions(ExperimentOptions typed) {
+        return participation.applyTo(gossip.applyTo(method.applyTo(typed)));
+    }
+
+    /** This machine's own overrides come after the offer's, and so prevail. */
+    private void adopt(Offer offer, ExperimentOptions typed) {
+        experiment = withOptions(
+                ExperimentOptions.of(offer.file(), typed.overrides()).after(offer.overrides()));
+        arguments = offer.arguments();
+    }
+
+    private void checkBeforeInstalling(boolean hasToken) {
+        checkOptions(hasToken);
+        JoinTraining asked = asked(Objects.requireNonNullElse(typedMembers(), new MemberRange(2, 2)));
+        JoinSetup setup = JoinSetup.of(asked, place.name(), continues, notices);
+        if (code.shares) {
+            newCode().select(setup, sharing());
+        }
+    }
+
+    private MachineCode newCode() {
+        return new MachineCode(JoinMembers.stateFolder(), new Meter(err()));
+    }
+
+    /** Runs one machine to its end. */
+    private AttemptsPort.Outcome attempt(Token token) throws Exception {
+        try (Signals own = new Signals();
+                MachineCode pinned = newCode()) {
+            signals = own;
+            ownCode = pinned;
+            int exitCode = join(token);
+            if (exitCode == ExitCodes.DONE) {
+                pinned.onFinished();
+            }
+            return new AttemptsPort.Outcome(exitCode, own.hasCome());
+        }
+    }
+
+    private int join(Token token) throws Exception {
         checkOptions(token != null);
         CodeOptions.misplaced(arguments).ifPresent(notices);
         MemberRange members = typedMembers();
@@ -193,53 +264,33 @@ public final class JoinCommand extends Subcommand {
         return place.invite != null ? invite(withFaults(members)) : joinByAddress(withFaults(members));
     }
 
-    /** Empty unless this command must first fetch its code, or build its environment. */
-    private OptionalInt joinInChild(Token token) throws Exception {
-        if (code.installs && state().root() == null) {
-            throw new BadInputException(
-                    "--install builds its environment in LACONIC_STATE, which is empty; name a folder");
-        }
-        ChildJoin child = new ChildJoin(
-                spec.commandLine().getParseResult(), Optional.of(state()).filter(any -> code.installs), notices);
-        // Without a script, a token may also mean the built-in experiment.
-        if (code.accepted != null || token != null && !experiment.named()) {
-            Caller caller = token != null ? Caller.of(token, Optional.empty()) : Caller.of(place.invitation.read());
-            publishContact(caller.token(), place.invitation.file().orElse(null), null);
-            OptionalInt exitCode = new ReceivingJoin(
-                            new CodeSource(caller, notices), new Consent(code.accepted, notices), child, notices)
-                    .run(code.accepted != null);
-            if (exitCode.isPresent()) {
-                return exitCode;
-            }
-        }
-        if (code.installs) {
-            checkOptions(token != null);
-            asked(Objects.requireNonNullElse(typedMembers(), new MemberRange(2, 2)))
-                    .read();
-            return OptionalInt.of(child.run(Optional.empty()));
-        }
-        return OptionalInt.empty();
+    private MachineCode.Sharing sharing() {
+        List<Path> own = Stream.of(Optional.ofNullable(out), JoinMembers.stateFolder(), place.invitation.file())
+                .flatMap(Optional::stream)
+                .toList();
+        return new MachineCode.Sharing(code.paths, own, place.invitation.secrets());
     }
 
-    /** Takes the code that this machine shares or has received, and names a missing package before anybody waits. */
-    private void prepareCode(JoinSetup setup, boolean mayLead) throws Exception {
-        List<Path> own = Stream.of(
-                        out,
-                        state().root() == null ? null : state().root().getParent(),
-                        place.invitation.file().orElse(null))
-                .filter(Objects::nonNull)
-                .toList();
-        shared = code.shares
-                ? Optional.of(SharedCode.share(setup, own, notices))
-                : ChildJoin.received().map(offer -> SharedCode.received(offer, mayLead));
-        Optional<String> lack =
-                shared.isPresent() && trains() && setup.experiment().hasScript()
-                        ? PythonChecks.missingImports(
-                                setup.experiment().scriptIn(setup.experiment().scripts()))
-                        : Optional.empty();
-        if (lack.isPresent()) {
-            throw new BadInputException(lack.get() + "; with --install, Laconic installs the project's requirements");
+    /** Pins this machine's code, and offers it with {@code --share-code}. With shared code it names a missing package before anybody waits. */
+    private JoinSetup withCode(JoinSetup typed) throws IOException {
+        if (code.shares) {
+            ownCode.share(typed, sharing());
+        } else if (received.isPresent()) {
+            ownCode.take(typed, received.get());
+        } else {
+            ownCode.keep(typed);
         }
+        JoinSetup setup = typed.with(new ScriptSetting(python, ownCode.variables()));
+        Optional<String> lack = setup.script()
+                .filter(any -> ownCode.shared().isPresent() && trains())
+                .flatMap(PythonChecks::missingImports);
+        if (lack.isPresent()) {
+            throw new BadInputException(lack.get()
+                    + (code.installs
+                            ? "; add it to the project's requirements"
+                            : "; with --install, Laconic installs the project's requirements"));
+        }
+        return setup;
     }
 
     /** @param invitation the file with the owner's key; null for none */
@@ -281,9 +332,13 @@ public final class JoinCommand extends Subcommand {
         return !place.trainsNothing;
     }
 
-    /** Null if neither the option nor the environment has a number. */
+    /** Null if neither the option, nor the received command, nor the environment has a number. */
     private MemberRange typedMembers() {
-        return typedMembers == null ? place.members().orElse(null) : MemberRange.parse(typedMembers);
+        return Optional.ofNullable(typedMembers)
+                .or(() -> received.map(Offer::members))
+                .map(MemberRange::parse)
+                .or(place::members)
+                .orElse(null);
     }
 
     private JoinTraining asked(MemberRange members) {
@@ -302,10 +357,10 @@ public final class JoinCommand extends Subcommand {
     }
 
     /** Refuses a graph that does not fit the members at once. The run makes its graph only after a script has started. */
-    private JoinSetup checked(JoinTraining asked) {
+    private JoinSetup checked(JoinTraining asked) throws IOException {
         JoinSetup setup = JoinSetup.of(asked, place.name(), continues, notices);
         Topologies.check(setup.experiment());
-        return setup;
+        return withCode(setup);
     }
 
     private static WorkerFolders state() {
@@ -350,7 +405,6 @@ public final class JoinCommand extends Subcommand {
         JoinSetup setup = checked(meant.asked());
         refuseOwnCrash(setup);
         setup.check().onToken();
-        prepareCode(setup, true);
         try (JoinState state = open(meant)) {
             if (!trains()) {
                 state.folder().record().markNoTraining();
@@ -406,7 +460,6 @@ public final class JoinCommand extends Subcommand {
     private int joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
         setup.asked().options(List.of()).changeOfChoice().ifPresent(notices);
         Optional<SharedInvitation> usable = Optional.of(invitation).filter(any -> place.mayLead());
-        prepareCode(setup, usable.isPresent());
         publishContact(invitation.token(), place.invitation.file().orElse(null), place.listen);
         return joining(setup, usable, Optional.empty())
                 .withLinks(
@@ -419,8 +472,7 @@ public final class JoinCommand extends Subcommand {
 
     /** @param guessed the command with any number of members, so that bad input is refused before a wait */
     private int joinWith(Token token, JoinTraining guessed) throws Exception {
-        JoinSetup setup = JoinSetup.of(guessed, place.name(), false, notices);
-        prepareCode(setup, false);
+        JoinSetup setup = withCode(JoinSetup.of(guessed, place.name(), false, notices));
         publishContact(token, null, null);
         return joining(setup, Optional.empty())
                 .withLinks(token, Optional.empty(), place.listen, Optional.empty(), () -> {});
@@ -433,14 +485,18 @@ public final class JoinCommand extends Subcommand {
     private Joining joining(JoinSetup setup, Optional<SharedInvitation> invitation, Optional<JoinState> first) {
         Console console = console(ShowOptions.of(strict).withTensorBoard(tensorBoard));
         return new Joining(
-                setup, this::agreed, trains(), invitation, choice(), first, shared, metricsAddress, console, signals);
+                setup, endpoint -> agreed(setup, endpoint), trains(), invitation, choice(), first, ownCode.shared(), metricsAddress, console, signals);
     }
 
-    private JoinSetup agreed(WorkerEndpoint endpoint) {
+    private JoinSetup agreed(JoinSetup own, WorkerEndpoint endpoint) {
         try {
-            return JoinSetup.agreed(endpoint, typedMembers(), this::withFaults, place.name(), continues, notices);
+            return own.agreed(endpoint, typedMembers(), this::withFaults);
         } catch (BadInputException e) {
-            throw Failures.of(ImpliedOverrides.asTyped(e, spec.commandLine()));
+            throw asTyped(e);
         }
+    }
+
+    private Failure asTyped(BadInputException e) {
+        return Failures.of(ImpliedOverrides.asTyped(e, spec.commandLine()));
     }
 }

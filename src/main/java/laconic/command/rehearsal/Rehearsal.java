@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import laconic.command.join.ChildJoin;
 import laconic.job.setup.JoinTraining;
 import laconic.job.training.RunFolder;
 import laconic.job.training.Training;

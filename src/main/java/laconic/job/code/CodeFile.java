@@ -1,5 +1,6 @@
 package laconic.job.code;
 
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import laconic.compress.coding.Sha256;
 
@@ -8,20 +9,13 @@ import laconic.compress.coding.Sha256;
  *
  * @param name relative to the project's folder, with slashes
  * @param sha256 of the content, in lower-case hex
+ * @param reason why it travels
  */
-public record CodeFile(String name, int size, String sha256, boolean isExecutable) {
+public record CodeFile(String name, long size, String sha256, boolean isExecutable, Reason reason) {
 
     static final String HASH_PATTERN = "[0-9a-f]{64}";
 
-    static CodeFile of(String name, byte[] content, boolean isExecutable) {
-        return new CodeFile(name, content.length, hash(content), isExecutable);
-    }
-
-    static String hash(byte[] content) {
-        return HexFormat.of().formatHex(Sha256.of(content));
-    }
-
-    boolean matches(byte[] content) {
-        return content.length == size && hash(content).equals(sha256);
+    static String hash(String text) {
+        return HexFormat.of().formatHex(Sha256.of(text.getBytes(StandardCharsets.UTF_8)));
     }
 }

@@ -1,5 +1,8 @@
 package laconic.job.code;
 
+import java.util.Map;
+import java.util.HashMap;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -12,18 +15,28 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 
-/** Compares an offered project with a folder, and decides for each file: write, delete, keep, or refuse the project. Only reads. */
+/** Compares an offered project with a folder, and decides for each file: write, delete, leave, or refuse the project. Only reads. */
 final class Comparison {
 
     private final Path folder;
     private final Receipt receipt;
+    private final Project offered;
+    private final Set<String> written;
+    private final Digests digests;
     private final List<CodeFile> toWrite = new ArrayList<>();
-    private final List<String> toDelete = new ArrayList<>();
-    private final Set<String> kept = new TreeSet<>();
+    private final Set<String> toDelete = new TreeSet<>();
 
-    Comparison(Path folder, Project offered) throws IOException {
+    /** The names of {@link #toDelete}, by their folded form. */
+    private final Map<String, String> foldedToDelete = new HashMap<>();
+
+    /** @param written the files that a script has written here. They are no edits of the user */
+    Comparison(Path folder, Project offered, Set<String> written, Digests digests) throws IOException {
         this.folder = folder;
-        this.receipt = Receipt.read(folder);
+        this.offered = offered;
+        this.written = written;
+        this.digests = digests;
+        receipt = Receipt.read(folder);
+        digests.meter().begin("comparing this folder with the shared files", 0, offered.bytes());
         Set<String> unshared = new TreeSet<>(receipt.receivedNames());
         offered.files().forEach(file -> unshared.remove(file.name()));
         for (String name : unshared) {
@@ -42,13 +55,15 @@ final class Comparison {
         return toWrite;
     }
 
-    List<String> toDelete() {
+    Set<String> toDelete() {
         return toDelete;
     }
 
-    /** This machine's own files that are in the place of a shared or once shared file. */
-    Set<String> kept() {
-        return kept;
+    /** Whether the folder has the project. A read-only folder then needs no record. */
+    boolean isComplete() {
+        return toWrite.isEmpty()
+                && toDelete.isEmpty()
+                && (receipt.of(offered).equals(receipt) || !Files.isWritable(folder));
     }
 
     private void decideUnshared(String name) throws IOException {
@@ -56,11 +71,12 @@ final class Comparison {
         if (firstLink(name).isPresent() || !Files.isRegularFile(path)) {
             return;
         }
-        if (receipt.hasReceived(name, CodeFile.hash(LocalFiles.read(path)))) {
+        if (receipt.hasReceived(name, digests.of(path))) {
             requireWritable(name);
             toDelete.add(name);
-        } else {
-            keep(name, "is no longer shared");
+            foldedToDelete.put(FileNames.folded(name), name);
+        } else if (FileNames.isCodeOrSettings(name) && !written.contains(name)) {
+            throw ofThisMachine(name, "is no longer shared");
         }
     }
 
@@ -69,31 +85,27 @@ final class Comparison {
         Path path = folder.resolve(name);
         Optional<String> link = firstLink(name);
         boolean isPresent = Files.isRegularFile(path) && !isDeleted(name);
-        byte[] content = isPresent ? LocalFiles.read(path) : new byte[0];
-        boolean isReceived = isPresent && link.isEmpty() && receipt.hasReceived(name, CodeFile.hash(content));
+        String digest = isPresent ? digests.of(path) : "";
+        boolean isReceived = isPresent && link.isEmpty() && receipt.hasReceived(name, digest);
         boolean hasNewFlag = isReceived && !receipt.hasReceived(file);
-        if (isPresent && file.matches(content) && !hasNewFlag) {
+        if (digest.equals(file.sha256()) && !hasNewFlag) {
             return;
         }
         if (link.isPresent()) {
             throw new BadInputException("the shared file " + name + " would be written through the link "
                     + folder.resolve(link.get()) + "; remove the link, or start in an empty folder");
         }
-        if (isPresent && !isReceived) {
-            keep(name, "differs from the shared file");
-            return;
+        if (isPresent && !isReceived && !written.contains(name)) {
+            throw ofThisMachine(name, "differs from the shared file");
         }
         requireRoom(name);
         requireWritable(name);
         toWrite.add(file);
     }
 
-    private void keep(String name, String conflict) {
-        if (FileNames.isCodeOrSettings(name)) {
-            throw new BadInputException(folder.resolve(name) + " was made or edited on this machine, and " + conflict
-                    + "; move the file away, or start in an empty folder");
-        }
-        kept.add(name);
+    private BadInputException ofThisMachine(String name, String conflict) {
+        return new BadInputException(folder.resolve(name) + " was made or edited on this machine, and " + conflict
+                + "; move the file away, or start in an empty folder");
     }
 
     private Optional<String> firstLink(String name) {
@@ -104,12 +116,8 @@ final class Comparison {
 
     /** Where a file system ignores letter case, a deleted file has several names. */
     private boolean isDeleted(String name) throws IOException {
-        for (String deleted : toDelete) {
-            if (deleted.equalsIgnoreCase(name) && Files.isSameFile(folder.resolve(deleted), folder.resolve(name))) {
-                return true;
-            }
-        }
-        return false;
+        String deleted = foldedToDelete.get(FileNames.folded(name));
+        return deleted != null && Files.isSameFile(folder.resolve(deleted), folder.resolve(name));
     }
 
     private void requireRoom(String name) throws IOException {

@@ -2,7 +2,6 @@ package laconic.job.code;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,21 +11,10 @@ import java.util.stream.Collectors;
 /** Puts names and sizes of files into short texts. */
 final class Listing {
 
-    /** The files in one folder at the project's top, with those of its subfolders. */
-    record Folder(String name, int files, long bytes) {
-
-        Folder plus(Folder other) {
-            return new Folder(name, files + other.files, bytes + other.bytes);
-        }
-
-        String text() {
-            return name + " (" + amount(files, bytes) + ")";
-        }
-    }
-
+    /** Beyond so many files with one reason, the list has a sum for each folder. */
     private static final int MAX_LINES = 40;
+
     private static final int MAX_NAMES = 8;
-    private static final String TOP = "./";
 
     private Listing() {}
 
@@ -36,7 +24,9 @@ final class Listing {
         }
         String text = bytes < 999_950
                 ? String.format(Locale.ROOT, "%.1f kB", bytes / 1e3)
-                : String.format(Locale.ROOT, "%.1f MB", bytes / 1e6);
+                : bytes < 999_950_000
+                        ? String.format(Locale.ROOT, "%.1f MB", bytes / 1e6)
+                        : String.format(Locale.ROOT, "%.1f GB", bytes / 1e9);
         return text.replace(".0 ", " ");
     }
 
@@ -50,40 +40,43 @@ final class Listing {
         return names.size() > MAX_NAMES ? first + " and " + (names.size() - MAX_NAMES) + " more" : first;
     }
 
-    /** Every file of a small project. Of a larger one, the files at its top if they are few, and a sum for each folder. */
-    static List<String> summary(Project project) {
-        if (project.files().size() <= MAX_LINES) {
-            return project.lines();
-        }
-        List<CodeFile> top = project.files().stream()
-                .filter(file -> !file.name().contains("/"))
-                .toList();
-        boolean isTopListed = top.size() <= MAX_LINES;
-        List<String> lines = new ArrayList<>(isTopListed ? new Project(top).lines() : List.of());
-        for (Folder folder : folders(
-                project.files().stream().collect(Collectors.toMap(CodeFile::name, file -> (long) file.size())))) {
-            if (!isTopListed || !folder.name().equals(TOP)) {
-                String count = folder.files() == 1 ? "1 file" : folder.files() + " files";
-                lines.add(String.format("%9s  %s (%s)", size(folder.bytes()), folder.name(), count));
-            }
-        }
+    /** One line for each file, or for each folder of many files, with the reason for which it travels. */
+    static List<String> lines(Project project) {
+        List<String> lines = new ArrayList<>();
+        project.files().stream()
+                .collect(Collectors.groupingBy(CodeFile::reason, TreeMap::new, Collectors.toList()))
+                .forEach((reason, files) -> groups(files).forEach((name, group) -> lines.add(line(name, group, reason))));
         return lines;
     }
 
-    static String largestFolders(Map<String, Long> sizes, Comparator<Folder> order) {
-        return folders(sizes).stream()
-                .sorted(order.reversed())
-                .limit(3)
-                .map(Folder::text)
-                .collect(Collectors.joining(", "));
+    /** Cuts the names to as many parts as give a short list. */
+    private static Map<String, List<CodeFile>> groups(List<CodeFile> files) {
+        int depth = files.stream()
+                .mapToInt(file -> FileNames.folders(file.name()).size())
+                .max()
+                .orElse(0);
+        Map<String, List<CodeFile>> groups = groups(files, depth + 1);
+        while (groups.size() > MAX_LINES && depth > 0) {
+            groups = groups(files, depth--);
+        }
+        return groups;
     }
 
-    private static Collection<Folder> folders(Map<String, Long> sizes) {
-        Map<String, Folder> folders = new TreeMap<>();
-        sizes.forEach((name, size) -> {
-            String folder = name.contains("/") ? name.substring(0, name.indexOf('/') + 1) : TOP;
-            folders.merge(folder, new Folder(folder, 1, size), Folder::plus);
-        });
-        return folders.values();
+    private static Map<String, List<CodeFile>> groups(List<CodeFile> files, int parts) {
+        Map<String, List<CodeFile>> groups = new TreeMap<>();
+        for (CodeFile file : files) {
+            List<String> folders = FileNames.folders(file.name());
+            String name = folders.size() < parts ? file.name() : folders.get(parts - 1) + "/";
+            groups.computeIfAbsent(name, any -> new ArrayList<>()).add(file);
+        }
+        return groups;
+    }
+
+    private static String line(String name, List<CodeFile> files, Reason reason) {
+        String remark = name.endsWith("/")
+                ? " (" + files.size() + (files.size() == 1 ? " file)" : " files)")
+                : files.getFirst().isExecutable() ? " (executable)" : "";
+        return "%9s  %-32s  %s"
+                .formatted(size(new Project(files).bytes()), FileNames.printable(name) + remark, reason.words());
     }
 }

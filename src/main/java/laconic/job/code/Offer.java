@@ -19,10 +19,10 @@ import laconic.report.terminal.RemoteProgress;
  * @param file the script or the experiment file, as a name in the project
  * @param overrides as {@code --set} gives them
  * @param members as {@code --members} gives them
- * @param start a random word of the command with {@code --share-code}. It tells that the user has typed that command again
+ * @param start as in {@link laconic.job.CodeVersion}
  */
 public record Offer(
-        Project project, String file, List<String> arguments, List<String> overrides, String members, String start) {
+        Project project, String file, List<String> arguments, List<String> overrides, String members, long start) {
 
     /** With 160 bits, nobody can make two projects with one hash. */
     private static final int HASH_BYTES = 20;
@@ -41,7 +41,7 @@ public record Offer(
         }
     }
 
-    private static BadInputException unknownForm() {
+    static BadInputException unknownForm() {
         return new BadInputException(
                 "the shared code comes in an unknown form; install the same release on all machines");
     }
@@ -51,7 +51,7 @@ public record Offer(
     }
 
     void check() {
-        if (Stream.of(project, file, arguments, overrides, members, start).anyMatch(Objects::isNull)
+        if (Stream.of(project, file, arguments, overrides, members).anyMatch(Objects::isNull)
                 || Stream.concat(arguments.stream(), overrides.stream()).anyMatch(Objects::isNull)) {
             throw unknownForm();
         }
@@ -71,6 +71,15 @@ public record Offer(
     public String hash() {
         Consented all = new Consented(project.hash(), file, arguments, consentedOverrides());
         return HexFormat.of().formatHex(Sha256.of(Records.encode(Consented.class, all)), 0, HASH_BYTES);
+    }
+
+    /** The files with their reasons, and the command. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        lines.add("the run shares " + Listing.amount(project.files().size(), project.bytes()) + ":");
+        lines.addAll(Listing.lines(project));
+        lines.add("its command is: " + command());
+        return lines;
     }
 
     /** The part of the command that the hash covers, for a terminal. */

@@ -1,5 +1,9 @@
 package laconic.job.code;
 
+import java.security.MessageDigest;
+import java.util.HexFormat;
+import laconic.compress.coding.Sha256;
+
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.List;
@@ -9,31 +13,26 @@ import laconic.experiment.BadInputException;
 /** Lists the files that travel. Call {@link #check} on a received list before any other method. */
 public record Project(List<CodeFile> files) {
 
-    public static final int MAX_FILE_BYTES = 1_000_000;
-    public static final int MAX_BYTES = 20_000_000;
-    public static final int MAX_FILES = 2000;
+    /** Every machine keeps the list in its memory. */
+    static final int MAX_FILES = 2_000_000;
+
+    /** With this limit no sum of sizes overflows. */
+    private static final long MAX_FILE_BYTES = 1L << 42;
 
     /** The SHA-256, in hex, of names, flags and contents. The order of the list does not matter. */
     public String hash() {
-        StringBuilder text = new StringBuilder();
+        MessageDigest digest = Sha256.digest();
         for (CodeFile file :
                 files.stream().sorted(Comparator.comparing(CodeFile::name)).toList()) {
             int length = file.name().getBytes(StandardCharsets.UTF_8).length;
-            text.append(file.sha256() + (file.isExecutable() ? " x " : " - ") + length + " " + file.name() + "\n");
+            String line = file.sha256() + (file.isExecutable() ? " x " : " - ") + length + " " + file.name() + "\n";
+            digest.update(line.getBytes(StandardCharsets.UTF_8));
         }
-        return CodeFile.hash(text.toString().getBytes(StandardCharsets.UTF_8));
+        return HexFormat.of().formatHex(digest.digest());
     }
 
     public long bytes() {
         return files.stream().mapToLong(CodeFile::size).sum();
-    }
-
-    /** One line for each file, with its size. */
-    public List<String> lines() {
-        return files.stream()
-                .map(file -> String.format("%9s  %s", Listing.size(file.size()), FileNames.printable(file.name()))
-                        + (file.isExecutable() ? " (executable)" : ""))
-                .toList();
     }
 
     /** @throws BadInputException if a machine must not accept this list */
@@ -42,7 +41,7 @@ public record Project(List<CodeFile> files) {
             throw refusal("has no list of files");
         }
         if (files.size() > MAX_FILES) {
-            throw refusal("has " + files.size() + " files; at most " + MAX_FILES + " are allowed");
+            throw refusal("has " + files.size() + " files; at most " + MAX_FILES + " are allowed, so pack small files into archives");
         }
         DistinctNames names = new DistinctNames();
         for (CodeFile file : files) {
@@ -52,14 +51,11 @@ public record Project(List<CodeFile> files) {
                         + " twice, or for both a file and a folder; names must differ by more than letter case");
             }
         }
-        if (bytes() > MAX_BYTES) {
-            throw refusal("has " + bytes() + " bytes; at most " + Listing.size(MAX_BYTES) + " are allowed");
-        }
     }
 
     private static void check(CodeFile file) {
-        if (file == null || file.name() == null) {
-            throw refusal("has a file without a name");
+        if (file == null || file.name() == null || file.reason() == null) {
+            throw refusal("has a file without a name or a reason");
         }
         Optional<String> fault = FileNames.fault(file.name());
         if (fault.isPresent()) {
@@ -67,8 +63,7 @@ public record Project(List<CodeFile> files) {
                     + "; only plain names inside the project's folder are allowed");
         }
         if (file.size() < 0 || file.size() > MAX_FILE_BYTES) {
-            throw refusal("gives " + file.name() + " a size of " + file.size() + " bytes; 0 to "
-                    + Listing.size(MAX_FILE_BYTES) + " are allowed");
+            throw refusal("gives " + file.name() + " a size of " + file.size() + " bytes");
         }
         if (file.sha256() == null || !file.sha256().matches(CodeFile.HASH_PATTERN)) {
             throw refusal("has no SHA-256 for " + file.name());

@@ -6,90 +6,113 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
+import laconic.job.code.Parts.Rest;
 
-/** The folder in which a machine receives a project. A reception replaces and deletes only what an earlier reception wrote. */
-public final class ProjectFolder {
+/** The folder in which a machine receives a project. A reception replaces and deletes only what an earlier reception, or the script, wrote. */
+final class ProjectFolder implements AutoCloseable {
 
-    /** What a reception needs, and what it would change. */
-    public static final class Plan {
+    /** Asks a machine for the rests of files, and gives its answer to a reader. */
+    @FunctionalInterface
+    interface Sender {
+        void send(List<Rest> rests, Reader reader) throws IOException;
+    }
 
-        private final Project offered;
-        private final List<CodeFile> wanted;
-        private final List<String> changes;
+    @FunctionalInterface
+    interface Reader {
+        void read(DataInputStream in) throws IOException;
+    }
 
-        private Plan(Project offered, List<CodeFile> wanted, List<String> changes) {
-            this.offered = offered;
-            this.wanted = List.copyOf(wanted);
-            this.changes = List.copyOf(changes);
-        }
-
-        /** The names for {@link SharedProject#send}. */
-        public List<String> wanted() {
-            return wanted.stream().map(CodeFile::name).toList();
-        }
-
-        /** What is new, changed or removed since the last reception; empty at the first. */
-        public List<String> changes() {
-            return changes;
+    /** Another command has the files. It may be a machine of the same run, which is about to take the same correction. */
+    static final class InUse extends IOException {
+        InUse(Path folder) {
+            super("another command trains with other files in " + folder + "; each run needs a folder of its own");
         }
     }
 
     private final Path folder;
+    private final Digests digests;
+    private final Meter meter;
+    private final Parts parts;
+    private final Consumer<String> notices;
+    private final AtomicLong received = new AtomicLong();
 
-    public ProjectFolder(Path folder) {
+    /** Null unless this command writes or uses the files. */
+    private FolderLock lock;
+
+    ProjectFolder(Path folder, Digests digests, Consumer<String> notices) {
         this.folder = folder.toAbsolutePath();
+        this.digests = digests;
+        this.notices = notices;
+        meter = digests.meter();
+        parts = new Parts(this.folder);
+    }
+
+    /** Grows while bytes arrive, and while another command receives into this folder. */
+    long received() {
+        return received.get();
     }
 
     /**
-     * Writes nothing.
+     * Brings the folder to the offered project, and keeps other commands from changing it until {@link #close}. Writes no file of the project
+     * before all have arrived, and are verified.
      *
-     * @throws BadInputException if the list is not allowed, or does not fit into this folder
+     * @param written the files that a script has written here
+     * @throws BadInputException if the list or a content is not allowed, or does not fit into this folder
+     * @throws IOException if another attempt may succeed
      */
-    public Plan plan(Project offered) {
+    void receive(Project offered, Set<String> written, Sender sender) throws IOException {
         offered.check();
-        Comparison comparison = compare(offered);
-        return new Plan(offered, comparison.toWrite(), comparison.receipt().changes(offered));
-    }
-
-    /**
-     * Reads what {@link SharedProject#send} wrote for the plan's wanted names, also if there are none. Writes only after every check.
-     *
-     * @return notices for the user
-     * @throws BadInputException if the contents are refused, or the folder cannot take them
-     * @throws IOException if the stream breaks
-     */
-    public List<String> receive(Plan plan, DataInputStream in) throws IOException {
-        Map<String, byte[]> contents = Transfer.read(plan.wanted, in);
-        // The plan may have waited long for consent.
-        Comparison comparison = compare(plan.offered);
-        for (CodeFile file : comparison.toWrite()) {
-            if (!contents.containsKey(file.name())) {
-                throw new BadInputException(
-                        folder.resolve(file.name()) + " changed while the project was received; start again");
+        close();
+        lock = new FolderLock(folder);
+        try {
+            if (!lock.holdForUse()) {
+                received.incrementAndGet();
+                throw new IOException("another command receives files into " + folder);
             }
+            Comparison comparison = compare(offered, written);
+            if (!comparison.isComplete()) {
+                update(offered, written, comparison, sender);
+            }
+        } catch (IOException | RuntimeException e) {
+            close();
+            throw e;
+        } finally {
+            meter.end();
         }
-        try {
-            apply(comparison, contents);
-            record(plan.offered, comparison.kept());
-        } catch (IOException e) {
-            throw new BadInputException(
-                    "the shared project cannot be written to " + folder + " (" + e
-                            + "); start in a writable folder with enough space",
-                    e);
-        }
-        return comparison.kept().isEmpty()
-                ? List.of()
-                : List.of("this machine keeps its own version of " + Listing.names(comparison.kept()));
     }
 
-    private Comparison compare(Project offered) {
+    private void update(Project offered, Set<String> written, Comparison comparison, Sender sender) throws IOException {
+        if (!lock.holdForWriting()) {
+            throw new InUse(folder);
+        }
+        if (!Receipt.read(folder).equals(comparison.receipt())) {
+            throw new IOException("another command has just received files into " + folder);
+        }
+        List<CodeFile> wanted = comparison.toWrite();
+        fetch(wanted, sender);
+        Comparison now = compare(offered, written); // The transfer may have taken hours.
+        if (!Set.copyOf(wanted).containsAll(now.toWrite())) {
+            throw new IOException(folder + " has changed during the transfer");
+        }
+        now.receipt().changes(offered).forEach(notices);
         try {
-            return new Comparison(folder, offered);
+            apply(offered, now);
+        } catch (IOException e) {
+            throw Parts.unwritable(folder, e);
+        }
+        if (!lock.holdForUse()) {
+            throw new IOException("another command receives files into " + folder);
+        }
+    }
+
+    private Comparison compare(Project offered, Set<String> written) {
+        try {
+            return new Comparison(folder, offered, written, digests);
         } catch (InvalidPathException e) {
             throw new BadInputException(
                     "the shared name " + e.getInput()
@@ -100,11 +123,57 @@ public final class ProjectFolder {
         }
     }
 
-    private void apply(Comparison comparison, Map<String, byte[]> contents) throws IOException {
-        if (!comparison.toWrite().isEmpty()) {
-            Files.createDirectories(folder.toFile().getCanonicalFile().toPath());
-            Receipt.read(folder).with(comparison.toWrite()).write(folder);
+    private void fetch(List<CodeFile> files, Sender sender) throws IOException {
+        List<Rest> rests = prepare(files);
+        long total = new Project(files).bytes();
+        List<Rest> lacking = rests.stream().filter(each -> each.bytes() > 0).toList();
+        if (!lacking.isEmpty()) {
+            meter.begin("receiving the shared files", total - bytes(lacking), total);
+            sender.send(lacking, in -> {
+                try (Transfer transfer = new Transfer()) {
+                    for (Rest rest : lacking) {
+                        parts.append(rest, in, transfer, this::onBlock);
+                    }
+                }
+            });
         }
+        meter.begin("verifying the shared files", 0, total);
+        for (Rest rest : rests) {
+            if (!parts.verify(rest.file(), digests)) {
+                if (rest.offset() == 0) {
+                    throw Transfer.changed(rest.file().name());
+                }
+                throw new IOException("the stored part of " + rest.file().name() + " was damaged");
+            }
+        }
+    }
+
+    private void onBlock(int bytes) {
+        received.addAndGet(bytes);
+        meter.add(bytes);
+    }
+
+    private static long bytes(List<Rest> rests) {
+        return rests.stream().mapToLong(Rest::bytes).sum();
+    }
+
+    private List<Rest> prepare(List<CodeFile> files) {
+        try {
+            List<Rest> rests = parts.prepare(files);
+            long free = Files.getFileStore(folder).getUsableSpace();
+            if (bytes(rests) > free) {
+                throw new BadInputException("the shared files need " + Listing.size(bytes(rests)) + " more in " + folder
+                        + ", whose disk has " + Listing.size(free) + " free; make room, or start in another folder");
+            }
+            return rests;
+        } catch (IOException e) {
+            throw Parts.unwritable(folder, e);
+        }
+    }
+
+    private void apply(Project offered, Comparison comparison) throws IOException {
+        Receipt both = comparison.receipt().with(comparison.toWrite());
+        both.write(folder);
         for (String name : comparison.toDelete()) {
             delete(name);
         }
@@ -113,9 +182,13 @@ public final class ProjectFolder {
             if (!Files.isDirectory(path.getParent())) {
                 Files.createDirectories(path.getParent());
             }
-            LocalFiles.replace(path, contents.get(file.name()), file.isExecutable());
+            LocalFiles.replace(path, parts.of(file), file.isExecutable());
             Bytecode.deleteBeside(path);
+            digests.remember(path, Digests.stamp(path), file.sha256());
+            meter.add(0);
         }
+        both.of(offered).write(folder);
+        parts.remove();
     }
 
     /** Also deletes the folders that become empty, because Python would import one as a package. */
@@ -132,16 +205,12 @@ public final class ProjectFolder {
         }
     }
 
-    /** A read-only folder that has the project already needs no record. */
-    private void record(Project offered, Set<String> kept) throws IOException {
-        Receipt earlier = Receipt.read(folder);
-        Set<String> received = new HashSet<>(earlier.receivedNames());
-        received.removeAll(kept);
-        Receipt receipt = new Receipt(offered.files().stream()
-                .map(file -> Receipt.Entry.of(file, received.contains(file.name())))
-                .toList());
-        if (!receipt.equals(earlier) && Files.isWritable(folder)) {
-            receipt.write(folder);
+    /** Lets other commands change the folder. */
+    @Override
+    public void close() {
+        if (lock != null) {
+            lock.close();
+            lock = null;
         }
     }
 }

@@ -1,7 +1,11 @@
 package laconic.job.code;
 
+import java.util.LinkedHashSet;
+import java.nio.channels.FileChannel;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.StandardCopyOption;
+
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -18,7 +22,7 @@ import java.util.stream.Collectors;
  * The hidden record of a folder's last reception, with one line for each file. While a reception writes, the record has both versions of a
  * file, so that neither counts as a local edit after a crash.
  */
-record Receipt(List<Entry> entries) {
+record Receipt(Set<Entry> entries) {
 
     /** @param isReceived false for a file that this machine had already; a reception never replaces or deletes such a file */
     record Entry(String name, String sha256, boolean isExecutable, boolean isReceived) {
@@ -28,24 +32,23 @@ record Receipt(List<Entry> entries) {
         }
 
         String line() {
-            return sha256 + (isExecutable ? " x " : " - ") + (isReceived ? "received " : "local ") + name + "\n";
+            return sha256 + (isExecutable ? " x " : " - ") + (isReceived ? "received " : "local ") + name;
         }
     }
 
     static final String FILE = ".laconic-code";
 
-    private static final Receipt NONE = new Receipt(List.of());
-    private static final int MAX_BYTES = 8_000_000;
+    private static final Receipt NONE = new Receipt(Set.of());
     private static final Pattern LINE = Pattern.compile("(" + CodeFile.HASH_PATTERN + ") ([x-]) (received|local) (.+)");
 
     /** A damaged record counts as none. */
     static Receipt read(Path folder) {
         Path file = folder.resolve(FILE);
         try {
-            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) || Files.size(file) > MAX_BYTES) {
+            if (!Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
                 return NONE;
             }
-            List<Entry> entries = new ArrayList<>();
+            Set<Entry> entries = new LinkedHashSet<>();
             for (String line : Files.readAllLines(file)) {
                 Matcher parts = LINE.matcher(line);
                 if (!parts.matches() || FileNames.fault(parts.group(4)).isPresent()) {
@@ -61,16 +64,28 @@ record Receipt(List<Entry> entries) {
         }
     }
 
+    /** Atomic. The folder of the {@link Parts} must exist. */
     void write(Path folder) throws IOException {
-        String text = entries.stream().map(Entry::line).collect(Collectors.joining());
-        LocalFiles.replace(folder.resolve(FILE), text.getBytes(StandardCharsets.UTF_8), false);
+        Path aside = folder.resolve(Parts.FOLDER).resolve(FILE);
+        Files.write(aside, entries.stream().map(Entry::line).toList(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING);
+        try (FileChannel written = FileChannel.open(aside, StandardOpenOption.WRITE)) {
+            written.force(false);
+        }
+        Files.move(aside, folder.resolve(FILE), StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** This record, with files that are about to be written. */
     Receipt with(List<CodeFile> files) {
-        List<Entry> both = new ArrayList<>(entries);
+        Set<Entry> both = new LinkedHashSet<>(entries);
         files.forEach(file -> both.add(Entry.of(file, true)));
-        return new Receipt(both.stream().distinct().toList());
+        return new Receipt(both);
+    }
+
+    /** The record of a folder that has exactly this project now. */
+    Receipt of(Project project) {
+        Set<Entry> own = new LinkedHashSet<>();
+        project.files().forEach(file -> own.add(Entry.of(file, hasReceived(file.name(), file.sha256()))));
+        return new Receipt(own);
     }
 
     Set<String> receivedNames() {
@@ -78,10 +93,8 @@ record Receipt(List<Entry> entries) {
     }
 
     boolean hasReceived(String name, String sha256) {
-        return entries.stream()
-                .anyMatch(entry -> entry.isReceived()
-                        && entry.name().equals(name)
-                        && entry.sha256().equals(sha256));
+        return entries.contains(new Entry(name, sha256, false, true))
+                || entries.contains(new Entry(name, sha256, true, true));
     }
 
     boolean hasReceived(CodeFile file) {

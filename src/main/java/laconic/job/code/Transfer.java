@@ -1,89 +1,113 @@
 package laconic.job.code;
 
-import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
-import java.util.Arrays;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.function.IntConsumer;
 import java.util.zip.DataFormatException;
-import java.util.zip.DeflaterOutputStream;
+import java.util.zip.Deflater;
 import java.util.zip.Inflater;
 import laconic.experiment.BadInputException;
 
-/** The contents of files on a stream: their number, then for each file a length and that many deflated bytes. */
-final class Transfer {
+/**
+ * The contents of files on a stream, in blocks of 64 KiB. A block has its length on the stream, and then its bytes. These are deflated if that
+ * length is less than the block's. The length {@link #CHANGED} ends the stream.
+ */
+final class Transfer implements AutoCloseable {
 
-    private Transfer() {}
+    static final int BLOCK = 1 << 16;
 
-    static void write(List<byte[]> contents, DataOutputStream out) throws IOException {
-        out.writeInt(contents.size());
-        for (byte[] content : contents) {
-            ByteArrayOutputStream deflated = new ByteArrayOutputStream();
-            try (DeflaterOutputStream deflater = new DeflaterOutputStream(deflated)) {
-                deflater.write(content);
+    /** The sender's file is no longer the listed one. */
+    private static final int CHANGED = -1;
+
+    /** After a block that has not shrunk, so many go as they are. Weights and images then cost no processor time. */
+    private static final int UNTRIED_BLOCKS = 64;
+
+    private final byte[] plain = new byte[BLOCK + 1];
+    private final byte[] packed = new byte[BLOCK];
+    private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
+    private final Inflater inflater = new Inflater();
+    private int untried;
+
+    /** Returns false, and ends the stream, if the content has fewer bytes. */
+    boolean send(InputStream content, long bytes, DataOutputStream out) throws IOException {
+        for (long left = bytes; left > 0; left -= BLOCK) {
+            int length = (int) Math.min(left, BLOCK);
+            if (content.readNBytes(plain, 0, length) < length) {
+                sendChanged(out);
+                return false;
             }
-            out.writeInt(deflated.size());
-            deflated.writeTo(out);
+            int shrunk = untried-- > 0 ? length : deflate(length);
+            out.writeInt(shrunk);
+            out.write(shrunk < length ? packed : plain, 0, shrunk);
         }
-        out.flush();
+        return true;
     }
 
-    /** Returns the verified contents by name. Reads nothing beyond the last file. */
-    static Map<String, byte[]> read(List<CodeFile> files, DataInputStream in) throws IOException {
-        int count = in.readInt();
-        if (count != files.size()) {
-            throw new BadInputException(
-                    "the shared project came with " + count + " files, but this machine asked for " + files.size());
-        }
-        Map<String, byte[]> contents = new HashMap<>();
-        for (CodeFile file : files) {
-            int length = in.readInt();
-            if (length < 0 || length > maxDeflated(file.size())) {
-                throw surplus(file);
+    static void sendChanged(DataOutputStream out) throws IOException {
+        out.writeInt(CHANGED);
+    }
+
+    /** Returns the same length if deflating saves less than a tenth. */
+    private int deflate(int length) {
+        deflater.reset();
+        deflater.setInput(plain, 0, length);
+        deflater.finish();
+        int shrunk = deflater.deflate(packed);
+        boolean pays = deflater.finished() && shrunk < length - length / 10;
+        untried = pays || length < BLOCK ? 0 : UNTRIED_BLOCKS;
+        return pays ? shrunk : length;
+    }
+
+    /**
+     * Writes exactly so many bytes of a file, in whole blocks.
+     *
+     * @throws BadInputException if the sender's file has changed, or if a block is not as announced
+     */
+    void receive(DataInputStream in, String name, long bytes, OutputStream content, IntConsumer onBlock)
+            throws IOException {
+        for (long left = bytes; left > 0; left -= BLOCK) {
+            int length = (int) Math.min(left, BLOCK);
+            int sent = in.readInt();
+            if (sent == CHANGED) {
+                throw changed(name);
             }
-            byte[] deflated = new byte[length];
-            in.readFully(deflated);
-            contents.put(file.name(), inflate(file, deflated));
+            if (sent < 0 || sent > length) {
+                throw damaged(name);
+            }
+            in.readFully(sent < length ? packed : plain, 0, sent);
+            if (sent < length && !inflatesTo(sent, length)) {
+                throw damaged(name);
+            }
+            content.write(plain, 0, length);
+            onBlock.accept(length);
         }
-        return contents;
     }
 
-    /** Deflating makes random bytes longer, by at most one bit in eight in any implementation. */
-    private static int maxDeflated(int size) {
-        return size + size / 7 + 64;
-    }
-
-    private static byte[] inflate(CodeFile file, byte[] deflated) {
-        Inflater inflater = new Inflater();
+    private boolean inflatesTo(int sent, int length) {
+        inflater.reset();
+        inflater.setInput(packed, 0, sent);
         try {
-            inflater.setInput(deflated);
-            byte[] buffer = new byte[file.size() + 1];
-            int length = inflater.inflate(buffer);
-            if (length > file.size() || inflater.finished() && inflater.getRemaining() > 0) {
-                throw surplus(file);
-            }
-            byte[] content = Arrays.copyOf(buffer, length);
-            if (!inflater.finished() || !file.matches(content)) {
-                throw mismatch(file);
-            }
-            return content;
-        } catch (DataFormatException e) {
-            throw mismatch(file);
-        } finally {
-            inflater.end();
+            return inflater.inflate(plain) == length && inflater.finished() && inflater.getRemaining() == 0;
+        } catch (DataFormatException _) {
+            return false;
         }
     }
 
-    private static BadInputException surplus(CodeFile file) {
-        return new BadInputException(
-                "the shared file " + file.name() + " came with more than the " + file.size() + " bytes of its listing");
+    static BadInputException changed(String name) {
+        return new BadInputException("the shared file " + name
+                + " has changed on the sharing machine since its command was typed; stop that command, and type it again");
     }
 
-    private static BadInputException mismatch(CodeFile file) {
-        return new BadInputException(
-                "the shared file " + file.name() + " came with another content than its listed SHA-256 stands for");
+    private static BadInputException damaged(String name) {
+        return new BadInputException("the shared file " + name + " came with other bytes than its listing has");
+    }
+
+    @Override
+    public void close() {
+        deflater.end();
+        inflater.end();
     }
 }

@@ -1,5 +1,7 @@
 package laconic.job.leader;
 
+import java.util.concurrent.Future;
+
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,11 @@ final class Completion {
                         || asksMember()
                         || initial.gossipsInFragments()
                         || !initial.faults().limits().isEmpty());
+    }
+
+    /** Whether this machine's own script has described its model. */
+    boolean hasAnswer() {
+        return !isResumed && initial.needsScript() && first.state() == Future.State.SUCCESS;
     }
 
     boolean hasFailed() {

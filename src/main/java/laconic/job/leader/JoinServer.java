@@ -1,5 +1,7 @@
 package laconic.job.leader;
 
+import java.util.function.LongSupplier;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -40,6 +42,7 @@ final class JoinServer extends ClusterProgram {
     private final Votes votes;
     private final PlannedReturn lastStop;
     private final OptionalInt remainingMembers;
+    private final LongSupplier announcements;
 
     /** Present in a run with a token and chosen shares. */
     private final Optional<ServingMachines> machines;
@@ -55,7 +58,8 @@ final class JoinServer extends ClusterProgram {
             ServerScripts scripts,
             Consumer<Term.Event> term,
             Votes votes,
-            OptionalInt remainingMembers)
+            OptionalInt remainingMembers,
+            LongSupplier announcements)
             throws IOException {
         super(false, network.members().isPersistent(), null, network.members().endpoint());
         this.setup = setup;
@@ -63,6 +67,7 @@ final class JoinServer extends ClusterProgram {
         this.term = term;
         this.votes = votes;
         this.remainingMembers = remainingMembers;
+        this.announcements = announcements;
         lastStop = new PlannedReturn(record.returnsAfter());
         machines = network.seating(record.folder().resolve("machines"));
         firstMembers =
@@ -113,6 +118,11 @@ final class JoinServer extends ClusterProgram {
     public void onHub(Node hub) {
         scripts.onHub(hub);
         remainingMembers.ifPresent(members -> hub.giveUpAbsent());
+    }
+
+    @Override
+    public long announcements() {
+        return announcements.getAsLong();
     }
 
     @Override

@@ -115,6 +115,16 @@ public final class LocalServer implements ServerPort {
                 isEnding || line.isClosed()));
     }
 
+    /** Whether no script has started well in this term, as far as this machine knows. */
+    public boolean isStarting() {
+        return run.flatMap(ServedRun::progress).isEmpty() && (completion == null || !completion.hasAnswer());
+    }
+
+    @Override
+    public long announcements() {
+        return seat.announcements().getAsLong();
+    }
+
     private JoinSetup setup() {
         return seat.setup().join();
     }
@@ -209,7 +219,7 @@ public final class LocalServer implements ServerPort {
             ServerScripts scripts = new ServerScripts(workers(), setup().notices());
             network = access.network(setup(), workers().isPresent());
             needed = remainingMembers.isPresent() ? remainingMembers : withoutRemoved(opened);
-            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, needed);
+            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, needed, seat.announcements());
             seat.page().ifPresent(program::showJob);
             completion = new Completion(setup(), network, scripts.besideServer(), opened, calls);
             run = Optional.of(new ServedRun(seat, opened, network.members(), scripts, program));

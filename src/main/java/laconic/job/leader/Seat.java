@@ -1,5 +1,7 @@
 package laconic.job.leader;
 
+import java.util.function.LongSupplier;
+
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -18,6 +20,7 @@ import laconic.network.auth.SharedInvitation;
  * @param invitation empty for a fixed leader, whose hub's states stay in its run directory
  * @param duty empty for a fixed leader, whose worker 0 writes the trainer's files
  * @param page gives the live page its {@code job.json}; empty with {@code --server}
+ * @param announcements as {@link laconic.job.MachinePort#announcements}
  * @param onListening is called when a term's server has started
  */
 public record Seat(
@@ -28,4 +31,5 @@ public record Seat(
         Optional<DutyFile> duty,
         Console console,
         Optional<Supplier<String>> page,
+        LongSupplier announcements,
         Runnable onListening) {}

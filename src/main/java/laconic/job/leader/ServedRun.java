@@ -98,7 +98,7 @@ final class ServedRun {
     /** @param leads as {@link TermLine#leads} */
     Ending train(Experiment complete, BooleanSupplier leads, Tokens tokens) throws Exception {
         Training run = new Training(complete, state.folder(), seat.console())
-                .withCode(setup.asked().code())
+                .withCode(setup.setting().variables())
                 .asMember(scripts::newestModel, setup.experiment().script(), () -> warnings(tokens));
         run.showOutputOf(() -> seat.duty().map(DutyFile::firstRank).orElse(0));
         run.explainClusterFailure(message -> leads.getAsBoolean() ? message : LOST_LEAD);

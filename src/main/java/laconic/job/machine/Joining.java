@@ -1,5 +1,9 @@
 package laconic.job.machine;
 
+import laconic.job.CodeVersion;
+
+import laconic.job.setup.TrainingDescription;
+
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
@@ -83,9 +87,9 @@ public record Joining(
             try (LinkNetwork network = new LinkNetwork(
                     new LinkNetwork.Way(token.shownBy(setup.machine()), key, port, metrics, stored),
                     id,
-                    setup.terms(sessionOfSites(), code.map(SharedCode::hash).orElse(null)),
+                    setup.terms(sessionOfSites(), code.map(each -> each.version().hash()).orElse(null)),
                     setup.notices())) {
-                code.ifPresent(each -> network.checkTermsWith(each::objection));
+                network.checkTermsWith(terms -> objection(TrainingDescription.parse(terms), network.isAdmitted()));
                 onListening.run();
                 if (!isOver) {
                     introduce();
@@ -96,6 +100,16 @@ public record Joining(
                 return LocalMachine.run(this, identity, guard, network);
             }
         }
+    }
+
+    /** No machine trains with other code than its leader. At its first admission a machine compares the whole training anyway. */
+    private Optional<String> objection(TrainingDescription leader, boolean wasAdmitted) {
+        Optional<CodeVersion> own = code.map(SharedCode::version)
+                .filter(each -> !each.isOrigin() || !setup.asked().allowDifferent());
+        if (own.isPresent() && leader.code() != null) {
+            return own.get().objection(leader.code());
+        }
+        return wasAdmitted ? setup.check().correction(leader) : Optional.empty();
     }
 
     /** With this number a clone is refused before it takes a place; null unless this machine continues a run of sites. */

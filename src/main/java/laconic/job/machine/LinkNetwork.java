@@ -98,6 +98,11 @@ final class LinkNetwork implements MachineNetwork, ElectionLinks.Receiver {
         }
     }
 
+    /** Whether a leader has admitted this machine's workers. */
+    boolean isAdmitted() {
+        return network.workers().isAdmitted();
+    }
+
     /** Reaches the leader as this machine. */
     Caller caller() {
         return Caller.of(way.token, way.key);

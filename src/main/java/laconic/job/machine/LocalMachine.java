@@ -1,5 +1,8 @@
 package laconic.job.machine;
 
+import laconic.job.code.SharedCode;
+import laconic.job.status.Announcements;
+
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -70,6 +73,7 @@ final class LocalMachine implements MachinePort, Terminal {
     private final Optional<Copies> copies;
     private final Optional<KeeperFiles> keeper;
     private final Admission admission;
+    private final Announcements announcements = new Announcements(this::notice);
     private final Seat seat;
     private final RemoteProgress leadersProgress;
 
@@ -133,11 +137,12 @@ final class LocalMachine implements MachinePort, Terminal {
                 duty,
                 request.console(),
                 page,
+                announcements::count,
                 () -> listening.complete(null));
     }
 
     private MachineCalls serveCalls(LinkNetwork links) {
-        MachineCalls answers = new MachineCalls(links, this::setup, request.code(), () -> standing, () -> server);
+        MachineCalls answers = new MachineCalls(links, this::setup, request.code(), announcements, () -> standing, () -> server);
         links.serveCalls(answers);
         return answers;
     }
@@ -176,12 +181,12 @@ final class LocalMachine implements MachinePort, Terminal {
                         : Failures.print(new Failure(end), request.console().err());
             } finally {
                 pages.ifPresent(WebServer::close);
+                local.close();
             }
         }
     }
 
     private Ending run() {
-        MemberConfig environment = JoinMembers.ofEnvironment();
         Job job = new Job(
                 identity.stored().id(),
                 request.trains(),
@@ -189,10 +194,8 @@ final class LocalMachine implements MachinePort, Terminal {
                 network.addresses(),
                 network.hasFixedLeader(),
                 System.getenv().containsKey("KUBERNETES_SERVICE_HOST"),
-                new Job.Waits(
-                        environment.joinTimeout(),
-                        environment.membersTimeout(),
-                        environment.recovery().serverTimeout()),
+                request.code().map(SharedCode::version),
+                JoinMembers.waits(),
                 Timeouts.current());
         CompletableFuture<Ending> end = new CompletableFuture<>();
         machine.complete(system.<Machine.Event>spawn("machine", host -> new Machine(host, job, this, end::complete)));
@@ -205,6 +208,12 @@ final class LocalMachine implements MachinePort, Terminal {
             machine.join().accept(new Machine.Signalled(Duration.ofNanos(patience)));
         });
         return system.await(end);
+    }
+
+    /** A machine that was dismissed while it joined still has its member. That member must not meet the next attempt's cluster. */
+    private void close() {
+        calls.interrupt();
+        ownWorkers().ifPresent(own -> own.member().thenAccept(ClusterMember::abandon));
     }
 
     /** The training as this machine has agreed on it, or else as its command gives it. */
@@ -319,6 +328,11 @@ final class LocalMachine implements MachinePort, Terminal {
     @Override
     public Optional<String> progress() {
         return server.flatMap(LocalServer::view).flatMap(TermView::progress).map(ProgressLine.Reading::text);
+    }
+
+    @Override
+    public long announcements() {
+        return announcements.count();
     }
 
     @Override

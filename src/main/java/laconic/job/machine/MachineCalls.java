@@ -1,5 +1,8 @@
 package laconic.job.machine;
 
+import laconic.job.code.CodeCalls;
+import laconic.job.status.Announcements;
+
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -25,6 +28,7 @@ final class MachineCalls implements RunCall.Service {
     private final LinkNetwork network;
     private final Supplier<JoinSetup> setup;
     private final Optional<SharedCode> code;
+    private final Announcements announcements;
     private final Supplier<Standing> standing;
     private final Supplier<Optional<LocalServer>> server;
     private final JobPage leadersPage;
@@ -33,11 +37,13 @@ final class MachineCalls implements RunCall.Service {
             LinkNetwork network,
             Supplier<JoinSetup> setup,
             Optional<SharedCode> code,
+            Announcements announcements,
             Supplier<Standing> standing,
             Supplier<Optional<LocalServer>> server) {
         this.network = network;
         this.setup = setup;
         this.code = code;
+        this.announcements = announcements;
         this.standing = standing;
         this.server = server;
         leadersPage = new JobPage(network::caller);
@@ -77,7 +83,9 @@ final class MachineCalls implements RunCall.Service {
         if (standing.get().self().isLeaving() || term.filter(TermView::isEnding).isPresent()) {
             throw new IOException("this machine is ending");
         }
-        SharedCode.serve(code, term.isPresent() || network.hasFixedLeader(), in, out);
+        boolean leads = term.isPresent() || network.hasFixedLeader();
+        boolean isStarting = leads && server.get().map(LocalServer::isStarting).orElse(true);
+        new CodeCalls.Server(code, leads, isStarting, announcements::add).answer(in, out);
     }
 
     private RunStatus status(Optional<TermView> term) {

@@ -10,9 +10,16 @@ public final class Signals implements AutoCloseable {
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private Optional<Thread> hook = Optional.empty();
 
+    private volatile boolean hasCome;
+
+    public boolean hasCome() {
+        return hasCome;
+    }
+
     void onSignal(Runnable tell) {
         hook = Optional.of(new Thread(
                 () -> {
+                    hasCome = true;
                     Notice.current().begin(); // The time until the kill begins to count.
                     tell.run();
                     closed.join();

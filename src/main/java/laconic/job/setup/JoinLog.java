@@ -28,16 +28,22 @@ public final class JoinLog {
 
     private static final int FILES_MAX = 50;
 
+    /** Null until the log is open. */
+    private static Path file;
+
     private JoinLog() {}
 
     /** Starts the log, and returns a sentence that says where it is, or why there is none. A run needs no log. */
-    public static String open(WorkerFolders state) {
+    public static synchronized String open(WorkerFolders state) {
         if (state.root() == null) {
             return "this machine keeps no log, because LACONIC_STATE is empty";
         }
         try {
-            Path file = create(Files.createDirectories(state.root().getParent()).resolve("logs"));
-            appendTo(file.toString());
+            Path folder = Files.createDirectories(state.root().getParent()).resolve("logs");
+            if (file == null || !file.startsWith(folder)) { // All attempts of a command share one file.
+                file = create(folder);
+                appendTo(file.toString());
+            }
             return "this machine's log is " + file;
         } catch (IOException e) {
             return "warning: this machine keeps no log; LACONIC_STATE can name another folder: " + e;

@@ -1,5 +1,7 @@
 package laconic.job.setup;
 
+import laconic.job.Job;
+
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.net.InetSocketAddress;
@@ -78,6 +80,19 @@ public final class JoinMembers {
     /** The settings of the environment, before this process has its endpoint. */
     public static MemberConfig ofEnvironment() {
         return new JoinMembers(null, null).worker;
+    }
+
+    public static Job.Waits waits() {
+        MemberConfig environment = ofEnvironment();
+        return new Job.Waits(
+                environment.joinTimeout(),
+                environment.membersTimeout(),
+                environment.recovery().serverTimeout());
+    }
+
+    /** Empty if {@code LACONIC_STATE} is empty. */
+    public static Optional<Path> stateFolder() {
+        return Optional.ofNullable(ofEnvironment().recovery().workers().root()).map(Path::getParent);
     }
 
     public ClusterSubmission.Client client(LocalClient local) {

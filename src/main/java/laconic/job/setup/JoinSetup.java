@@ -1,5 +1,8 @@
 package laconic.job.setup;
 
+import java.util.Optional;
+import laconic.process.Script;
+
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,7 +15,6 @@ import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
 import laconic.network.routing.WorkerEndpoint;
-import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.store.RunRecord;
 
@@ -28,29 +30,25 @@ public record JoinSetup(
         TrainingCheck check,
         String machine,
         boolean continues,
+        ScriptSetting setting,
         Consumer<String> notices) {
 
     /** @throws BadInputException before any port opens */
     public static JoinSetup of(JoinTraining asked, String machine, boolean continues, Consumer<String> notices) {
+        return of(asked, machine, continues, ScriptSetting.NONE, notices);
+    }
+
+    private static JoinSetup of(
+            JoinTraining asked, String machine, boolean continues, ScriptSetting setting, Consumer<String> notices) {
         Experiment experiment = asked.read();
-        Scripts allowed = allowed(experiment);
-        TrainingCheck check = new TrainingCheck(
-                asked.members(),
-                experiment,
-                allowed == null ? null : allowed.with(asked.code()),
-                asked.allowDifferent(),
-                notices);
-        return new JoinSetup(asked, experiment, check, machine, continues, notices);
+        Scripts allowed =
+                Optional.ofNullable(allowed(experiment)).map(setting::applyTo).orElse(null);
+        TrainingCheck check = new TrainingCheck(asked.members(), experiment, allowed, asked.allowDifferent(), notices);
+        return new JoinSetup(asked, experiment, check, machine, continues, setting, notices);
     }
 
-    /** The same training, from pinned code. */
-    public JoinSetup withCode(Map<String, String> variables) {
-        return of(asked.withCode(variables), machine, continues, notices);
-    }
-
-    /** The script as this machine runs it. The experiment must have one. */
-    public Script script() {
-        return experiment.scriptIn(experiment.scripts()).with(asked.code());
+    public JoinSetup with(ScriptSetting prepared) {
+        return of(asked, machine, continues, prepared, notices);
     }
 
     /**
@@ -59,13 +57,7 @@ public record JoinSetup(
      * @param typed null without {@code --members}
      * @param command this machine's, for a number of members
      */
-    public static JoinSetup agreed(
-            WorkerEndpoint endpoint,
-            MemberRange typed,
-            Function<MemberRange, JoinTraining> command,
-            String machine,
-            boolean continues,
-            Consumer<String> notices) {
+    public JoinSetup agreed(WorkerEndpoint endpoint, MemberRange typed, Function<MemberRange, JoinTraining> command) {
         TrainingDescription first = TrainingDescription.parse(endpoint.terms());
         if (typed != null && !typed.equals(first.members())) {
             throw new BadInputException("--members " + typed + " differs from the first machine's "
@@ -76,7 +68,7 @@ public record JoinSetup(
                     "the leader's command lacks --continue; give that option to all machines that may lead, or to none");
         }
         JoinSetup setup =
-                of(withSettingsOf(first, command.apply(first.members()), notices), machine, continues, notices);
+                of(withSettingsOf(first, command.apply(first.members()), notices), machine, continues, setting, notices);
         setup.check.require(first);
         return setup;
     }
@@ -108,6 +100,11 @@ public record JoinSetup(
     /** The scripts of this machine's workers; null for none. */
     public Scripts scripts(Map<String, String> variables) {
         return check.scripts() == null ? null : check.scripts().departing().with(variables);
+    }
+
+    /** Empty for an experiment without a script. */
+    public Optional<Script> script() {
+        return Optional.of(experiment).filter(Experiment::hasScript).map(each -> each.scriptIn(setting.applyTo(each.scripts())));
     }
 
     public RunRecord.Command command() {

@@ -4,7 +4,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import laconic.actor.rules.Roster;
@@ -17,23 +16,9 @@ import laconic.job.training.ModuleOption;
 import laconic.network.auth.Token;
 import laconic.store.RunRecord;
 
-/**
- * What a {@code laconic join} command says to train, as an experiment and as words.
- *
- * @param code the variables with which the scripts find their pinned code
- */
+/** What a {@code laconic join} command says to train, as an experiment and as words. */
 public record JoinTraining(
-        ExperimentOptions experiment,
-        List<String> arguments,
-        boolean allowDifferent,
-        MemberRange members,
-        Map<String, String> code) {
-
-    /** Without pinned code. */
-    public JoinTraining(
-            ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
-        this(experiment, arguments, allowDifferent, members, Map.of());
-    }
+        ExperimentOptions experiment, List<String> arguments, boolean allowDifferent, MemberRange members) {
 
     public static boolean leavesSharesOpen(Experiment given) {
         return given.isAutomatic()
@@ -42,15 +27,11 @@ public record JoinTraining(
     }
 
     public JoinTraining with(MemberRange others) {
-        return new JoinTraining(experiment, arguments, allowDifferent, others, code);
-    }
-
-    public JoinTraining withCode(Map<String, String> variables) {
-        return new JoinTraining(experiment, arguments, allowDifferent, members, variables);
+        return new JoinTraining(experiment, arguments, allowDifferent, others);
     }
 
     public JoinTraining with(ExperimentOptions other) {
-        return new JoinTraining(other, arguments, allowDifferent, members, code);
+        return new JoinTraining(other, arguments, allowDifferent, members);
     }
 
     public RunRecord.Command command(boolean continues) {

@@ -81,6 +81,13 @@ public final class TrainingCheck implements Program.Survey {
         server.complete(first);
     }
 
+    /** For a machine that has outlived its leader: a sentence if the next leader has corrected the script. */
+    public Optional<String> correction(TrainingDescription leader) {
+        return own.inSources(leader)
+                .filter(difference -> !allowsDifferent)
+                .map(difference -> difference + "; give this machine the corrected files, and type its command again");
+    }
+
     /** The scripts of this member; null for none. */
     Scripts scripts() {
         return script == null

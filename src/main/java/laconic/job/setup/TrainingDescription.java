@@ -123,7 +123,7 @@ public record TrainingDescription(
                 .or(() -> inSettings(server));
     }
 
-    private Optional<String> inSources(TrainingDescription server) {
+    Optional<String> inSources(TrainingDescription server) {
         if (sources.isEmpty() || server.sources.isEmpty()) {
             return Optional.empty();
         }

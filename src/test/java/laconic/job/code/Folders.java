@@ -34,25 +34,7 @@ final class Folders {
     }
 
     static CodeFile file(String name, String text) {
-        return CodeFile.of(name, text.getBytes(StandardCharsets.UTF_8), false);
-    }
-
-    static SharedProject share(Path folder) {
-        return SharedProject.of(folder, Path.of("train.py"), List.of());
-    }
-
-    static List<String> names(SharedProject shared) {
-        return shared.project().files().stream().map(CodeFile::name).toList();
-    }
-
-    static byte[] sent(SharedProject shared, List<String> names) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        shared.send(names, new DataOutputStream(bytes));
-        return bytes.toByteArray();
-    }
-
-    static DataInputStream stream(byte[] bytes) {
-        return new DataInputStream(new ByteArrayInputStream(bytes));
+        return new CodeFile(name, text.getBytes(StandardCharsets.UTF_8).length, CodeFile.hash(text), false, Reason.MODULE);
     }
 
     /** Everything below a folder, with the contents of the files. */
@@ -60,7 +42,7 @@ final class Folders {
         Map<Path, String> state = new TreeMap<>();
         try (Stream<Path> paths = Files.walk(folder)) {
             for (Path path : paths.toList()) {
-                state.put(path, Files.isRegularFile(path) ? Files.readString(path) : "");
+                state.put(path, Files.isRegularFile(path) ? Files.readString(path, StandardCharsets.ISO_8859_1) : "");
             }
         }
         return state;

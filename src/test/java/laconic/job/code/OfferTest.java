@@ -18,20 +18,20 @@ class OfferTest {
 
     private static Project project(String digit) {
         return new Project(List.of(
-                new CodeFile("train.py", 1, digit.repeat(64), false),
-                new CodeFile("other.py", 1, "f".repeat(64), false)));
+                new CodeFile("train.py", 1, digit.repeat(64), false, Reason.MODULE),
+                new CodeFile("other.py", 1, "f".repeat(64), false, Reason.MODULE)));
     }
 
     private static Offer offer(List<String> arguments, List<String> overrides) {
-        return new Offer(PROJECT, "train.py", arguments, overrides, "2", "start");
+        return new Offer(PROJECT, "train.py", arguments, overrides, "2", 1);
     }
 
     @Test
     void theHashCoversTheFilesAndTheCommand() {
         List<Offer> offers = List.of(
                 plain,
-                new Offer(project("1"), "train.py", List.of(), List.of(), "2", "start"),
-                new Offer(PROJECT, "other.py", List.of(), List.of(), "2", "start"),
+                new Offer(project("1"), "train.py", List.of(), List.of(), "2", 1),
+                new Offer(PROJECT, "other.py", List.of(), List.of(), "2", 1),
                 offer(List.of("a", "b"), List.of()),
                 offer(List.of("b", "a"), List.of()),
                 offer(List.of("a b"), List.of()),
@@ -44,7 +44,7 @@ class OfferTest {
 
     @Test
     void theHashLeavesOutTheRoundsTheMembersAndTheStart() {
-        Offer retyped = new Offer(PROJECT, "train.py", List.of(), List.of("local.steps=8", "seed=2"), "2..5", "again");
+        Offer retyped = new Offer(PROJECT, "train.py", List.of(), List.of("local.steps=8", "seed=2"), "2..5", 2);
 
         assertThat(retyped.hash()).isEqualTo(plain.hash());
     }
@@ -60,7 +60,7 @@ class OfferTest {
     @ParameterizedTest
     @ValueSource(strings = {"absent.py", "../train.py", "/train.py", ""})
     void theCommandMustNameASharedFile(String file) {
-        byte[] bytes = new Offer(PROJECT, file, List.of(), List.of(), "2", "start").bytes();
+        byte[] bytes = new Offer(PROJECT, file, List.of(), List.of(), "2", 1).bytes();
 
         assertThatThrownBy(() -> Offer.decode(bytes))
                 .isInstanceOf(BadInputException.class)

@@ -1,12 +1,24 @@
 package laconic.job.code;
 
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.io.PrintWriter;
+import java.io.Writer;
+import java.io.ByteArrayInputStream;
+import java.nio.file.attribute.FileTime;
+import laconic.job.code.Parts.Rest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import static org.assertj.core.api.Assertions.assertThatCode;
+
 import static laconic.job.code.Folders.create;
 import static laconic.job.code.Folders.file;
 import static laconic.job.code.Folders.run;
-import static laconic.job.code.Folders.sent;
-import static laconic.job.code.Folders.share;
 import static laconic.job.code.Folders.state;
-import static laconic.job.code.Folders.stream;
 import static laconic.job.code.Folders.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -25,7 +37,6 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
-import laconic.job.code.ProjectFolder.Plan;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +47,10 @@ class ProjectFolderTest {
     @TempDir
     Path top;
 
+    private final List<String> notices = new ArrayList<>();
+    private final List<Rest> asked = new ArrayList<>();
+    private final Set<String> written = new HashSet<>();
+    private final Meter meter = new Meter(new PrintWriter(Writer.nullWriter()));
     private Path first;
     private Path here;
     private ProjectFolder receiver;
@@ -44,50 +59,97 @@ class ProjectFolderTest {
     void createFolders() throws IOException {
         first = top.resolve("first");
         here = Files.createDirectory(top.resolve("here"));
-        receiver = new ProjectFolder(here);
+        receiver = newReceiver();
         create(first, "train.py", "lib/model.py", "rows.csv");
     }
 
-    private Plan plan() {
-        return receiver.plan(share(first).project());
+    @AfterEach
+    void close() {
+        receiver.close();
     }
 
-    private List<String> travel() throws IOException {
-        Plan plan = plan();
-        return receiver.receive(plan, stream(sent(share(first), plan.wanted())));
+    private ProjectFolder newReceiver() {
+        return new ProjectFolder(here, new Digests(Optional.empty(), meter), notices::add);
     }
 
-    private static byte[] contents(String... texts) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
-        Transfer.write(
-                Stream.of(texts)
-                        .map(text -> text.getBytes(StandardCharsets.UTF_8))
-                        .toList(),
-                new DataOutputStream(bytes));
-        return bytes.toByteArray();
+    /** All files of a folder but the hidden ones. */
+    private Project projectOf(Path folder) throws IOException {
+        Digests digests = new Digests(Optional.empty(), meter);
+        List<CodeFile> files = new ArrayList<>();
+        try (Stream<Path> paths = Files.walk(folder)) {
+            for (Path path : paths.filter(Files::isRegularFile).sorted().toList()) {
+                String name = LocalFiles.name(folder, path);
+                if (FileNames.fault(name).isEmpty()) {
+                    files.add(new CodeFile(
+                            name, Files.size(path), digests.of(path), LocalFiles.isExecutable(path), Reason.ASKED));
+                }
+            }
+        }
+        return new Project(files);
+    }
+
+    private void travel() throws IOException {
+        travel(projectOf(first), UnaryOperator.identity());
+    }
+
+    /** @param link changes the bytes on their way */
+    private void travel(Project project, UnaryOperator<byte[]> link) throws IOException {
+        SharedCode code = new SharedCode(new Offer(project, "", List.of(), List.of(), "2", 1), true, first::resolve);
+        asked.clear();
+        receiver.receive(project, written, (rests, reader) -> {
+            asked.addAll(rests);
+            ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+            code.send(rests, new DataOutputStream(bytes));
+            reader.read(new DataInputStream(new ByteArrayInputStream(link.apply(bytes.toByteArray()))));
+        });
+    }
+
+    private List<String> askedNames() {
+        return asked.stream().map(each -> each.file().name()).toList();
+    }
+
+    /** Without the hidden files of a reception. */
+    private Map<Path, String> projectState() throws IOException {
+        Map<Path, String> state = state(top);
+        state.keySet().removeIf(path -> path.toString().matches(".*/\\.laconic-(lock|parts).*"));
+        return state;
     }
 
     private void assertRefusedWithoutWriting(ThrowingCallable action, String words) throws IOException {
-        Map<Path, String> before = state(top);
+        Map<Path, String> before = projectState();
         assertThatThrownBy(action).isInstanceOf(BadInputException.class).hasMessageContaining(words);
-        assertThat(state(top)).isEqualTo(before);
+        assertThat(projectState()).isEqualTo(before);
+    }
+
+    private void writeNoise(String name, int size) throws IOException {
+        byte[] noise = new byte[size];
+        new Random(size).nextBytes(noise);
+        Files.write(first.resolve(name), noise);
     }
 
     @Test
-    void anEmptyFolderGetsTheWholeProject() throws IOException {
-        byte[] noise = new byte[Project.MAX_FILE_BYTES];
-        new Random(1).nextBytes(noise);
-        Files.write(first.resolve("noise"), noise);
-        Files.write(first.resolve("zeros"), new byte[Project.MAX_FILE_BYTES]);
+    void anEmptyFolderGetsTheWholeProjectAndASecondRunNothing() throws IOException {
+        writeNoise("noise", 1_000_001);
+        Files.write(first.resolve("zeros"), new byte[5 * Transfer.BLOCK]);
         write(first, "lib/__init__.py", "");
         create(first, "run.sh");
         first.resolve("run.sh").toFile().setExecutable(true);
-        assertThat(plan().changes()).isEmpty();
-        assertThat(here).isEmptyDirectory();
-        assertThat(travel()).isEmpty();
-        assertThat(share(here).project()).isEqualTo(share(first).project());
-        assertThat(plan().wanted()).isEmpty();
-        assertThat(plan().changes()).isEmpty();
+        travel();
+        assertThat(projectOf(here)).isEqualTo(projectOf(first));
+        assertThat(here.resolve(Parts.FOLDER)).doesNotExist();
+        travel();
+        assertThat(asked).isEmpty();
+        assertThat(notices).isEmpty();
+    }
+
+    @Test
+    void textTravelsDeflated() throws IOException {
+        write(first, "rows.csv", "{\"text\": \"one more row\"}\n".repeat(50_000));
+        travel(projectOf(first), bytes -> {
+            assertThat(bytes).hasSizeLessThan(50_000);
+            return bytes;
+        });
+        assertThat(here.resolve("rows.csv")).hasSameBinaryContentAs(first.resolve("rows.csv"));
     }
 
     @Test
@@ -97,12 +159,12 @@ class ProjectFolderTest {
         write(first, "train.py", "corrected");
         create(first, "new.py");
         Files.delete(first.resolve("lib/model.py"));
-        assertThat(plan().wanted()).containsExactly("new.py", "train.py");
-        assertThat(plan().changes()).containsExactly("new: new.py", "changed: train.py", "removed: lib/model.py");
         travel();
+        assertThat(askedNames()).containsExactly("new.py", "train.py");
+        assertThat(notices).containsExactly("new: new.py", "changed: train.py", "removed: lib/model.py");
         assertThat(here.resolve("train.py")).hasContent("corrected");
         assertThat(here.toFile().list())
-                .containsExactlyInAnyOrder(Receipt.FILE, "new.py", "result.txt", "rows.csv", "train.py");
+                .containsExactlyInAnyOrder(Receipt.FILE, FolderLock.FILE, "new.py", "result.txt", "rows.csv", "train.py");
     }
 
     @Test
@@ -122,7 +184,7 @@ class ProjectFolderTest {
         }
         create(first, "lib", "rows.csv/part");
         travel();
-        assertThat(share(here).project()).isEqualTo(share(first).project());
+        assertThat(projectOf(here)).isEqualTo(projectOf(first));
     }
 
     @Test
@@ -143,7 +205,7 @@ class ProjectFolderTest {
         for (String name : List.of("../escaped.py", top.resolve("escaped.py").toString())) {
             Project offered = new Project(List.of(file("a.py", "a"), file(name, "b")));
             assertRefusedWithoutWriting(
-                    () -> receiver.receive(receiver.plan(offered), stream(contents("a", "b"))), name);
+                    () -> travel(offered, UnaryOperator.identity()), name);
         }
     }
 
@@ -160,61 +222,98 @@ class ProjectFolderTest {
     }
 
     @Test
-    void refusesALinkThatAppearsAfterThePlan() throws IOException {
-        Plan plan = plan();
-        Files.createSymbolicLink(here.resolve("lib"), Files.createDirectory(top.resolve("outside")));
-        assertRefusedWithoutWriting(
-                () -> receiver.receive(plan, stream(sent(share(first), plan.wanted()))), "through the link");
+    void refusesALinkThatAppearsDuringTheTransfer() throws IOException {
+        Path outside = Files.createDirectory(top.resolve("outside"));
+        UnaryOperator<byte[]> link = bytes -> {
+            assertThatCode(() -> Files.createSymbolicLink(here.resolve("lib"), outside)).doesNotThrowAnyException();
+            return bytes;
+        };
+        assertThatThrownBy(() -> travel(projectOf(first), link)).hasMessageContaining("through the link");
+        assertThat(outside).isEmptyDirectory();
+    }
+
+    @Test
+    void thePartsAreNotWrittenThroughALink() throws IOException {
+        create(top, "outside/mine");
+        Files.createSymbolicLink(here.resolve(Parts.FOLDER), top.resolve("outside"));
+        travel();
+        assertThat(top.resolve("outside").toFile().list()).containsExactly("mine");
     }
 
     @Test
     void theRightContentMayLieBehindALinkAndIsNeverDeletedThere() throws IOException {
         travel();
         Files.createSymbolicLink(here.resolve("lib"), Files.move(here.resolve("lib"), top.resolve("outside")));
-        assertThat(travel()).isEmpty();
+        travel();
         Files.delete(first.resolve("lib/model.py"));
         travel();
         assertThat(top.resolve("outside/model.py")).exists();
     }
 
-    @Test
-    void refusesOtherContentsThanListed() throws IOException {
-        Plan plan = receiver.plan(new Project(List.of(file("a.py", "a"), file("b/c.py", "bc"))));
-        Map<byte[], String> cases = Map.of(
-                contents("a", "bcd"), "more than the 2 bytes",
-                contents("a", "b".repeat(10_000)), "more than the 2 bytes",
-                contents("a", "b".repeat(5_000_000)), "more than the 2 bytes",
-                contents("a", "xy"), "another content",
-                contents("a", "b"), "another content",
-                contents("a", "bc", "d"), "came with 3 files",
-                ByteBuffer.allocate(8).putInt(2).putInt(-1).array(), "more than the 1 bytes",
-                ByteBuffer.allocate(12).putInt(2).putInt(4).array(), "another content");
-        for (Map.Entry<byte[], String> each : cases.entrySet()) {
-            assertRefusedWithoutWriting(() -> receiver.receive(plan, stream(each.getKey())), each.getValue());
-        }
+    @ParameterizedTest
+    @ValueSource(strings = {"rows.CSV", "more rows than listed", ""})
+    void refusesAFileThatHasChangedAtItsSender(String text) throws IOException {
+        Project listed = projectOf(first);
+        write(first, "rows.csv", text);
+        assertRefusedWithoutWriting(
+                () -> travel(listed, UnaryOperator.identity()), "rows.csv has changed on the sharing machine");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {-2, 0, 3, 13, Integer.MAX_VALUE})
+    void refusesABlockOfAnotherLength(int length) throws IOException {
+        assertRefusedWithoutWriting(
+                () -> travel(
+                        projectOf(first),
+                        bytes -> ByteBuffer.wrap(bytes).putInt(0, length).array()),
+                "other bytes than its listing");
     }
 
     @Test
-    void refusesBytesBehindTheEndOfAFile() throws IOException {
-        Plan plan = receiver.plan(new Project(List.of(file("a.py", "a"))));
-        byte[] sound = contents("a");
-        byte[] longer = Arrays.copyOf(sound, sound.length + 1);
-        ByteBuffer.wrap(longer).putInt(4, longer.length - 8);
-        assertRefusedWithoutWriting(() -> receiver.receive(plan, stream(longer)), "more than");
+    void aBrokenTransferGoesOnWhereItWasAlsoInAnotherCommand() throws IOException {
+        writeNoise("rows.csv", 10 * Transfer.BLOCK + 5);
+        List<Long> offsets = new ArrayList<>();
+        for (int outage = 0; outage < 3; outage++) {
+            assertThatThrownBy(() -> travel(projectOf(first), bytes -> Arrays.copyOf(bytes, 7 * Transfer.BLOCK / 2)))
+                    .isInstanceOf(IOException.class);
+            offsets.add(asked.get(asked.size() - 2).offset() / Transfer.BLOCK);
+            assertThat(projectOf(here).files()).isEmpty();
+            receiver = newReceiver();
+        }
+        travel();
+        assertThat(offsets).containsExactly(0L, 3L, 6L);
+        assertThat(askedNames()).containsExactly("rows.csv", "train.py");
+        assertThat(asked.getFirst().bytes()).isEqualTo(Transfer.BLOCK + 5);
+        assertThat(projectOf(here)).isEqualTo(projectOf(first));
     }
 
     @Test
-    void aBrokenStreamWritesNothingAndASoundOneStaysUsable() throws IOException {
-        Plan plan = plan();
-        byte[] bytes = sent(share(first), plan.wanted());
-        for (int length = 0; length < bytes.length; length++) {
-            DataInputStream in = stream(Arrays.copyOf(bytes, length));
-            assertThatThrownBy(() -> receiver.receive(plan, in)).isInstanceOf(IOException.class);
-        }
-        assertThat(here).isEmptyDirectory();
-        DataInputStream in = stream(Arrays.copyOf(bytes, bytes.length + 3));
-        receiver.receive(plan, in);
-        assertThat(in.available()).isEqualTo(3);
+    void aPartThatACrashHasDamagedIsFetchedAgain() throws IOException {
+        writeNoise("rows.csv", 3 * Transfer.BLOCK);
+        Project project = projectOf(first);
+        assertThatThrownBy(() -> travel(project, bytes -> Arrays.copyOf(bytes, 2 * Transfer.BLOCK)))
+                .isInstanceOf(IOException.class);
+        Files.write(new Parts(here).of(project.files().get(1)), new byte[100]);
+        assertThatThrownBy(this::travel).isInstanceOf(IOException.class).hasMessageContaining("was damaged");
+        travel();
+        assertThat(projectOf(here)).isEqualTo(project);
+    }
+
+    @Test
+    void aLargeFileIsReadAgainOnlyAfterAChange() throws IOException {
+        writeNoise("large", 5_000_000);
+        Path file = first.resolve("large");
+        Optional<Path> state = Optional.of(top.resolve("state"));
+        String digest = new Digests(state, meter).of(file);
+        long before = meter.activity();
+        assertThat(new Digests(state, meter).of(file)).isEqualTo(digest);
+        assertThat(meter.activity()).isEqualTo(before + 1);
+
+        FileTime time = Files.getLastModifiedTime(file);
+        Files.write(file, new byte[5_000_000]);
+        Files.setLastModifiedTime(file, time);
+        assertThat(new Digests(state, meter).of(file))
+                .isEqualTo("b39781589c4403fb82174c9647a010464cff38bad976547d339899b00053a545");
     }
 
     @Test
@@ -230,20 +329,32 @@ class ProjectFolderTest {
     }
 
     @Test
-    void keepsThisMachinesData() throws IOException {
+    void neverTrainsOnOtherDataThanSharedAndKeepsThisMachines() throws IOException {
         travel();
         write(here, "rows.csv", "my rows");
-        write(first, "rows.csv", "new rows");
-        assertThat(travel()).containsExactly("this machine keeps its own version of rows.csv");
+        assertRefusedWithoutWriting(this::travel, "differs from the shared file");
         Files.delete(first.resolve("rows.csv"));
         travel();
         assertThat(here.resolve("rows.csv")).hasContent("my rows");
     }
 
     @Test
+    void whatTheScriptHasWrittenIsNoLocalEdit() throws IOException {
+        create(first, "args.yaml", "used.yaml");
+        travel();
+        write(here, "args.yaml", "pid: 1");
+        write(here, "used.yaml", "pid: 1");
+        written.addAll(List.of("args.yaml", "used.yaml"));
+        Files.delete(first.resolve("used.yaml"));
+        travel();
+        assertThat(here.resolve("args.yaml")).hasContent("args.yaml");
+        assertThat(here.resolve("used.yaml")).hasContent("pid: 1");
+    }
+
+    @Test
     void aFileThatWasHereAlreadyStaysThisMachines() throws IOException {
         create(here, "rows.csv");
-        assertThat(travel()).isEmpty();
+        travel();
         Files.delete(first.resolve("rows.csv"));
         travel();
         assertThat(here.resolve("rows.csv")).exists();
@@ -259,18 +370,9 @@ class ProjectFolderTest {
     }
 
     @Test
-    void twoMachinesMayReceiveIntoOneFolder() throws IOException {
-        Plan plan = plan();
-        travel();
-        receiver.receive(plan, stream(sent(share(first), plan.wanted())));
-        write(first, "train.py", "corrected");
-        travel();
-        assertThat(here.resolve("train.py")).hasContent("corrected");
-    }
-
-    @Test
     void anInterruptedCorrectionIsNoLocalEdit() throws IOException {
         travel();
+        Files.createDirectory(here.resolve(Parts.FOLDER));
         Receipt.read(here)
                 .with(List.of(file("train.py", "second"), file("lib/model.py", "second")))
                 .write(here);
@@ -278,7 +380,7 @@ class ProjectFolderTest {
         write(first, "train.py", "third");
         write(first, "lib/model.py", "third");
         travel();
-        assertThat(share(here).project()).isEqualTo(share(first).project());
+        assertThat(projectOf(here)).isEqualTo(projectOf(first));
     }
 
     @Test
@@ -287,8 +389,8 @@ class ProjectFolderTest {
         String outside = Receipt.Entry.of(file("../victim.txt", "x"), true).line();
         for (String text : List.of(outside, "nonsense")) {
             write(here, Receipt.FILE, text);
-            assertThat(plan().changes()).isEmpty();
             travel();
+            assertThat(notices).isEmpty();
             assertThat(top.resolve("victim.txt")).exists();
         }
     }

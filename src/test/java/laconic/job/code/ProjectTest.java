@@ -1,5 +1,7 @@
 package laconic.job.code;
 
+import java.util.Collections;
+
 import static laconic.job.code.Folders.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -23,9 +25,9 @@ class ProjectTest {
         return new Project(Arrays.asList(files));
     }
 
-    private static Project many(int count, int size) {
+    private static Project many(int count, long size) {
         return new Project(IntStream.range(0, count)
-                .mapToObj(k -> new CodeFile("f" + k, size, HASH, false))
+                .mapToObj(k -> new CodeFile("f" + k, size, HASH, false, Reason.MODULE))
                 .toList());
     }
 
@@ -72,9 +74,9 @@ class ProjectTest {
     }
 
     @Test
-    void allowsOrdinaryNamesAndTheLimitsThemselves() {
+    void allowsOrdinaryNamesManyFilesAndLargeOnes() {
         Project names = project(file("a..b", ""), file("my notes.md", ""), file("größe.py", ""), file("a/runs/b", ""));
-        for (Project each : List.of(names, many(2000, 0), many(20, 1_000_000))) {
+        for (Project each : List.of(names, many(20_000, 0), many(20, 1L << 40))) {
             assertThatCode(each::check).doesNotThrowAnyException();
         }
     }
@@ -91,18 +93,17 @@ class ProjectTest {
     @Test
     void refusesWhatIsPastALimit() {
         assertRefused(many(1, -1), "-1 bytes");
-        assertRefused(many(1, 1_000_001), "1 MB");
-        assertRefused(many(21, 1_000_000), "20 MB");
-        assertRefused(many(2001, 0), "2000");
+        assertRefused(many(1, Long.MAX_VALUE), "a size of");
+        assertRefused(new Project(Collections.nCopies(2_000_001, file("a", ""))), "pack small files into archives");
     }
 
     @Test
     void refusesMissingValues() {
         assertRefused(new Project(null), "no list");
         assertRefused(project((CodeFile) null), "without a name");
-        assertRefused(project(new CodeFile(null, 0, HASH, false)), "without a name");
-        assertRefused(project(new CodeFile("a", 0, null, false)), "no SHA-256");
-        assertRefused(project(new CodeFile("a", 0, "abc", false)), "no SHA-256");
+        assertRefused(project(new CodeFile(null, 0, HASH, false, Reason.MODULE)), "without a name");
+        assertRefused(project(new CodeFile("a", 0, null, false, Reason.MODULE)), "no SHA-256");
+        assertRefused(project(new CodeFile("a", 0, "abc", false, Reason.MODULE)), "no SHA-256");
     }
 
     @Test
@@ -116,17 +117,34 @@ class ProjectTest {
                                 project(a, file("c", "1")),
                                 project(a, file("b", "2")),
                                 project(file("a", "1"), file("b", "")),
-                                project(new CodeFile("a", 0, HASH, true), b))
+                                project(new CodeFile("a", 0, HASH, true, Reason.ASKED), b))
                         .map(Project::hash))
                 .doesNotHaveDuplicates();
     }
 
     @Test
     void travelsAsARecordAndListsItsFiles() throws Exception {
-        Project project = project(file("a.py", "abc"), new CodeFile("b/c.sh", 1500, HASH, true));
+        Project project = project(file("a.py", "abc"), new CodeFile("b/c.sh", 1500, HASH, true, Reason.ASKED));
         assertThat(Records.decode(Project.class, Records.encode(Project.class, project)))
                 .isEqualTo(project);
         assertThat(project.bytes()).isEqualTo(1503);
-        assertThat(project.lines()).containsExactly("      3 B  a.py", "   1.5 kB  b/c.sh (executable)");
+        assertThat(Listing.lines(project))
+                .map(line -> line.replaceAll(" +", " "))
+                .containsExactly(" 3 B a.py module", " 1.5 kB b/c.sh (executable) --share");
+    }
+
+    @Test
+    void manyFilesWithOneReasonAreListedByTheirFolders() {
+        Stream<CodeFile> images = IntStream.range(0, 300)
+                .mapToObj(k -> new CodeFile("data/class" + k % 2 + "/" + k + ".png", 10_000_000, HASH, false, Reason.ASKED));
+        Project project =
+                new Project(Stream.concat(images, Stream.of(file("lib/a.py", "a"))).toList());
+
+        assertThat(Listing.lines(project))
+                .map(line -> line.replaceAll(" +", " "))
+                .containsExactly(
+                        " 1 B lib/a.py module",
+                        " 1.5 GB data/class0/ (150 files) --share",
+                        " 1.5 GB data/class1/ (150 files) --share");
     }
 }
