@@ -396,6 +396,13 @@ enum Mutant {
             "job/Backup.java",
             "job.isStopFinal() ? keeper.status() : keeper.resume()",
             "keeper.status()"),
+    OLD_CODE_IS_ADMITTED(Target.WHOLE_JOB, "job/CodeVersion.java", "if (leaders.equals(hash)) {", "if (!isOrigin || leaders.equals(hash)) {"),
+    LEADER_UNDOES_A_CORRECTION(Target.WHOLE_JOB, "job/CodeVersion.java", "!isOrigin && start < other.start", "false"),
+    BROKEN_RECEPTION_TRAINS(
+            Target.WHOLE_JOB,
+            "job/Attempts.java",
+            "if (!(failure instanceof AttemptsPort.Interrupted)) {",
+            "if (phases.is(Phase.RECEIVING)) { install(); return; } else if (false) {"),
     HUNG_LEADER_KEEPS_THE_LEAD(Target.WHOLE_JOB, "job/Term.java", "onHealth(health.check());", ""),
     REMOVED_WORKER_IS_DEALT_STEPS(
             Target.WHOLE_JOB, "script/hub/LoopHub.java", "if (!reachable.get(worker)) {", "if (false) {"),

@@ -48,6 +48,7 @@ final class Cluster {
     }
 
     private final World world;
+    private final Command leader;
     private final Mailbox mailbox;
     private final Map<Command, Connection> links = new LinkedHashMap<>();
     private final Seat[] seats;
@@ -60,8 +61,9 @@ final class Cluster {
     private BitSet told;
     private Consumer<BitSet> onReachable;
 
-    Cluster(World world, Mailbox process) {
+    Cluster(World world, Command leader, Mailbox process) {
         this.world = world;
+        this.leader = leader;
         mailbox = process.child();
         seats = new Seat[world.scripts.n];
         mailbox.every(TICK, this::tick);
@@ -123,6 +125,7 @@ final class Cluster {
      * @param former the processes that the last server's cluster had
      */
     void begin(NodeHost node, long ofSession, boolean resumes, List<Long> former, Consumer<BitSet> listener) {
+        world.project.onPlacement(leader);
         hub = node;
         session = ofSession;
         onReachable = listener;
@@ -213,6 +216,7 @@ final class Cluster {
         if (to < seats.length) {
             send(sender, to, message);
         } else if (hub != null) {
+            world.project.onTraining(seats[sender].member.command, leader);
             hub.deliver(sender, message);
         }
     }

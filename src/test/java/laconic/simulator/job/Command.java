@@ -1,5 +1,8 @@
 package laconic.simulator.job;
 
+import laconic.job.CodeVersion;
+import laconic.job.AttemptsPort;
+
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +29,7 @@ import laconic.job.election.Standing;
 import laconic.process.Timeouts;
 import laconic.simulator.job.SimulatedNetwork.Connection;
 
-/** One process of {@code laconic join}: the real {@link Machine} with its simulated ports, and its link to the leader's endpoint. */
+/** One process of {@code laconic join}, or one attempt of a {@link Receiver}: the real {@link Machine} with its simulated ports, and its link to the leader's endpoint. */
 final class Command implements MachinePort, Terminal {
 
     private static final long RETRY = Clock.SECOND / 2;
@@ -39,6 +42,13 @@ final class Command implements MachinePort, Terminal {
     final ElectionConnections election;
     final long process;
     final long started;
+    final Optional<CodeVersion> code;
+
+    /** Of the files that its script runs. */
+    final int runningVersion;
+
+    long announcements;
+    boolean isSignalled;
 
     /** Null before this machine's first term. */
     Server server;
@@ -66,10 +76,13 @@ final class Command implements MachinePort, Terminal {
     private long term;
     private int leaderPlace;
     private boolean leads;
+    private boolean isLeaving;
 
-    Command(World world, Computer computer, BiConsumer<Command, Ending> onExit) {
+    Command(World world, Computer computer, Optional<CodeVersion> code, int version, BiConsumer<Command, Ending> onExit) {
         this.world = world;
         this.computer = computer;
+        this.code = code;
+        runningVersion = version;
         files = computer.files;
         mailbox = new Mailbox(world.clock);
         process = world.nextNumber();
@@ -84,6 +97,7 @@ final class Command implements MachinePort, Terminal {
                 shape.addressList(),
                 shape.hasFixedLeader(),
                 shape.isInPods(),
+                code,
                 Shape.WAITS,
                 Timeouts.current());
         Consumer<Ending> exit = ending -> {
@@ -108,6 +122,7 @@ final class Command implements MachinePort, Terminal {
     }
 
     void signal() {
+        isSignalled = true;
         host.tell(new Machine.Signalled(PATIENCE));
     }
 
@@ -122,6 +137,20 @@ final class Command implements MachinePort, Terminal {
     /** This machine's server, while its endpoint is open. */
     Optional<Server> serving() {
         return Optional.ofNullable(server).filter(each -> each.cluster.isOpen());
+    }
+
+    /** A machine that is ending does not answer a call for its code. */
+    boolean sharesCode() {
+        return computer.index < world.shape.addresses() && !isLeaving && !(server != null && server.isEnding && serving().isPresent());
+    }
+
+    AttemptsPort.Source asSource(String address) {
+        return new AttemptsPort.Source(address, code, serving().isPresent() || world.shape.hasFixedLeader(), false);
+    }
+
+    @Override
+    public long announcements() {
+        return announcements;
     }
 
     @Override
@@ -142,6 +171,7 @@ final class Command implements MachinePort, Terminal {
     @Override
     public void follow(Standing standing, RunCopy copy) {
         removed = copy.removed();
+        isLeaving = standing.self().isLeaving();
         if (!world.shape.hasFixedLeader() && (standing.term() != term || standing.leaderPlace() != leaderPlace)) {
             term = standing.term();
             leads = standing.leaderPlace() == standing.self().place();
@@ -156,6 +186,12 @@ final class Command implements MachinePort, Terminal {
         }
         (leads ? Optional.of(this) : world.network.dial(this, leaderPlace))
                 .ifPresent(leader -> leader.serving().ifPresent(found -> {
+                    Optional<String> objection = code.flatMap(
+                            own -> own.objection(leader.code.orElseThrow().hash()));
+                    if (objection.isPresent()) {
+                        election.exclude(objection.get());
+                        return;
+                    }
                     link = world.network.connect(this, leader, LINK_SILENCE, () -> {});
                     cluster = found.cluster;
                     cluster.admit(link);

@@ -1,5 +1,7 @@
 package laconic.simulator.job;
 
+import laconic.job.CodeVersion;
+
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -16,6 +18,8 @@ final class Computer {
 
         /** By session. */
         final Map<Long, WorkerCheckpoint> checkpoints = new TreeMap<>();
+
+        final Receiver.Folder project = new Receiver.Folder();
 
         Promise promise = Promise.NONE;
 
@@ -51,6 +55,7 @@ final class Computer {
 
     private final World world;
     private Command command;
+    private Receiver receiver;
     private int disks;
 
     Computer(World world, int index) {
@@ -78,12 +83,32 @@ final class Computer {
         return Optional.ofNullable(command).filter(each -> each.mailbox.isOpen());
     }
 
+    Optional<Receiver> receiving() {
+        return Optional.ofNullable(receiver).filter(each -> each.mailbox.isOpen());
+    }
+
+    boolean isBusy() {
+        return running().isPresent() || receiving().isPresent();
+    }
+
     /** Does nothing while the command runs. */
     void start(BiConsumer<Command, Ending> onExit) {
-        if (running().isEmpty()) {
-            runDisk.remount();
-            command = new Command(world, this, onExit);
+        if (isBusy()) {
+            return;
         }
+        if (world.project.isReceivedBy(this)) {
+            receiver = new Receiver(world, this, onExit);
+        } else {
+            Optional<CodeVersion> code = world.project.typed();
+            run(code, code.map(SharedProject::versionOf).orElse(0), onExit);
+        }
+    }
+
+    /** @param version of the files that its script runs */
+    Command run(Optional<CodeVersion> code, int version, BiConsumer<Command, Ending> onExit) {
+        runDisk.remount();
+        command = new Command(world, this, code, version, onExit);
+        return command;
     }
 
     @Override

@@ -1,5 +1,7 @@
 package laconic.simulator.job;
 
+import laconic.job.Ending;
+
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +57,10 @@ final class ElectionConnections implements VotingPort {
     @Override
     public OptionalInt knownPlace() {
         return world.shape.hasFixedLeader() && own.computer.index == 0 ? OptionalInt.of(0) : OptionalInt.empty();
+    }
+
+    void exclude(String sentence) {
+        receiver.accept(new Voting.Excluded(Ending.badInput(sentence)));
     }
 
     @Override

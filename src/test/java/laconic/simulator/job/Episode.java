@@ -9,6 +9,7 @@ enum Episode {
     OWN_DATA,
     KEEPER,
     PODS,
+    SHARED_CODE,
 
     // The faults.
     CRASH,
@@ -24,8 +25,13 @@ enum Episode {
     SIGNAL,
     STOP_REQUEST,
     ACCIDENT,
+    CORRECTION,
+    CRASH_IN_RECEPTION,
 
     // What the job does.
+    RECEPTION,
+    RESUMED_RECEPTION,
+    CORRECTED_TRAINING,
     TERM,
     TAKEOVER,
     GIVE_UP,

@@ -73,9 +73,47 @@ final class Faults {
                 world.clock.after(dice.seconds(0, 1.2 * seconds), () -> begin(burst));
             }
         }
-        world.story.listen(
-                episode -> Optional.ofNullable(waiting.remove(episode)).ifPresent(this::begin));
+        if (world.project.isShared) {
+            drawCorrections(seconds);
+        }
+        world.story.listen(episode -> {
+            Optional.ofNullable(waiting.remove(episode)).ifPresent(this::begin);
+            if (episode == Episode.RECEPTION && world.project.dice.oneIn(4)) {
+                world.clock.after(world.project.dice.seconds(0, 7), unlessOver(this::disturbReception));
+            }
+        });
         world.clock.after(dice.seconds(1.2 * seconds, 2 * seconds), this::end);
+    }
+
+    private void drawCorrections(double seconds) {
+        Dice own = world.project.dice;
+        for (int left = own.random().nextInt(1, 4); left > 0; left--) {
+            world.clock.after(own.seconds(0, 1.2 * seconds), unlessOver(this::correct));
+        }
+    }
+
+    /** The guide's user stops the run first. Others kill their command, or only edit. */
+    private void correct() {
+        Dice own = world.project.dice;
+        Computer origin = world.computers.getFirst();
+        world.project.edit();
+        switch (own.random().nextInt(4)) {
+            case 0 -> crash(origin, false);
+            case 1, 2 -> stop();
+            default -> {}
+        }
+        operator.restart(origin, own.seconds(0.5, 30));
+    }
+
+    /** Hits a machine that receives, or its source. */
+    private void disturbReception() {
+        Dice own = world.project.dice;
+        Computer victim = own.anyOf(world.computers);
+        if (own.oneIn(4)) {
+            world.project.edit();
+        }
+        crash(victim, false);
+        operator.restart(victim, own.seconds(0.5, 10));
     }
 
     private void begin(List<Runnable> burst) {
@@ -150,12 +188,14 @@ final class Faults {
     /** Without its disk, a fixed leader would have another token, and so be another job's. */
     private void crash(Computer victim, boolean losesDisks) {
         boolean isPowerCut = dice.oneIn(2);
+        victim.receiving().ifPresent(Receiver::kill);
         victim.running().ifPresent(command -> {
             world.story.tell(command, Episode.CRASH, isPowerCut ? "by a power cut" : "");
             command.kill(isPowerCut);
         });
         if (losesDisks && !(world.shape.hasFixedLeader() && victim.index == 0)) {
             world.story.tell(victim, Episode.LOST_DISK, "");
+            world.project.onLostDisk();
             victim.replaceDisks();
         }
     }
@@ -257,6 +297,7 @@ final class Faults {
     }
 
     private void signal(Computer victim) {
+        victim.receiving().filter(any -> victim.running().isEmpty()).ifPresent(Receiver::kill);
         victim.running().ifPresent(command -> {
             world.story.tell(command, Episode.SIGNAL, "");
             command.signal();

@@ -160,8 +160,8 @@ final class Operator {
 
     private void awaitEnd(long deadline) {
         world.clock.after(4 * Clock.SECOND, () -> {
-            if (!world.commands().isEmpty()) {
-                story.require(world.now() < deadline, "the commands of " + world.commands() + " do not end");
+            if (!world.busyComputers().isEmpty()) {
+                story.require(world.now() < deadline, "the commands of " + world.busyComputers() + " do not end");
                 awaitEnd(deadline);
             } else if (isFinished()) {
                 isOver = true;

@@ -35,6 +35,8 @@ final class Server implements ServerPort {
     private static final long FOR_CHECKPOINT = 20 * Clock.SECOND;
 
     final Cluster cluster;
+
+    boolean isEnding;
     final Command command;
     final Consumer<Term.Event> term;
     final long opened;
@@ -73,7 +75,7 @@ final class Server implements ServerPort {
         this.term = term;
         disk = command.computer.runDisk;
         run = command.mailbox.child();
-        cluster = new Cluster(world, command.mailbox);
+        cluster = new Cluster(world, command, command.mailbox);
         opened = world.now();
         world.story.tell(command, Episode.TERM, Long.toString(number));
     }
@@ -213,6 +215,11 @@ final class Server implements ServerPort {
         if (world.now() - waitsSince > (hub == null ? 2 * timeout : timeout)) {
             fail("too few members have come");
         }
+    }
+
+    @Override
+    public long announcements() {
+        return command.announcements;
     }
 
     private void begin() {
@@ -380,6 +387,7 @@ final class Server implements ServerPort {
 
     @Override
     public CompletableFuture<Optional<KeptAtStop>> checkpointAll() {
+        isEnding = true;
         CompletableFuture<KeptAtStop> kept = new CompletableFuture<>();
         if (hub != null && run.isOpen()) {
             hub.expectStop();
@@ -405,6 +413,7 @@ final class Server implements ServerPort {
 
     @Override
     public CompletableFuture<Outcome> stopRun(Ending end) {
+        isEnding = true;
         stopHub();
         return command.mailbox
                 .pause(world.seconds(0, 0.2))

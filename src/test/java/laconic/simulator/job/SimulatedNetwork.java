@@ -65,6 +65,11 @@ final class SimulatedNetwork {
         return resolve(place).filter(to -> answer(from, to));
     }
 
+    /** The command that answers a machine which has none yet. */
+    Optional<Command> reach(Computer from, int place) {
+        return resolve(place).filter(to -> to.mailbox.isRunning() && connects(from.index, to.computer.index));
+    }
+
     private boolean answer(Command one, Command other) {
         return one.mailbox.isRunning()
                 && other.mailbox.isRunning()

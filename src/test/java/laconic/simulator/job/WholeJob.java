@@ -12,12 +12,16 @@ public final class WholeJob {
 
     /** Runs the job. */
     public WholeJob(long seed) {
-        this(seed, (world, operator) -> new Faults(world, operator).draw());
+        this(new World(seed, true), (world, operator) -> new Faults(world, operator).draw());
     }
 
     /** @param faults must tell the operator when they are over */
     WholeJob(long seed, BiConsumer<World, Operator> faults) {
-        world = new World(seed);
+        this(new World(seed), faults);
+    }
+
+    private WholeJob(World world, BiConsumer<World, Operator> faults) {
+        this.world = world;
         Operator operator = new Operator(world);
         operator.startAll();
         faults.accept(world, operator);

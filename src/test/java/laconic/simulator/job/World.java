@@ -25,6 +25,7 @@ final class World {
     final Dice lengths;
 
     final Shape shape;
+    final SharedProject project;
     final Scripts scripts;
     final JobNodes nodes;
     final List<Computer> computers;
@@ -41,8 +42,14 @@ final class World {
     private long numbers;
 
     World(long seed) {
+        this(seed, false);
+    }
+
+    /** @param mayShareCode whether the seed may draw a job with shared code */
+    World(long seed, boolean mayShareCode) {
         random = new SplittableRandom(seed);
         shape = Shape.draw(random);
+        project = new SharedProject(this, seed, mayShareCode);
         fate = new Dice(random.split());
         delays = new Dice(random);
         lengths = new Dice(new SplittableRandom(~seed));
@@ -73,6 +80,9 @@ final class World {
         keeper = new KeeperVolume(this);
         story.tell("job", shape + ", " + steps + " steps, shares " + Arrays.toString(shares));
         shape.episodes().forEach(story.episodes()::add);
+        if (project.isShared) {
+            story.episodes().add(Episode.SHARED_CODE);
+        }
     }
 
     long now() {
@@ -97,6 +107,11 @@ final class World {
 
     boolean isCalmSince(long time) {
         return disturbedUntil < time;
+    }
+
+    /** Also those that only receive their code, or wait for a correction. */
+    List<Computer> busyComputers() {
+        return computers.stream().filter(Computer::isBusy).toList();
     }
 
     List<Command> commands() {
