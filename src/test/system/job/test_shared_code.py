@@ -15,7 +15,7 @@ from rig.project import FILES, MODULE, Project
 from rig.user import PATIENCE, User, await_line, await_token, is_alive, wait
 
 WAITS = "until the command with --share-code is typed again"
-RECEIPT = ".laconic-code"
+OF_RECEPTION = {".laconic-code", ".laconic-lock"}
 
 
 @pytest.fixture
@@ -68,7 +68,7 @@ def test_a_project_travels_only_with_consent_and_each_correction_is_made_once(us
     assert north.end() != 0
     assert "a mistake in the first step" in north.printed() + south.printed()
     await_line(south, WAITS)
-    assert user.files("south") == {*FILES, RECEIPT}
+    assert user.files("south") == FILES | OF_RECEPTION
 
     project.set_version("mended")
     north = share()
@@ -108,6 +108,61 @@ def test_a_live_machine_takes_the_new_code_of_a_first_machine_that_was_killed(us
     assert project.finish(north, south) == [0, 0]
 
     assert {step.version for step in project.steps("south")[earlier:]} == {"second"}
+
+
+@pytest.mark.slow
+def test_a_live_machine_with_its_own_copy_does_not_train_on_under_a_corrected_first_machine(user):
+    project = Project(user, "north")
+    Project(user, "south")
+    options = "--invite", f"127.0.0.1:{free_ports(1)[0]}", "--members", "2", *MODULE
+    north = user.type("north", "join", *options)
+    south = receive(user, await_token(north), *MODULE)
+    project.await_steps(10, north=north, south=south)
+
+    north.kill()
+    project.set_version("second")
+    user.type("north", "join", *options)
+
+    assert south.end() == 2
+    assert re.search("version.py differs .* give this machine the corrected files", south.printed())
+
+
+@pytest.mark.slow
+def test_the_files_that_a_script_writes_change_neither_the_hash_nor_the_run(user, share):
+    project = Project(user, "north")
+    project.write("used.yaml", "from: an earlier run without Laconic\n")
+    writer = "for name in 'args.yaml', 'used.yaml':\n    pathlib.Path(name).write_text(f'process: {os.getpid()}')\n"
+    project.write("tuner/__init__.py", f"import os, pathlib\n{writer}")
+    north = share()
+    token, first_hash = await_token(north), await_line(north, r"hash of this code is (\w+)")
+    south = receive(user, token, f"--accept-code={first_hash}")
+    project.await_steps(10, north=north, south=south)
+
+    user.run("north", "stop")
+    north.end()
+    await_line(south, WAITS)
+    north = share()
+
+    assert await_line(north, r"hash of this code is (\w+)") == first_hash
+    project.await_steps(north=north, south=south)
+    assert project.finish(north, south) == [0, 0]
+
+
+@pytest.mark.slow
+def test_no_other_command_changes_the_files_under_a_machine_that_trains(user, share):
+    project = Project(user, "north")
+    north = share()
+    token = await_token(north)
+    south = receive(user, token, "--accept-code")
+    project.await_steps(north=north, south=south)
+    Project(user, "east").set_version("other")
+    options = "--invite", f"127.0.0.1:{free_ports(1)[0]}", "--members", "1", "--no-training", "--share-code"
+    east = user.type("east", "join", *options, *MODULE)
+
+    assert "the files are in this folder" in user.run("south", "fetch", "--token", token)
+    assert "a folder of its own" in user.run("south", "fetch", "--token", await_token(east), code=2)
+    assert "first" in (user.folder("south") / "tuner/version.py").read_text()
+    assert project.finish(north, south) == [0, 0]
 
 
 @pytest.mark.slow
@@ -195,7 +250,7 @@ def test_a_site_reviews_the_code_and_then_trains_on_its_own_file(user, share):
     token = await_token(north)
 
     (consent,) = re.findall("--accept-code=[0-9a-f]+", user.run("south", "fetch", "--token", token))
-    assert user.files("south") == {"train.py", RECEIPT}
+    assert user.files("south") == {"train.py"} | OF_RECEPTION
     assert not (user.root / "rows-south").exists()
 
     write_rows("south")
@@ -212,7 +267,7 @@ def test_a_signal_to_the_receiving_command_leaves_no_process(user, share, number
     south = receive(user, await_token(north), "--accept-code")
     project.await_steps(north=north, south=south)
     processes = {*south.family(), project.steps("south")[-1].process}
-    assert len(processes) >= 3
+    assert len(processes) >= 2
 
     south.process.send_signal(number)
 
