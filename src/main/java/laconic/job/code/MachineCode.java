@@ -53,12 +53,14 @@ public final class MachineCode implements AutoCloseable {
                 .filter(file -> isPinned(file.name(), file.size(), file.reason()))
                 .toList();
         pin(setup, code.stream().map(CodeFile::name).toList());
+        digests.meter().begin("verifying the code", 0, new Project(code).bytes());
         for (CodeFile file : code) {
             if (!digests.compute(place(file.name())).equals(file.sha256())) {
                 throw new BadInputException(folder.resolve(file.name())
                         + " was edited on this machine after it had arrived; move the file away, or start in an empty folder");
             }
         }
+        digests.meter().end();
         shared = Optional.of(new SharedCode(offer, false, this::place));
         variables.put(RECEIVED, folder.toString());
         setup.notices()
@@ -84,6 +86,9 @@ public final class MachineCode implements AutoCloseable {
         List<String> words = new ArrayList<>(List.of(asked.experiment().typed()));
         words.addAll(asked.arguments());
         words.addAll(asked.experiment().overrides());
+        if (!sharing.asked().isEmpty()) {
+            setup.notices().accept("looking for the files that --share names");
+        }
         Script script = setup.script().orElseThrow();
         return Selection.of(new Selection.Request(
                 folder,
