@@ -86,6 +86,8 @@ def test_the_doctor_points_to_the_option_for_a_relative_import(tmp_path):
         ("import helper\nimport absent", "import os\nos.system('install')", []),
         ("import subprocess\ndone = subprocess.run('install')\nimport absent", "", []),
         ("import absent\nno Python", "", []),
+        ("lazy import absent, helper\nlazy from lost import x", "import absent", []),
+        ("import lost\n__lazy_modules__ = ['absent']\nimport absent", "", ["lost"]),
     ],
 )
 def test_only_a_package_that_is_sure_to_fail_is_missing(script, helper, missing, tmp_path, monkeypatch):

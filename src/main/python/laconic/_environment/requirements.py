@@ -1,156 +1,129 @@
-"""Reads what a project requires, from its `requirements.txt` or else its `pyproject.toml`."""
+"""Hands a requirements file to an installer. Only the lines for Laconic and for the project itself are taken out."""
 
 from __future__ import annotations
 
 import codecs
-import hashlib
 import os
 import re
+import tempfile
+from collections.abc import Callable
 from pathlib import Path
 from urllib.parse import unquote
 
-from . import Refusal, pyproject
+from . import Refusal
 
-OPTION = re.compile(r"(--[\w-]+|-\w)[\s=]*(.*)")
-LOCAL = re.compile(
-    r"(?:[\w.-]+\s*(?P<named_extras>\[[^]]*\])?\s*@\s*)?(?P<scheme>file:(?://)?)?"
-    r"(?P<path>[^\[;#]+?)(?P<extras>\[[^]]*\])?(?:#\S*)?(?P<rest>\s*;.*|\s+--.*)?"
+REFERENCE = re.compile(r"(-[rcf]|--requirement|--constraint|--find-links)[\s=]*(.+)")
+FOLDER = re.compile(
+    r"(?:(?:-e|--editable)[\s=]*|[\w.-]+\s*(\[[^]]*\])?\s*@\s*)?['\"]?(file:[^\[;#'\"]+?|[./$][^\[;#'\"]*?)"
+    r"(\[[^]]*\])?['\"]?(?:[#;].*|\s+[;-].*)?"
 )
-ARCHIVES = (".whl", ".tar.gz", ".zip")
 LACONIC = re.compile(
-    r"(?:^|[#&]egg=)(laconic(?:[-_.]+training)?)(?![\w./-])|(?:^|/)(laconic(?:_training)?)-\d[^/]*\.(?:whl|tar\.gz)",
+    r"(?:^|[#&]egg=)laconic(?:[-_.]+training)?(?![\w./-])|(?:^|/)laconic(?:_training)?-\d[^/]*\.(?:whl|tar\.gz)",
     re.IGNORECASE,
 )
+TORCH_EXTRA = re.compile(r"""(?:^|['"])laconic[\w.-]*\s*\[[^]]*\btorch\b""", re.IGNORECASE | re.MULTILINE)
 
 
 class Requirements:
-    """A project's requirements, in which the included files are expanded."""
+    """A requirements file, and those that it includes. A file that is not there has no lines."""
 
-    def __init__(self, project: Path) -> None:
-        self.project = project
-        self.options: list[str] = []
-        self.packages: list[str] = []
-        self.constraints: list[str] = []
-        self.folders: list[tuple[Path, str]] = []
-        """The local packages to build, each with its extras and markers."""
-        self.import_path: Path | None = None
-        """Where the project's own modules are, if the project requires itself."""
-        self.notices: list[str] = []
-        self._archives: list[Path] = []
-        self._read_files: set[tuple[Path, bool]] = set()
-        self.file = project / "requirements.txt"
-        if self.file.is_file():
-            self._read(self.file, are_constraints=False)
-        else:
-            self.file = project / "pyproject.toml"
-            self._read_pyproject()
+    def __init__(self, file: Path) -> None:
+        self.file = file
+        self.lines: list[str] = []
+        self.links: list[Path] = []
+        """The folders of `--find-links`."""
+        self._files: dict[Path, list[str]] = {}
+        if file.is_file():
+            self._read(file)
 
-    def digest(self) -> str:
-        """Changes with the requirements, and with the content of the local packages."""
-        files = [*self._archives, *(file for folder, _ in self.folders for file in source_files(folder))]
-        contents = [_checksum(file) for file in files]
-        parts = (self.options, self.packages, self.constraints, self.folders, self.import_path, files, contents)
-        return hashlib.sha256(ascii(parts).encode()).hexdigest()
+    def has(self, pattern: str) -> bool:
+        return any(re.match(pattern, line) for line in self.lines)
 
-    def _read_pyproject(self) -> None:
-        if not self.file.is_file():
-            raise Refusal(f"{self.project} has neither requirements.txt nor pyproject.toml; list its packages in one")
-        dependencies = pyproject.dependencies(self.file)
-        if dependencies is None:
-            raise Refusal(f"{self.file} lists no dependencies under [project]; list them there or in requirements.txt")
-        for each in dependencies:
-            self._add_package(each, self.file)
+    def folders(self) -> list[tuple[Path, list[str]]]:
+        """The local packages, each with its extras."""
+        return [folder for line in self.lines if (folder := self._folder(line))]
 
-    def _read(self, file: Path, are_constraints: bool) -> None:
-        if (file.resolve(), are_constraints) in self._read_files:
-            return
-        self._read_files.add((file.resolve(), are_constraints))
-        for line in _lines(file):
-            option = OPTION.fullmatch(line)
-            if option:
-                self._add_option(option[1], option[2], file, are_constraints)
-            elif are_constraints:
-                self.constraints.append(line)
-            else:
-                self._add_package(line, file)
+    def for_packages(self, scratch: Path) -> Path:
+        def edit(line: str) -> str:
+            folder = self._folder(line)
+            if LACONIC.search(line) or folder and self.file.is_relative_to(folder[0]):
+                return ""
+            return re.sub(r"^(-e|--editable)[\s=]*(?=\w+\+)", "", line)  # uv has no editable checkouts.
 
-    def _add_option(self, name: str, value: str, file: Path, among_constraints: bool) -> None:
-        path = file.parent / os.path.expandvars(value.strip("\"'"))
-        is_constraint = name in ("-c", "--constraint")
-        if (is_constraint or name in ("-r", "--requirement")) and "://" not in value:
-            if not os.path.isfile(path):
-                raise Refusal(f"{file} includes {value}, but {path} is no file")
-            self._read(path, is_constraint or among_constraints)
-        elif name in ("-e", "--editable"):
-            self._add_package(value, file)
-        elif name in ("-f", "--find-links") and os.path.exists(path):
-            self.options.append(f"--find-links {path.resolve().as_uri()}")
-        elif name in ("-r", "--requirement", "--require-hashes"):
-            self.packages.append(f"{name} {value}".strip())
-        else:
-            self.options.append(f"{name} {value}".strip())
+        return self._edited(edit, scratch)
 
-    def _add_package(self, line: str, file: Path) -> None:
-        laconic = LACONIC.search(line)
-        if laconic:
-            name = laconic[1] or laconic[2]
-            self.notices.append(f"{name} in {file.name} is left out: scripts get the package of this Laconic")
-            if re.search(r"\[[^]]*\btorch\b", line):
-                self.packages.append("torch>=2.11")
-            return
-        local = LOCAL.fullmatch(line)
-        if local and (local["scheme"] or re.match(r"\.|.*/", local["path"]) or local["path"].endswith(ARCHIVES)):
-            written = os.path.expandvars(unquote(local["path"]) if local["scheme"] else local["path"])
-            path = Path(os.path.realpath(self.project / written))
-            extras = local["extras"] or local["named_extras"] or ""
-            if self.project.is_relative_to(path):
-                self._add_project(path, re.findall(r"[\w.-]+", extras))
-                return
-            if os.path.isdir(path):
-                self.folders.append((path, extras + (local["rest"] or "")))
-                return
-            if os.path.isfile(path):
-                self._archives.append(path)
-        self.packages.append(line)
+    def for_options(self, scratch: Path) -> Path:
+        """Without any package."""
 
-    def _add_project(self, root: Path, extras: list[str]) -> None:
-        """A build would write into the project's folder, and its result would miss every later correction."""
-        if self.import_path:
-            return
-        sources = root / "src"
-        self.import_path = sources if sources.is_dir() and not (sources / "__init__.py").exists() else root
-        file = root / "pyproject.toml"
-        dependencies = pyproject.dependencies(file, extras) if file.is_file() else None
-        unknown = ", and its own dependencies must be in requirements.txt" if dependencies is None else ""
-        self.notices.append(f"the project itself is not built: scripts import it from {self.import_path}{unknown}")
-        for each in dependencies or []:
-            self._add_package(each, file)
+        def edit(line: str) -> str:
+            return line if re.match(r"-(?!e|-editable|-require-hashes)", line) else ""
+
+        return self._edited(edit, scratch)
+
+    def _read(self, file: Path) -> None:
+        self._files[file] = _lines(file)
+        for line in self._files[file]:
+            self.lines.append(line)
+            match _reference(line, file):
+                case ("-f", path):
+                    self.links.append(path if path.exists() else self.file.parent / os.path.relpath(path, file.parent))
+                case (_, path) if not path.is_file():
+                    raise Refusal(f"{file} includes {path}, which is no file")
+                case (_, path) if path not in self._files:
+                    self._read(path)
+
+    def _folder(self, line: str) -> tuple[Path, list[str]] | None:
+        found = FOLDER.fullmatch(line)
+        path = found and local_path(found[2], self.file.parent)
+        if not found or not path or not os.path.isdir(path):
+            return None
+        return path, re.findall(r"[\w.-]+", found[1] or found[3] or "")
+
+    def _edited(self, edit: Callable[[str], str], scratch: Path) -> Path:
+        """The file itself if the edit changes nothing, and else a copy, which includes further copies."""
+        if all(edit(line) == line for line in self.lines):
+            return self.file
+        folder = Path(tempfile.mkdtemp(dir=scratch))
+        copies: dict[tuple[Path, bool], Path] = {}
+
+        def copy(file: Path, are_constraints: bool) -> Path:
+            target = copies[file, are_constraints] = folder / f"{len(copies)}-{file.stem}.txt"
+            lines = []
+            for line in self._files[file]:
+                match _reference(line, file):
+                    case ("-f", path):
+                        lines.append(f"-f {path.as_uri()}" if path.exists() else line)
+                    case (option, path):
+                        included = path, are_constraints or option == "-c"
+                        if included not in copies:
+                            lines.append(f"{option} {copy(*included).as_uri()}")
+                    case _ if not LACONIC.search(line):
+                        lines.append(line if are_constraints else edit(line))
+            target.write_text("".join(f"{line}\n" for line in lines), encoding="utf-8")
+            return target
+
+        return copy(self.file, are_constraints=False)
 
 
-def source_files(folder: Path) -> list[Path]:
-    """The files of a local package, without caches and hidden folders."""
-    files: list[Path] = []
-    for parent, folders, names in os.walk(folder):
-        folders[:] = [name for name in folders if not name.startswith(".") and name != "__pycache__"]
-        files += (Path(parent, name) for name in names)
-    return sorted(file for file in files if file.is_file())
+def local_path(word: str, folder: Path) -> Path | None:
+    """What a path or a `file:` URL names. None for another URL."""
+    word = os.path.expandvars(word.strip("\"'"))
+    if word.startswith("file:"):
+        word = unquote(re.sub(r"^file:(//(localhost)?)?", "", word))
+    return None if "://" in word else Path(os.path.realpath(folder / os.path.expanduser(word)))
+
+
+def _reference(line: str, file: Path) -> tuple[str, Path] | None:
+    """For `--constraint limits.txt`: `-c`, and that file."""
+    found = REFERENCE.fullmatch(line)
+    path = found and local_path(found[2], file.parent)
+    return (f"-{found[1].lstrip('-')[0]}", path) if found and path else None
 
 
 def _lines(file: Path) -> list[str]:
-    """The lines as pip reads them: continued after a backslash, and without comments."""
-    try:
-        content = file.read_bytes()
-        is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # as PowerShell writes
-        text = content.decode("utf-16" if is_wide else "utf-8-sig", errors="replace")
-    except OSError as e:
-        raise Refusal(f"{file} cannot be read: {e.strerror}") from e
+    """Continued after a backslash, and without comments."""
+    content = file.read_bytes()
+    is_wide = content.startswith((codecs.BOM_UTF16_LE, codecs.BOM_UTF16_BE))  # as PowerShell writes
+    text = content.decode("utf-16" if is_wide else "utf-8-sig", errors="replace")
     uncommented = "\n".join(re.sub(r"(^|\s+)#.*", "", line) for line in text.splitlines())
     return [line.strip() for line in uncommented.replace("\\\n", "").splitlines() if line.strip()]
-
-
-def _checksum(file: Path) -> str:
-    checksum = hashlib.sha256()
-    with file.open("rb") as content:
-        while block := content.read(1 << 20):
-            checksum.update(block)
-    return checksum.hexdigest()

@@ -68,6 +68,10 @@ def _in_order(files: list[str], script: str, seen: set[str]) -> Iterator[ast.stm
         if file not in seen:
             seen.add(file)
             for node in source.tree(file).body:
+                if getattr(node, "is_lazy", False):  # Python imports it at its first use, which may never come.
+                    continue
+                if isinstance(node, (ast.Assign, ast.AnnAssign)) and "__lazy_modules__" in ast.unparse(node):
+                    return
                 yield node
                 yield from _in_order(list(source.imported(node, file, script)), script, seen)
 

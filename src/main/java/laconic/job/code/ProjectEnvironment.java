@@ -41,21 +41,30 @@ public final class ProjectEnvironment {
     private ProjectEnvironment() {}
 
     /**
-     * Returns the environment's Python, and installs first unless a complete environment has the same requirements.
+     * Returns the environment's Python, and installs first unless a complete environment has the same inputs. An interruption
+     * ends the installer.
      *
-     * @param environments the folder that has one environment for each set of requirements and each base Python
+     * @param environments the folder that has one environment for each set of inputs
      * @param notices gets the installer's lines, on another thread
      * @throws BadInputException if the project names no requirements, or if they cannot be installed
      */
     public static Path prepare(Path project, Path environments, List<String> basePython, Consumer<String> notices)
             throws IOException, InterruptedException {
-        return prepare(project, environments, basePython, notices, Map.of(), LIMIT);
+        return prepare(project, environments, basePython, List.of(), notices);
+    }
+
+    /** The same, with some of the project's optional dependencies. */
+    public static Path prepare(
+            Path project, Path environments, List<String> basePython, List<String> extras, Consumer<String> notices)
+            throws IOException, InterruptedException {
+        return prepare(project, environments, basePython, extras, notices, Map.of(), LIMIT);
     }
 
     static Path prepare(
             Path project,
             Path environments,
             List<String> basePython,
+            List<String> extras,
             Consumer<String> notices,
             Map<String, String> variables,
             Duration limit)
@@ -69,6 +78,7 @@ public final class ProjectEnvironment {
                     List.of(launcher, PythonPackage.path().resolve("laconic"), project, environments, answer)) {
                 command.add(each.toAbsolutePath().toString());
             }
+            command.addAll(extras);
             Process process = start(command, variables);
             String failure = "the packages of " + project + " cannot be installed: ";
             if (!endsInTime(process, notices, limit)) {

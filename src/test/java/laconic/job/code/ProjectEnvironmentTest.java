@@ -25,7 +25,9 @@ class ProjectEnvironmentTest {
             #!/bin/sh
             if [ "$1" = venv ]; then
                 for folder; do :; done
-                mkdir -p "$folder/bin" "$folder/lib/python/site-packages/numpy" && touch "$folder/bin/python"
+                numpy=$folder/lib/python/site-packages/numpy-1.dist-info
+                mkdir -p "$folder/bin" "$numpy" && touch "$folder/bin/python"
+                (echo 'Name: numpy'; echo 'Version: 1') > "$numpy/METADATA"
                 exit
             fi
             """;
@@ -47,7 +49,7 @@ class ProjectEnvironmentTest {
     void theInstallerPrintsToTheUserAndGetsNoSecret() throws Exception {
         Path python = prepare("echo \"got [$LACONIC_TOKEN$LACONIC_SECRET]\"", notices::add, Duration.ofMinutes(1));
         assertThat(python).startsWith(folder.resolve("environments")).endsWith(Path.of("bin/python"));
-        assertThat(notices).last().isEqualTo("got []");
+        assertThat(notices).contains("got []");
     }
 
     @Test
@@ -62,7 +64,16 @@ class ProjectEnvironmentTest {
     void aProjectWithoutRequirementsIsRefused() {
         assertThatThrownBy(() -> ProjectEnvironment.prepare(folder, folder, PythonScripts.PYTHON, notices::add))
                 .isInstanceOf(BadInputException.class)
-                .hasMessageContaining("has neither requirements.txt nor pyproject.toml");
+                .hasMessageContaining("has no requirements.txt, pyproject.toml or setup.py");
+    }
+
+    @Test
+    void anExtraThatTheProjectLacksIsRefused() throws Exception {
+        Files.writeString(project.resolve("pyproject.toml"), "[project]\noptional-dependencies = { cpu = [] }");
+        assertThatThrownBy(() ->
+                        ProjectEnvironment.prepare(project, folder, PythonScripts.PYTHON, List.of("gpu"), notices::add))
+                .isInstanceOf(BadInputException.class)
+                .hasMessageEndingWith("has no extra gpu; it has cpu");
     }
 
     @Test
@@ -104,6 +115,6 @@ class ProjectEnvironmentTest {
         Map<String, String> variables =
                 Map.of("PATH", folder + ":" + System.getenv("PATH"), "LACONIC_TOKEN", "t", "LACONIC_SECRET", "s");
         return ProjectEnvironment.prepare(
-                project, folder.resolve("environments"), PythonScripts.PYTHON, lines, variables, limit);
+                project, folder.resolve("environments"), PythonScripts.PYTHON, List.of(), lines, variables, limit);
     }
 }
