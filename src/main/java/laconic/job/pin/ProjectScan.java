@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -20,11 +21,14 @@ import laconic.process.Pin;
 /** Finds a project's Python files and small settings files. It ends soon in any folder, also beside a million files of data. */
 final class ProjectScan {
 
-    private static final int ENTRIES_MAX = 50_000;
+    private static final int ENTRIES_MAX = 30_000;
     private static final int FILES_MAX = 5000;
     private static final long BYTES_MAX = 100 << 20;
     private static final long CODE_BYTES_MAX = 4 << 20;
     private static final long SETTINGS_BYTES_MAX = 256 << 10;
+
+    /** For a slow disk. The likeliest folders come first. */
+    private static final Duration TIME_MAX = Duration.ofSeconds(10);
 
     /** A folder with so many entries has data. Only those of them that are Python files count. */
     private static final int CROWD = 1000;
@@ -64,7 +68,8 @@ final class ProjectScan {
     static List<Path> of(Path project, List<Path> tops) {
         ProjectScan scan = new ProjectScan(project);
         tops.forEach(top -> scan.waiting.add(new Folder(top, 1, true)));
-        while (!scan.waiting.isEmpty() && scan.entries < ENTRIES_MAX && scan.hasRoom()) {
+        long end = System.nanoTime() + TIME_MAX.toNanos();
+        while (!scan.waiting.isEmpty() && scan.entries < ENTRIES_MAX && scan.hasRoom() && System.nanoTime() - end < 0) {
             scan.visit(scan.waiting.remove());
         }
         return scan.files;
