@@ -7,6 +7,7 @@ import sys
 import numpy as np
 import pytest
 import torch
+
 from laconic._channel import missing_files
 from laconic._channel.channel import describe_error
 
@@ -50,7 +51,7 @@ def raise_in_the_handler():
     try:
         np.load("data/x")
     except OSError:
-        raise KeyError("no data")  # noqa: B904
+        raise KeyError("no data")
 
 
 def fail_while_computing_it():
@@ -62,7 +63,13 @@ def fail_while_computing_it():
 
 @pytest.mark.parametrize(
     "call",
-    [lambda: np.loadtxt("data/x"), lambda: torch.load("./data/x"), load_in_a_process, exit_in_the_handler, raise_in_the_handler],
+    [
+        lambda: np.loadtxt("data/x"),
+        lambda: torch.load("./data/x"),
+        load_in_a_process,
+        exit_in_the_handler,
+        raise_in_the_handler,
+    ],
 )
 def test_the_remark_has_the_path(call):
     assert missing(call) == "data/x"

@@ -86,19 +86,17 @@ final class Start {
         scripts.clear();
         members.stream().limit(1).forEach(this::expectAnswerOf);
         CompletableFuture<Boolean> answer = steps.call("start a script", SCRIPT, server.completeExperiment(members));
-        return await(answer::isDone, SCRIPT)
-                .thenCompose(inTime -> answer)
-                .thenCompose(isAnswered -> {
-                    if (isAnswered) {
-                        return await(this::isDecided, SCRIPT).thenApply(inTime -> !hasLostMember);
-                    }
-                    if (refused.reports() == refusals) {
-                        onLoss();
-                    }
-                    startsOtherScripts = true; // They may all have the same error.
-                    follow();
-                    return Steps.done(false);
-                });
+        return await(answer::isDone, SCRIPT).thenCompose(inTime -> answer).thenCompose(isAnswered -> {
+            if (isAnswered) {
+                return await(this::isDecided, SCRIPT).thenApply(inTime -> !hasLostMember);
+            }
+            if (refused.reports() == refusals) {
+                onLoss();
+            }
+            startsOtherScripts = true; // They may all have the same error.
+            follow();
+            return Steps.done(false);
+        });
     }
 
     /** The script that completes the experiment needs no other start. */

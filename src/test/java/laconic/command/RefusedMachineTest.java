@@ -36,7 +36,8 @@ class RefusedMachineTest {
     private Path directory;
 
     private void giveRows(String machine) throws Exception {
-        Files.createFile(Files.createDirectories(directory.resolve(machine).resolve("data")).resolve("rows.txt"));
+        Files.createFile(Files.createDirectories(directory.resolve(machine).resolve("data"))
+                .resolve("rows.txt"));
     }
 
     private static String status(SiteMachines machines) throws Exception {
@@ -62,7 +63,9 @@ class RefusedMachineTest {
                     .singleElement()
                     .asString()
                     .contains("FileNotFoundError", ADVICE);
-            assertThat(status(machines)).containsPattern("lima +- +worker +refused").contains(ADVICE, "waits for 1 more");
+            assertThat(status(machines))
+                    .containsPattern("lima +- +worker +refused")
+                    .contains(ADVICE, "waits for 1 more");
 
             giveRows("lima");
             machines.join("lima");

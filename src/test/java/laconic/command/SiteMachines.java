@@ -103,7 +103,9 @@ final class SiteMachines implements AutoCloseable {
     /** Waits until this machine's newest command has ended. */
     int exitCode(String name) throws IOException, InterruptedException {
         Process process = processes.get(names.lastIndexOf(name));
-        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).as(terminal(name)).isTrue();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                .as(terminal(name))
+                .isTrue();
         return process.exitValue();
     }
 

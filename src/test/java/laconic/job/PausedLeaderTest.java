@@ -74,8 +74,8 @@ class PausedLeaderTest {
         RunFolder run = RunFolder.at(folder.resolve("run"));
         RunFolder.makePrivate(run.checkpoint());
         try (JobSystem system = new JobSystem()) {
-            JoinWorkers program =
-                    new JoinWorkers(setup, members, new JoinWorkers.Setting(true, Map.of(), (each, nodes) -> {}, Optional.empty()));
+            JoinWorkers program = new JoinWorkers(
+                    setup, members, new JoinWorkers.Setting(true, Map.of(), (each, nodes) -> {}, Optional.empty()));
             LocalWorkers workers = new LocalWorkers(
                     setup, members.workerBesideServer(), program, new CompletableFuture<>(), system.calls());
             PrintWriter nowhere = new PrintWriter(Writer.nullWriter());

@@ -122,7 +122,8 @@ final class Completion {
     private Optional<Experiment> ofNewRun(ClusterMember hub, List<String> members, boolean needsShares)
             throws InterruptedException, ExecutionException {
         if (!withShares.isDone()) {
-            withShares.complete(network.choosesShares() && needsShares ? network.withShares(members) : Optional.empty());
+            withShares.complete(
+                    network.choosesShares() && needsShares ? network.withShares(members) : Optional.empty());
         }
         Optional<Experiment> shared = withShares.get();
         Experiment experiment = shared.orElse(initial);

@@ -89,8 +89,8 @@ final class Admission {
             agreed.notices().accept("this machine looks for its cluster at " + server);
         }
         JoinMembers members = network.members();
-        Optional<Consumer<String>> leader =
-                endpoint.map(any -> cause -> network.reportRefusal(identity.stored().id(), cause));
+        Optional<Consumer<String>> leader = endpoint.map(
+                any -> cause -> network.reportRefusal(identity.stored().id(), cause));
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),

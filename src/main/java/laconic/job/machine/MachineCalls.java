@@ -71,7 +71,9 @@ final class MachineCalls implements RunCall.Service {
         if (!refusal.id().equals(standing.get().self().id())) {
             setup.get().notices().accept("warning: " + refusal.machine() + " is refused: " + refusal.cause());
         }
-        server.get().filter(any -> !refusal.id().isEmpty()).ifPresent(own -> own.onRefused(refusal.id(), refusal.cause()));
+        server.get()
+                .filter(any -> !refusal.id().isEmpty())
+                .ifPresent(own -> own.onRefused(refusal.id(), refusal.cause()));
     }
 
     private static <T> T leading(Optional<T> part) throws IOException {
@@ -92,7 +94,11 @@ final class MachineCalls implements RunCall.Service {
         JoinSetup own = setup.get();
         Standing now = standing.get();
         List<Attendee> here = network.attendees(now);
-        StatusMaker maker = new StatusMaker(own.experiment().name(), here, network.removed(), network.refusals().update(here));
+        StatusMaker maker = new StatusMaker(
+                own.experiment().name(),
+                here,
+                network.removed(),
+                network.refusals().update(here));
         return term.map(maker::of)
                 .orElseGet(() -> maker.withoutTerm(Optional.of(now)
                         .filter(each -> !each.hearsLeader() && !network.hasFixedLeader())

@@ -60,8 +60,8 @@ public record JoinSetup(
     public JoinSetup agreed(WorkerEndpoint endpoint, MemberRange typed, Function<MemberRange, JoinTraining> command) {
         TrainingDescription first = TrainingDescription.parse(endpoint.terms());
         if (typed != null && !typed.equals(first.members())) {
-            throw new BadInputException("--members " + typed + " differs from the first machine's "
-                    + first.members() + (endpoint.hasElection() ? "; give that" : "; leave it out"));
+            throw new BadInputException("--members " + typed + " differs from the first machine's " + first.members()
+                    + (endpoint.hasElection() ? "; give that" : "; leave it out"));
         }
         if (continues && !first.continues()) {
             throw new BadInputException(

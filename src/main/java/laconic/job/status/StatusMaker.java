@@ -117,7 +117,8 @@ public record StatusMaker(String name, List<Attendee> here, List<String> removed
                 .filter(each -> each.state().isAbsent() && !each.workers().isEmpty())
                 .map(RunStatus.Machine::name)
                 .toList();
-        long connected = machines.stream().filter(each -> !each.state().isAbsent()).count();
+        long connected =
+                machines.stream().filter(each -> !each.state().isAbsent()).count();
         boolean lacksQuorum = lost.size() > connected;
         if (!progress.standsStill() && run.wanted().isEmpty() && !lacksQuorum) {
             return Optional.empty();

@@ -52,7 +52,10 @@ public final class JoinWorkers extends ClusterProgram {
      *     ends a new run
      */
     public record Setting(
-            boolean isBesideServer, Map<String, String> variables, BiConsumer<Experiment, List<Integer>> admission, Optional<Consumer<String>> leader) {}
+            boolean isBesideServer,
+            Map<String, String> variables,
+            BiConsumer<Experiment, List<Integer>> admission,
+            Optional<Consumer<String>> leader) {}
 
     /** The checkpoints of a run with slices or a training loop. */
     private record Kept(KeptRun run, boolean isSliced, boolean outlivesEnd) {}

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 /** The advice for a script that has received its code, and misses a file. {@code _channel/missing_files.py} writes the remark that is read here. */
 public final class MissingFile {
 
-    private static final Pattern REMARK = Pattern.compile("; (if it is the project's, )?([^;]+) has not travelled to this machine");
+    private static final Pattern REMARK =
+            Pattern.compile("; (if it is the project's, )?([^;]+) has not travelled to this machine");
 
     private MissingFile() {}
 

@@ -38,7 +38,8 @@ class StatusMakerTest {
     }
 
     private static Attendee attendee(String name, RunStatus.Role role) {
-        return new Attendee(name, 0, name, "127.0.0.1", role, role == RunStatus.Role.WORKER, true, ("at-" + name)::equals);
+        return new Attendee(
+                name, 0, name, "127.0.0.1", role, role == RunStatus.Role.WORKER, true, ("at-" + name)::equals);
     }
 
     private TermView term(List<String> former, ProgressLine.Reading progress, boolean isEnding) {
@@ -132,9 +133,10 @@ class StatusMakerTest {
 
     @Test
     void aRemovedMachineIsNotLostAndAReturningOneIsListedOnce() {
-        Attendee returning = new Attendee("oslo", 0, "oslo", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
-        var maker =
-                new StatusMaker("train", List.of(attendee("north", RunStatus.Role.LEADER), returning), List.of("lima"), List.of());
+        Attendee returning =
+                new Attendee("oslo", 0, "oslo", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
+        var maker = new StatusMaker(
+                "train", List.of(attendee("north", RunStatus.Role.LEADER), returning), List.of("lima"), List.of());
 
         assertThat(maker.of(training(0)).machines())
                 .extracting("name", "state")
@@ -258,14 +260,19 @@ class StatusMakerTest {
     void aRefusedMachineIsShownWithItsCauseUntilItComesBack() {
         Refusals refusals = new Refusals();
         refusals.add(new Refusals.Refusal("lima", "lima", "no data.txt", 5));
-        List<Attendee> leaving = List.of(attendee("north", RunStatus.Role.LEADER), attendee("lima", RunStatus.Role.WORKER));
+        List<Attendee> leaving =
+                List.of(attendee("north", RunStatus.Role.LEADER), attendee("lima", RunStatus.Role.WORKER));
 
-        RunStatus status = new StatusMaker("train", leaving, List.of(), refusals.update(leaving)).of(term(List.of(), null, false));
+        RunStatus status =
+                new StatusMaker("train", leaving, List.of(), refusals.update(leaving)).of(term(List.of(), null, false));
 
         assertThat(status.waitsFor()).isEqualTo("2 more of its 3 machines");
-        assertThat(status.json()).containsOnlyOnce("\"lima\"").contains("\"state\":\"refused\"", "\"cause\":\"no data.txt\"");
+        assertThat(status.json())
+                .containsOnlyOnce("\"lima\"")
+                .contains("\"state\":\"refused\"", "\"cause\":\"no data.txt\"");
         assertThat(StatusText.lines(status)).contains("  refused   lima: no data.txt");
-        Attendee back = new Attendee("new disk", 6, "lima", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
+        Attendee back =
+                new Attendee("new disk", 6, "lima", "127.0.0.1", RunStatus.Role.WORKER, true, true, endpoint -> false);
         assertThat(refusals.update(List.of(back))).isEmpty();
         assertThat(refusals.update(List.of())).isEmpty();
     }

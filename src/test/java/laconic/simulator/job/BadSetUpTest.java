@@ -59,11 +59,15 @@ class BadSetUpTest {
     }
 
     private static boolean isPlain(Shape shape) {
-        return shape.hasFixedLeader() && !shape.hasIdleLeader() && !shape.members().grows();
+        return shape.hasFixedLeader()
+                && !shape.hasIdleLeader()
+                && !shape.members().grows();
     }
 
     private static boolean hasIdleFirst(Shape shape) {
-        return shape.hasFixedLeader() && shape.hasIdleLeader() && !shape.members().grows();
+        return shape.hasFixedLeader()
+                && shape.hasIdleLeader()
+                && !shape.members().grows();
     }
 
     private static List<String> exits(List<String> lines) {
@@ -74,7 +78,9 @@ class BadSetUpTest {
         String refused = machine + ": exits with 2 " + ERROR;
         assertThat(exits(told.before)).containsExactly(refused);
         assertThat(told.before).noneMatch(line -> line.contains("hosts worker") || line.contains("was lost"));
-        assertThat(exits(told.all)).containsOnlyOnce(refused).anyMatch(line -> line.startsWith(machine + ": exits with 0"));
+        assertThat(exits(told.all))
+                .containsOnlyOnce(refused)
+                .anyMatch(line -> line.startsWith(machine + ": exits with 0"));
         assertThat(exits(told.all)).allMatch(line -> line.equals(refused) || line.contains("exits with 0"));
     }
 
@@ -103,7 +109,9 @@ class BadSetUpTest {
     @ValueSource(ints = {0, 1, 2})
     void anyMachineOfAnElectionMayBeTheBadOne(int machine) {
         Told told = run(
-                shape -> shape.addresses() == 3 && !shape.hasIdleLeader() && !shape.members().grows(),
+                shape -> shape.addresses() == 3
+                        && !shape.hasIdleLeader()
+                        && !shape.members().grows(),
                 MENDED,
                 world -> spoil(world, machine));
 
@@ -112,20 +120,27 @@ class BadSetUpTest {
 
     @Test
     void aContinuedRunGoesOnWhenItsBadMachineIsMended() {
-        Told told = run(BadSetUpTest::isPlain, 2 * MENDED, world -> world.clock.after(MENDED, () -> {
-            spoil(world, 1);
-            world.commands().forEach(each -> each.kill(false));
-            world.computers.forEach(each -> each.start((command, ending) -> {}));
-        }));
+        Told told = run(
+                BadSetUpTest::isPlain,
+                2 * MENDED,
+                world -> world.clock.after(MENDED, () -> {
+                    spoil(world, 1);
+                    world.commands().forEach(each -> each.kill(false));
+                    world.computers.forEach(each -> each.start((command, ending) -> {}));
+                }));
 
         assertThat(exits(told.before)).containsExactly("b0: exits with 2 " + ERROR);
-        assertThat(exits(told.all)).filteredOn(line -> line.contains("exits with 0")).hasSize(3);
+        assertThat(exits(told.all))
+                .filteredOn(line -> line.contains("exits with 0"))
+                .hasSize(3);
     }
 
     @Test
     void aRangeBeginsWithoutTheMachine() {
         Told told = run(
-                shape -> shape.hasFixedLeader() && !shape.hasIdleLeader() && shape.members().grows(),
+                shape -> shape.hasFixedLeader()
+                        && !shape.hasIdleLeader()
+                        && shape.members().grows(),
                 MENDED,
                 world -> spoil(world, 1));
 

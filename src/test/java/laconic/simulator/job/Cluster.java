@@ -183,7 +183,11 @@ final class Cluster {
 
     private void place(boolean returning, List<Long> recalled) {
         for (Seat seat : seats) {
-            if (isReachable(seat) && seat.worker == null && linkOf(seat).carries() && !seat.member.hasLeft() && !seat.member.isRefused()) {
+            if (isReachable(seat)
+                    && seat.worker == null
+                    && linkOf(seat).carries()
+                    && !seat.member.hasLeft()
+                    && !seat.member.isRefused()) {
                 if (!recalled.contains(seat.member.command.process) || !seat.member.recall(session)) {
                     seat.member.host(session, returning, hub.nanos());
                     world.progress.onNewWorker(seat.member.command);

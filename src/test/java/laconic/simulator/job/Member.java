@@ -132,7 +132,10 @@ final class Member implements WorkersPort {
     public CompletableFuture<Void> reportRefusal(String cause) {
         command.link.send(
                 command.link.listener,
-                () -> command.link.listener.serving().ifPresent(leader -> leader.term.accept(new Term.Refused(command.files.identity, cause))));
+                () -> command.link
+                        .listener
+                        .serving()
+                        .ifPresent(leader -> leader.term.accept(new Term.Refused(command.files.identity, cause))));
         return command.mailbox.pause(POLL);
     }
 

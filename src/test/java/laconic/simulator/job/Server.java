@@ -162,7 +162,8 @@ final class Server implements ServerPort {
     public CompletableFuture<Boolean> completeExperiment(List<String> members) {
         return command.mailbox
                 .pause(world.seconds(0.1, 3))
-                .thenCompose(loaded -> members.isEmpty() ? CompletableFuture.completedFuture(true) : startScript(members.get(0), 0));
+                .thenCompose(loaded ->
+                        members.isEmpty() ? CompletableFuture.completedFuture(true) : startScript(members.get(0), 0));
     }
 
     @Override
