@@ -317,6 +317,20 @@ class Run:
             worker.drain()
         return self.disconnect()
 
+    def finish_on_machines(self, result="run-1"):
+        """As `finish` in `laconic join`. Each worker's copy of the model file is in `machine-RANK`."""
+        self.model = self.export()
+        mean = self._mean(len(self.rounds))
+        ends = {}
+        for rank, worker in self.workers.items():
+            folder = self.folder / f"machine-{rank}"
+            folder.mkdir(exist_ok=True)
+            ends[worker] = {"do": "end", "result": result, "path": str(folder / "model.safetensors")}
+        self._exchange(ends, self._whole_mean() if b"?export" in mean else mean)
+        for worker in self.workers.values():
+            worker.drain()
+        return self.disconnect()
+
     def disconnect(self):
         for rank in list(self.workers):
             self.codes[rank] = self.workers.pop(rank).end()
@@ -425,6 +439,7 @@ class Run:
         for kind, texts in (
             ("warning", self.warnings),
             ("lost_state", self.warnings),
+            ("unsaved", self.warnings),
             ("understood", self.understood),
             ("remark", self.understood),
             ("early", self.early),

@@ -176,41 +176,53 @@ def test_the_doctor_tries_a_group(monkeypatch):
     assert doctor.check_fsdp() == ("FSDP2", "ok", "a group of 2 on cpu steps, reports, merges and saves its shards")
 
 
+TRAINER = """
+    from accelerate import PartialState
+    from accelerate.utils import DistributedType, FullyShardedDataParallelPlugin
+    from transformers import Trainer, TrainingArguments
+    class Model(nn.Sequential):
+        def forward(self, labels):
+            loss = toy.loss(self[0], labels)
+            return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
+    arguments = TrainingArguments(
+        "out", num_train_epochs=2, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
+        save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True,
+        use_cpu=True, torch_compile_backend=BACKEND
+    )
+    trainer = Trainer(
+        Model(nn.Linear(4, 3)),
+        arguments,
+        lambda rows: {"labels": torch.tensor(rows)},
+        list(range(32)),
+        list(range(4)),
+    )
+    trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(
+        fsdp_version=2, state_dict_type="FULL_STATE_DICT"
+    )
+    trainer.accelerator.state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
+    trainer.is_fsdp_enabled = True
+    laconic.prepare(trainer).train()
+    toy.record(final=next(trainer.model.parameters()).full_tensor())
+"""
+"""Accelerate ignores the trainer's `fsdp` on a CPU, so the script sets what that would."""
+
+
 @pytest.mark.parametrize("backend", [None, pytest.param("eager", marks=pytest.mark.slow)])
 def test_a_sharded_trainer_ends_with_its_best_model(groups, backend):
-    """Accelerate ignores the trainer's `fsdp` on a CPU, so the script sets what that would."""
-    text = """
-        from accelerate import PartialState
-        from accelerate.utils import DistributedType, FullyShardedDataParallelPlugin
-        from transformers import Trainer, TrainingArguments
-        class Model(nn.Sequential):
-            def forward(self, labels):
-                loss = toy.loss(self[0], labels)
-                return {"loss": loss if self.training else torch.tensor(abs(trainer.state.global_step - 4.0))}
-        arguments = TrainingArguments(
-            "out", num_train_epochs=2, per_device_train_batch_size=4, learning_rate=0.05, eval_strategy="epoch",
-            save_strategy="epoch", load_best_model_at_end=True, prediction_loss_only=True,
-            use_cpu=True, torch_compile_backend=BACKEND
-        )
-        trainer = Trainer(
-            Model(nn.Linear(4, 3)),
-            arguments,
-            lambda rows: {"labels": torch.tensor(rows)},
-            list(range(32)),
-            list(range(4)),
-        )
-        trainer.accelerator.state.fsdp_plugin = FullyShardedDataParallelPlugin(
-            fsdp_version=2, state_dict_type="FULL_STATE_DICT"
-        )
-        trainer.accelerator.state.distributed_type = PartialState().distributed_type = DistributedType.FSDP
-        trainer.is_fsdp_enabled = True
-        laconic.prepare(trainer).train()
-        toy.record(final=next(trainer.model.parameters()).full_tensor())
-    """
-    run = groups(text.replace("BACKEND", repr(backend)), workers=1).start().train().finish()
+    run = groups(TRAINER.replace("BACKEND", repr(backend)), workers=1).start().train().finish()
     assert not run.warnings
     best, last = (
         max(tensorfile.read(run.folder / f"out/checkpoint-{step}/model.safetensors").values(), key=np.size).tolist()
         for step in (4, 8)
     )
     assert run.codes == {0: 0} and run.values("final") == [[best]] and run.model["0.weight"].tolist() == best != last
+
+
+@pytest.mark.slow
+def test_each_machine_saves_a_sharded_trainers_model(new_run):
+    save = "    trainer.save_model(f'machine-{os.environ[\"LACONIC_RANK\"]}/final')"
+    run = new_run(TRAINER.replace("BACKEND", "None") + save, processes=2, forks_followers=True)
+    run.start().train().finish_on_machines()
+    assert run.codes == {0: 0, 1: 0} and not run.warnings
+    for file in "machine-1/model.safetensors", "machine-0/final/model.safetensors", "machine-1/final/model.safetensors":
+        assert tensorfile.read(run.folder / file)["0.weight"].tolist() == run.model["0.weight"].tolist()

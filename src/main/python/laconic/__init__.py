@@ -176,8 +176,8 @@ def prepare(
         accelerator = laconic.prepare(accelerator)     # right after Accelerator(…)
 
     The workers share the training data, and steps count this worker's share. Evaluations and checkpoints see the common
-    model, and only rank 0 writes files. Early stopping ends all workers. Afterwards every worker has the run's model.
-    If Laconic has not started the script, the trainer stays as it is.
+    model, and only rank 0 writes checkpoints. Early stopping ends all workers. Afterwards every worker has the run's
+    model, and each machine can save it. If Laconic has not started the script, the trainer stays as it is.
 
     pace: as for `sync`. With "own", `max_steps`, `eval_steps` and `global_step` count the steps of all workers. A
         script with an `Accelerator` needs `sync` for that.

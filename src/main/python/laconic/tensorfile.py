@@ -63,7 +63,7 @@ def write(
     text = json.dumps(header).encode()
     text += b" " * (-len(text) % 8)
     head = len(text).to_bytes(8, "little") + text
-    temporary = f"{path}.{os.getpid()}"
+    temporary = f"{path}.{os.urandom(4).hex()}"  # Machines with one disk may have equal process numbers.
     try:
         with open(temporary, "wb") as file:
             file.write(head)

@@ -60,6 +60,8 @@ def test_a_standby_takes_over_from_a_leader_without_power(tmp_path):
     assert "the lead moved" in str(summary(job.machines[1])["warnings"])
     assert "lacks rows" not in str(summary(job.machines[1])["warnings"])
     assert f"its result is in {job.machines[1].folder}" in job.machines[2].printed()
+    of_run, copy = (next(each.folder.glob("runs/*/model.safetensors")) for each in job.machines[1:])
+    assert copy.read_bytes() == of_run.read_bytes()
     assert [(each.folder / "saved.pt").exists() for each in job.machines] == [False, True, False]
     secrets = job.token, job.invitation.read_text().split()[-1]
     assert not any(secret in log.read_text() for log in tmp_path.rglob("*.log") for secret in secrets)
@@ -91,8 +93,10 @@ def test_a_trainers_files_move_with_the_lead(tmp_path):
 
     assert_one_good_model(result, [KILLED, 0, 0])
     assert [scripts(each) for each in job.machines] == [1, 1, 1]
-    for file in "final/model.safetensors", "out/checkpoint-2400/trainer_state.json":
-        assert [each for each in job.machines if (each.folder / file).exists()] == [job.first]
+    checkpoint = "out/checkpoint-2400/trainer_state.json"
+    assert [each for each in job.machines if (each.folder / checkpoint).exists()] == [job.first]
+    assert not (job.machines[0].folder / "final").exists()
+    assert len({(each.folder / "final/model.safetensors").read_bytes() for each in job.machines[1:]}) == 1
 
 
 @pytest.mark.slow

@@ -252,7 +252,8 @@ final class Workers implements StateMachine<Workers.Event> {
         return tell("note the run's end", job.timeouts().disk(), port.record(DismissalCause.FINISHED))
                 .thenRun(() -> {
                     if (job.hasFixedLeader() && !isFirst) {
-                        terminal.notice("the run has ended; the first machine has the result");
+                        terminal.notice(
+                                "the run has ended" + (port.keepsResult() ? "" : "; the first machine has the result"));
                     }
                 });
     }

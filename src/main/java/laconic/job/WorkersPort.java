@@ -51,6 +51,9 @@ public interface WorkersPort {
     /** Notes beside the checkpoint how the run has ended. The result tells the user what stays. */
     CompletableFuture<Optional<String>> record(DismissalCause cause);
 
+    /** Whether the scripts have been told to write the finished run's result on this machine, too. */
+    boolean keepsResult();
+
     /** Leaves the cluster, which ends the scripts. */
     CompletableFuture<Void> leave();
 }

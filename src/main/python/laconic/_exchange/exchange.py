@@ -268,14 +268,16 @@ class Exchange:
         with tempfile.TemporaryFile() as file:
             for tensor in self.trained.tensors():
                 file.write(_bytes(_device.to_host(tensor)))
-            yield
-            self.trained.reshard()
-            file.seek(0)
-            with self.motion.paused():
-                for tensor in self.trained.tensors():
-                    own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
-                    file.readinto(_bytes(own))
-                    tensor.copy_(own.view(tensor.shape))
+            try:
+                yield
+            finally:
+                self.trained.reshard()
+                file.seek(0)
+                with self.motion.paused():
+                    for tensor in self.trained.tensors():
+                        own = torch.empty(tensor.numel(), dtype=tensor.dtype, device="cpu")
+                        file.readinto(_bytes(own))
+                        tensor.copy_(own.view(tensor.shape))
 
     def saved(self) -> dict[str, Any]:
         """A copy of the model, for a checkpoint. With a sharded model all processes call it."""

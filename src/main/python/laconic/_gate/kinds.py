@@ -92,7 +92,7 @@ def kinds(shared: Shared) -> list[Kind]:
         ),
         Kind(
             "the model file, with the shared parameters and buffers",
-            "when the run writes that file",
+            "when the run writes that file, and for `laconic fetch --model`",
             {"model file": weights},
         ),
         Kind(
@@ -216,6 +216,7 @@ def kinds(shared: Shared) -> list[Kind]:
                     "field lost_state",
                     "field remark",
                     "field understood",
+                    "field unsaved",
                     "field warning",
                     "refusal",
                 ],

@@ -3,6 +3,7 @@ model."""
 
 from __future__ import annotations
 
+import traceback
 from collections.abc import Callable, Iterator, Mapping
 from contextlib import contextmanager
 from functools import partial
@@ -84,7 +85,12 @@ class CommonModel:
     def export(self, request: Request) -> None:
         """Needs only the leader, because the followers are gone after an error."""
         self._buffers.reshard()
-        group.current.on_leader(lambda: self._export(request, request["path"], with_local=False))
+        try:
+            group.current.on_leader(lambda: self._export(request, request["path"], with_local=False))
+        except OSError:
+            if not request.get("optional"):
+                raise
+            traceback.print_exc()  # The JVM finds no file, and the training goes on.
 
     def _export(self, request: Request, path: str, with_local: bool) -> None:
         with self._buffers.using(_entries(request)) as changed, self._common_weights() as common:
@@ -92,6 +98,13 @@ class CommonModel:
             weights = {**common, **(self._final_weights() or {})}
             choose = dict if with_local else partial(self._connection.channel.gate.part, "model file")
             model_file.write(path, self._late.with_waiting(model_file.arrays(self._model, trained, weights, choose)))
+
+    def _export_for_machine(self, request: Request) -> None:
+        """The file equals the one in the run directory."""
+        try:
+            self._export(request, request["path"], with_local=False)
+        except OSError as error:
+            self._connection.report_unsaved(request["path"], error)
 
     def _export_for_site(self, request: Request) -> None:
         try:
@@ -127,6 +140,9 @@ class CommonModel:
         connection, exchange = self._connection, self._exchange
         if connection.state.failed:
             return
+        if "path" in request:
+            self._buffers.reshard()
+            group.current.from_leader(lambda: self._export_for_machine(request))
         self._late.finish()
         if self._buffers.local.patterns:
             self._buffers.reshard()

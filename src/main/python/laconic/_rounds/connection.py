@@ -41,6 +41,7 @@ class Connection:
         self.sampled = False  # whether only some workers take part in each round
         self.is_continued = False  # whether this script belongs to the start of a command with `--continue`
         self.site: str | None = None  # the name of this script's site
+        self.result: str | None = None  # names the finished run's result, if this machine keeps a copy of that
         self.effective_workers = 1.0  # all workers' steps in a second, divided by those of the fastest
         self.reachable_workers = 1
         self.workers_min = 1  # the workers that suffice to train
@@ -134,6 +135,7 @@ class Connection:
             reply = self.handlers[request["do"]](request) if request["do"] in self.handlers else None
             if request["do"] == "end":
                 self.state.on("end")
+                self.result = request.get("result")
                 self.channel.release()
                 group.current.release()
             fields = reply if isinstance(reply, dict) else {}
@@ -153,6 +155,13 @@ class Connection:
         """A warning that also counts among the run's setbacks. Its first or last words are a stored format, which
         `StoredText.java` reads."""
         self.tell({"lost_state": text})
+
+    def report_unsaved(self, path: str, error: Exception) -> None:
+        """This machine lacks its copy of the result. That is no error of the run."""
+        traceback.print_exception(error)
+        reason = getattr(error, "strerror", None) or WITHHELD.format(type(error).__name__)
+        text = f"Worker {self.sharing.worker} cannot write its copy of the result to {path}: {reason}."
+        self.channel.send({"progress": True, "unsaved": text})
 
     def warn_once(self, text: str) -> None:
         if text not in self._warned:

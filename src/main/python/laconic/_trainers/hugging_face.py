@@ -23,6 +23,7 @@ from laconic._pace.longer_epochs import LongerEpochs
 from laconic._script.script_model import SHARDED
 from laconic._trainers import versions
 from laconic._trainers.best_checkpoint import BestCheckpoint
+from laconic._trainers.final_saves import NOTE
 from laconic._trainers.run_loss import RunLoss
 from laconic._trainers.target_counts import TargetCounts
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
@@ -57,15 +58,16 @@ class HuggingFaceLoop(TrainerLoop):
         wrap(trainer, "get_train_dataloader", self._loader)
         wrap(trainer, "training_step", self._training_step)
         wrap(trainer, "evaluate", self._evaluate)
-        wrap(trainer, "save_model", self.with_common_model)
+        wrap(trainer, "save_model", self._save_model)
+        wrap(trainer, "_save", self.if_saving)
         wrap(trainer, "_load_best_model", self._load_best_model)
         wrap(trainer, "log", self._log)
         wrap(trainer.callback_handler, "on_log", self._on_log)
         wrap(trainer, "floating_point_ops", lambda count, inputs: count(inputs) * self._counted_workers)
         if not self.always_writes_files:
             silent = {} if self.writes_files else {"should_log": False}
-            override(trainer.args, should_save=self.true_if_writing(trainer.args, "should_save"), **silent)
-            for name in "is_world_process_zero", "_save", "_save_checkpoint":
+            override(trainer.args, should_save=self.true_if_saving(trainer.args, "should_save"), **silent)
+            for name in "is_world_process_zero", "_save_checkpoint":
                 wrap(trainer, name, self.if_writing)
         if not self.writes_files:  # Loggers and progress bars cannot begin in the middle of a run.
             trainer.state.is_world_process_zero = False
@@ -347,6 +349,17 @@ class HuggingFaceLoop(TrainerLoop):
     def _note_rest(self, numbers: Mapping[str, Any]) -> None:
         step = self.trainer.state.global_step
         self._note({name: each for name, each in numbers.items() if self._noted.get(name) != step})
+
+    def _save_model(self, save: Method, *arguments: Any, **named: Any) -> None:
+        """The trainer's own calls, for a checkpoint or for the Hub, stay with the worker that writes the files."""
+        given = dict(zip(("output_dir", "_internal_call"), arguments), **named)
+        self.average()
+        if given.get("_internal_call"):
+            with self.only_by_writer():
+                save(*arguments, **named)
+        else:
+            folder = os.fspath(given.get("output_dir") or self.trainer.args.output_dir)
+            self.save_result(folder, os.path.join(folder, NOTE), lambda: save(*arguments, **named))
 
     def _save_checkpoint(self, save: Method, *arguments: Any, **named: Any) -> None:
         trainer, state = self.trainer, self.trainer.state

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import dataclasses
 import math
-import sys
 from importlib import import_module
 from numbers import Real
 from typing import Any
@@ -22,11 +21,6 @@ OF_ONE_MACHINE = "_runtime", "_per_second", "_time", "epoch", "num_input_tokens_
 
 PATIENCE = "early_stopping_patience_counter"
 
-NOT_SAVED = (
-    "laconic: save_model writes files only on the first machine. "
-    "For this site's own copy, call torch.save(trainer.model.state_dict(), …), or the model's save_pretrained."
-)
-
 
 class SiteLoop(OwnPaceLoop):
     """During the training the trainer sees the mean of all sites' figures.
@@ -42,12 +36,6 @@ class SiteLoop(OwnPaceLoop):
         self._scores: dict[str, dict[str, float]] = {}  # by step, this site's line in the table of sites
         wrap(trainer, "evaluation_loop", self._evaluation_loop)
         wrap(trainer.callback_handler, "on_evaluate", self._on_evaluate)
-        wrap(trainer, "save_model", self._save_model)
-
-    def _save_model(self, save: Method, output_dir: Any = None, _internal_call: bool = False, **named: Any) -> None:
-        save(output_dir, _internal_call, **named)
-        if not _internal_call and not self.writes_files and not group.current.process:
-            print(NOT_SAVED, file=sys.stderr)
 
     def _early_stops(self) -> dict[str, Any]:
         """The callbacks whose counters must be common, by the names under which the trainer saves their states."""

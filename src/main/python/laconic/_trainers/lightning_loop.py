@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import math
+import os
 from collections.abc import Mapping
 from contextlib import nullcontext
 from importlib import import_module
@@ -13,6 +14,7 @@ import torch
 from laconic._channel import group, sigterm
 from laconic._loop.settings import LoopSettings
 from laconic._script.script_model import SHARDED
+from laconic._trainers.final_saves import NOTE
 from laconic._trainers.lightning_averages import LightningAverages
 from laconic._trainers.lightning_callbacks import LightningCallbacks
 from laconic._trainers.lightning_checkpoints import LightningCheckpoints
@@ -37,6 +39,7 @@ class LightningLoop(TrainerLoop):
         self._first: tuple[int, int] | None = None
         self._next = 0, 0  # the epoch and the batch that come next
         self._global_step = 0
+        self._is_fitting = False
         self._epoch_loop = epoch_loop = trainer.fit_loop.epoch_loop
         self._metrics = LightningMetrics(self, self._package.LightningModule)
         hooks = {
@@ -51,6 +54,7 @@ class LightningLoop(TrainerLoop):
         trainer.callbacks.insert(before_checkpoints, type("Laconic", (self._package.Callback,), hooks)())
         wrap(trainer, "fit", self._fit)
         wrap(trainer, "save_checkpoint", self.with_common_model)
+        wrap(trainer.strategy, "save_checkpoint", self._write_checkpoint)
         wrap(trainer._data_connector, "prepare_data", lambda prepare: in_turn()(prepare)())
         self._is_logging = False
         for each in trainer._logger_connector, *trainer.loggers:  # A callback may call a logger itself.
@@ -62,7 +66,7 @@ class LightningLoop(TrainerLoop):
         wrap(epoch_loop, "on_run_start", self._begin_epoch)
         wrap(epoch_loop.val_loop, "run", self._validate)
         if not self.always_writes_files:
-            override(trainer.strategy, is_global_zero=self.true_if_writing(trainer.strategy, "is_global_zero"))
+            override(trainer.strategy, is_global_zero=self.true_if_saving(trainer.strategy, "is_global_zero"))
             self._mute()
 
     def _log_metrics(self, log: Method, *arguments: Any, **named: Any) -> Any:
@@ -138,7 +142,20 @@ class LightningLoop(TrainerLoop):
                 "not in time"
             )
         self._checkpoint = ckpt_path or (data[3:] or [None])[0]
-        fit(model, *data[:3], **named)
+        self._is_fitting = True
+        try:
+            fit(model, *data[:3], **named)
+        finally:
+            self._is_fitting = False
+
+    def _write_checkpoint(self, write: Method, checkpoint: Any, filepath: Any, *more: Any, **named: Any) -> None:
+        """The callbacks' checkpoints stay with the worker that writes the files, also those after the last step."""
+        if self._is_fitting:
+            write(checkpoint, filepath, *more, **named)
+            return
+        folder, name = os.path.split(path := str(filepath))
+        note = os.path.join(folder, f"{NOTE}-{name}")
+        self.save_result(path, note, lambda: self.if_saving(write, checkpoint, filepath, *more, **named))
 
     def _loader(self, process: Method, loader: Any) -> Any:
         return self.shard(process(loader)) if self.trainer.training else process(loader)

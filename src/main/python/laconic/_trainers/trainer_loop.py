@@ -33,6 +33,7 @@ from laconic._loop.settings import LoopSettings, TrainerSettings
 from laconic._pace.longer_epochs import LongerEpochs
 from laconic._pace.own_pace import OwnPace, Pass
 from laconic._rounds.worker_state import Phase
+from laconic._trainers.final_saves import FinalSaves
 from laconic.errors import UsageError
 
 INTERFACE = "laconic.prepare"
@@ -59,6 +60,7 @@ class TrainerLoop:
         self.trainer, self._settings, self.site = trainer, settings, settings.site
         self.mirrors: dict[str, Mirror] = {}  # those that the trainer has when it enters the run
         self.writes_files = _has_duty()
+        self._final_saves = FinalSaves()
         self.restored: dict[str, Any] | None = None  # the state that an earlier process or another worker has saved
         self.training = self.was_restarted = False
         self.has_run_dry = False  # whether an empty pass has ended this worker's training
@@ -257,9 +259,32 @@ class TrainerLoop:
     def if_writing(self, method: Method, *arguments: Any, **named: Any) -> Any:
         return self.writes_files and method(*arguments, **named)
 
-    def true_if_writing(self, owner: Any, name: str) -> property:
+    def if_saving(self, method: Method, *arguments: Any, **named: Any) -> Any:
+        """As `if_writing`, but within `save_result` for each worker that makes that save."""
+        writes = self._final_saves.writes
+        return (self.writes_files if writes is None else writes) and method(*arguments, **named)
+
+    def true_if_saving(self, owner: Any, name: str) -> property:
         """For `override`: a property of the library, but false while another worker writes the files."""
-        return property(functools.partial(self.if_writing, getattr(type(owner), name).fget))
+        return property(functools.partial(self.if_saving, getattr(type(owner), name).fget))
+
+    def save_result(self, target: str, note: str, save: Callable[[], None]) -> None:
+        """A save that the script asks for. After the training each machine makes it: see `FinalSaves`."""
+        loop = self._loop
+        # A bucket's address means one place on all machines.
+        if loop and loop.connection.result and "://" not in target and self._final_saves.writes is None:
+            self._final_saves.save(loop, target, note, self.writes_files, save)
+        else:
+            save()
+
+    @contextmanager
+    def only_by_writer(self) -> Iterator[None]:
+        """For a further save of the library's within `save_result`."""
+        outer, self._final_saves.writes = self._final_saves.writes, self.writes_files
+        try:
+            yield
+        finally:
+            self._final_saves.writes = outer
 
     def after_average(self) -> None:
         """The workers have just met."""

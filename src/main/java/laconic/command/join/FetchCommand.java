@@ -1,5 +1,7 @@
 package laconic.command.join;
 
+import java.nio.file.Path;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
@@ -15,18 +17,32 @@ import laconic.process.ExitCodes;
 import laconic.process.Timeouts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** {@code laconic fetch}: gets a run's shared code for a site that reviews it before {@code --accept-code=HASH}. */
 @Command(
         name = "fetch",
-        description = "Writes a run's shared code into this folder, and prints its hash. It runs none of that code.")
+        description =
+                "Writes a run's shared code into this folder, and prints its hash. It runs none of that code. With --model it writes the newest model.")
 public final class FetchCommand extends Subcommand {
 
     @Mixin
     private RunOptions options;
 
+    @Option(
+            names = "--model",
+            arity = "0..1",
+            fallbackValue = "",
+            paramLabel = "FILE",
+            description =
+                    "Writes the run's newest common model in place of the code, by default to model-step-N.safetensors. The training goes on.")
+    private String model;
+
     @Override
     public Integer call() throws ClusterException, IOException, InterruptedException {
+        if (model != null) {
+            return new ModelFetch(Path.of(model), out(), err()).from(options.caller());
+        }
         return LocalAttempts.run(
                 new LocalAttempts.Request(
                         Attempts.Code.FOR_REVIEW,

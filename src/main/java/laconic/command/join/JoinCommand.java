@@ -117,7 +117,7 @@ public final class JoinCommand extends Subcommand {
             names = "--out",
             paramLabel = "DIR",
             description =
-                    "On the first machine: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP.")
+                    "On the first machine: the run directory: new, empty, or of this command's unfinished run; by default runs/NAME-TIMESTAMP. On the others: the folder for their copy of the model.")
     private Path out;
 
     @Option(names = "--strict", description = ShowOptions.STRICT)

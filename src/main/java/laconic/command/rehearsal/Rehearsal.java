@@ -94,7 +94,7 @@ final class Rehearsal implements AutoCloseable {
             training = asked;
             folder = directory;
         }
-        List<String> place = List.of("--invite=127.0.0.1:" + freePort(), "--out=" + directory.path());
+        List<String> place = List.of("--invite=127.0.0.1:" + freePort());
         Process first = start(machine(name(0), place)::start);
         screen.followFirst(first);
         while (screen.token().isEmpty()) {
@@ -152,7 +152,8 @@ final class Rehearsal implements AutoCloseable {
     private ProcessBuilder machine(String name, List<String> place) {
         int machines = training.members().max();
         List<String> words = new ArrayList<>(place);
-        words.addAll(List.of("--name=" + name, "--members=" + machines));
+        // With the run directory in sight, the other machines write no copies of the model.
+        words.addAll(List.of("--name=" + name, "--members=" + machines, "--out=" + folder.path()));
         training.experiment().overrides().forEach(each -> words.add("--set=" + each));
         words.addAll(List.of("--", training.experiment().typed()));
         words.addAll(training.arguments());

@@ -217,6 +217,7 @@ public final class LocalServer implements ServerPort {
         return calls.run(() -> {
             JoinState opened = state.orElseThrow();
             ServerScripts scripts = new ServerScripts(workers(), setup().notices());
+            line.onScripts(scripts);
             network = access.network(setup(), workers().isPresent());
             needed = remainingMembers.isPresent() ? remainingMembers : withoutRemoved(opened);
             program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, needed, seat.announcements());

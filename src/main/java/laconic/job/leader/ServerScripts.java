@@ -3,6 +3,7 @@ package laconic.job.leader;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.job.worker.JoinWorkers;
@@ -12,6 +13,7 @@ import laconic.node.Report;
 import laconic.process.Notice;
 import laconic.script.hub.LoopHub;
 import laconic.script.message.KeptAtStop;
+import laconic.script.message.StepModel;
 import laconic.script.process.TrainingLoop;
 
 /** The scripts from which a leader gets a last checkpoint and the newest model. */
@@ -29,6 +31,9 @@ final class ServerScripts {
 
     /** Null until it is requested. */
     private Optional<Report.ModelFile> model;
+
+    /** The last export for {@code laconic fetch}, while it is under way. */
+    private final AtomicReference<CompletableFuture<StepModel>> fetched = new AtomicReference<>();
 
     ServerScripts(Optional<JoinWorkers> own, Consumer<String> notices) {
         this.own = own;
@@ -63,6 +68,30 @@ final class ServerScripts {
     /** Whether a notice is running, and {@link #newestModel} needs no hub. The end of the run then does not wait for that model. */
     boolean exportsLast() {
         return Notice.current().isRunning() && own.isPresent();
+    }
+
+    /**
+     * The newest model, while the training goes on. A worker of this machine spares the slow link. Callers at one time share one export.
+     *
+     * @return empty without a training loop
+     */
+    Optional<CompletableFuture<StepModel>> currentModel() {
+        return hub.map(ofRun -> {
+            CompletableFuture<StepModel> model = new CompletableFuture<>();
+            CompletableFuture<StepModel> underWay = fetched.compareAndExchange(null, model);
+            if (underWay != null) {
+                return underWay;
+            }
+            own.flatMap(workers -> workers.loops().findFirst())
+                    .map(TrainingLoop::currentModel)
+                    .orElse(CompletableFuture.completedFuture(null))
+                    .thenCompose(here -> here == null ? ofRun.currentModel() : CompletableFuture.completedFuture(here))
+                    .whenComplete((file, failure) -> {
+                        fetched.set(null);
+                        model.complete(file);
+                    });
+            return model;
+        });
     }
 
     /** It is requested only once; null for none. */

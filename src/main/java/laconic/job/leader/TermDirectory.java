@@ -48,6 +48,19 @@ public record TermDirectory(Path pointer, RunChoice choice, RowCopies rows) impl
         JoinFolders.requireForRun(wanted);
     }
 
+    /** Whether this machine has had that directory in its last term. */
+    public static boolean isNamedIn(Path pointer, Path directory) {
+        try {
+            return CheckedFile.textIfIntact(pointer)
+                    .filter(text -> Path.of(text)
+                            .normalize()
+                            .equals(directory.toAbsolutePath().normalize()))
+                    .isPresent();
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
     /** A machine keeps its directory through its terms. A hub with the model has only one directory. */
     @Override
     public JoinState open(JoinSetup setup, long term, RunCopy before, Optional<StoredServer> server) throws Exception {

@@ -5,6 +5,7 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,8 +20,10 @@ import laconic.job.mirror.RowCopies;
 import laconic.job.resume.JoinState;
 import laconic.job.resume.StoredServer;
 import laconic.job.status.LogSender;
+import laconic.job.status.ModelTransfer;
 import laconic.network.auth.Pass;
 import laconic.network.call.RunCall;
+import laconic.script.message.StepModel;
 import laconic.store.RunHead;
 import laconic.store.RunLog;
 
@@ -42,6 +45,9 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
     /** Each completes when a command has its last bytes. */
     private final Set<CompletableFuture<Void>> answers = ConcurrentHashMap.newKeySet();
 
+    /** Empty until the server has started. */
+    private volatile Optional<ServerScripts> scripts = Optional.empty();
+
     private volatile boolean hasSuccessor;
     private volatile String command;
 
@@ -54,6 +60,10 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
     void open(JoinState state, String ofRun) {
         command = ofRun;
         directory.complete(state);
+    }
+
+    void onScripts(ServerScripts ofRun) {
+        scripts = Optional.of(ofRun);
     }
 
     /** Refuses all questions from now on. */
@@ -149,12 +159,24 @@ final class TermLine implements JoinServer.Votes, RunCall.Service {
                 case STOP -> stop(out);
                 case REMOVE -> remove(in.readUTF(), out);
                 case LOG, OUTPUT -> LogSender.serve(call, in, out, folder, closed, () -> hasSuccessor);
+                case MODEL -> sendModel(out);
                 case STATUS, PAGE, CODE, REFUSAL -> throw new IllegalArgumentException("the machine answers " + call);
             }
             out.flush();
         } finally {
             answers.remove(answered);
             answered.complete(null);
+        }
+    }
+
+    private void sendModel(DataOutputStream out) throws IOException, InterruptedException {
+        Optional<CompletableFuture<StepModel>> model = scripts.flatMap(ServerScripts::currentModel);
+        if (model.isPresent()) {
+            ModelTransfer.send(model.get(), end::isDone, out);
+        } else {
+            ModelTransfer.refuse(
+                    "the run has no training loop or trainer that has begun; laconic status shows what it waits for",
+                    out);
         }
     }
 

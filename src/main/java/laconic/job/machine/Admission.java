@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
@@ -17,6 +18,7 @@ import laconic.job.setup.JoinSetup;
 import laconic.job.setup.TrainingDescription;
 import laconic.job.worker.JoinWorkers;
 import laconic.job.worker.LocalWorkers;
+import laconic.job.worker.ResultFolder;
 import laconic.network.ClusterException;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.process.Timeouts;
@@ -30,6 +32,7 @@ final class Admission {
     private final CopyGuard guard;
     private final Map<String, String> variables;
     private final BiConsumer<Experiment, List<Integer>> onHosting;
+    private final Function<Experiment, Optional<ResultFolder.Places>> results;
     private final Calls calls;
 
     final CompletableFuture<JoinSetup> setup = new CompletableFuture<>();
@@ -43,6 +46,7 @@ final class Admission {
     /**
      * @param variables for the scripts' environment
      * @param onHosting is called before the workers of an experiment start
+     * @param results as in {@link JoinWorkers.Setting}
      */
     Admission(
             Joining request,
@@ -51,6 +55,7 @@ final class Admission {
             CopyGuard guard,
             Map<String, String> variables,
             BiConsumer<Experiment, List<Integer>> onHosting,
+            Function<Experiment, Optional<ResultFolder.Places>> results,
             Calls calls) {
         this.request = request;
         this.network = network;
@@ -58,6 +63,7 @@ final class Admission {
         this.guard = guard;
         this.variables = variables;
         this.onHosting = onHosting;
+        this.results = results;
         this.calls = calls;
     }
 
@@ -94,7 +100,7 @@ final class Admission {
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
-                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader)),
+                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader, results)),
                 endpoint.filter(any -> network.hasFixedLeader())
                         .map(WorkerEndpoint::refusal)
                         .orElseGet(CompletableFuture::new),

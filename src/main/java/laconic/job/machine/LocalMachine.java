@@ -51,6 +51,7 @@ import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
 import laconic.job.worker.DutyFile;
 import laconic.job.worker.LocalWorkers;
+import laconic.job.worker.ResultFolder;
 import laconic.network.ClusterException;
 import laconic.network.auth.SharedInvitation;
 import laconic.process.ExitCodes;
@@ -110,6 +111,7 @@ final class LocalMachine implements MachinePort, Terminal {
                 guard,
                 duty.map(DutyFile::variables).orElse(Map.of()),
                 this::onHosting,
+                this::resultPlaces,
                 calls);
         RunDirectories directories;
         if (request.invitation().isPresent()) {
@@ -176,6 +178,9 @@ final class LocalMachine implements MachinePort, Terminal {
             try {
                 Ending end = local.run();
                 local.leadersProgress.clear();
+                local.ownWorkers()
+                        .flatMap(own -> own.program().concludeResult())
+                        .ifPresent(local::notice);
                 return end.exitCode() == ExitCodes.DONE
                         ? ExitCodes.DONE
                         : Failures.print(new Failure(end), request.console().err());
@@ -253,6 +258,28 @@ final class LocalMachine implements MachinePort, Terminal {
             throw new UncheckedIOException(e);
         }
         machine.join().accept(new Machine.Hosting(experiment.hasOwnData()));
+    }
+
+    /** A keeper gets all files of a machine that is no site, and needs the result only once. */
+    private Optional<ResultFolder.Places> resultPlaces(Experiment experiment) {
+        return keeper.isPresent() && !experiment.hasOwnData()
+                ? Optional.empty()
+                : Optional.of(new ResultFolder.Places(
+                        request.choice().runs(), request.choice().out(), this::isOfLeader));
+    }
+
+    /** Of a directory of this run. If this machine has led before, its own directory may have the path of the leader's on another disk. */
+    private boolean isOfLeader(Path directory) {
+        if (network.hasFixedLeader()) {
+            return true;
+        }
+        Path path = directory.toAbsolutePath();
+        boolean isOwn = TermDirectory.isNamedIn(identity.file("directory"), path);
+        boolean leads = server.flatMap(LocalServer::view).isPresent();
+        return path.normalize()
+                        .equals(Path.of(RunCopy.of(standing.entry()).directory())
+                                .normalize())
+                && isOwn == leads;
     }
 
     @Override

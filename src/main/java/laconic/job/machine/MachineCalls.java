@@ -62,7 +62,7 @@ final class MachineCalls implements RunCall.Service {
             case CODE -> shareCode(term, in, out);
             case REFUSAL -> onRefusal(network.refusals().receive(in, out));
             case PAGE -> JobPage.send(JobPage.json(status(term), Optional.of(leading(term))), out);
-            case MIRROR, STOP, REMOVE, OUTPUT, LOG ->
+            case MIRROR, STOP, REMOVE, OUTPUT, LOG, MODEL ->
                 leading(server.get()).calls().answer(call, in, out);
         }
     }

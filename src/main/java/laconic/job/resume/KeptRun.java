@@ -29,7 +29,7 @@ public record KeptRun(Path folder) {
         return new RunRecord(folder);
     }
 
-    long session() {
+    public long session() {
         return HexFormat.fromHexDigitsToLong(folder.getFileName().toString());
     }
 

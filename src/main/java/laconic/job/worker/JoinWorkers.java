@@ -12,6 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
@@ -50,12 +51,14 @@ public final class JoinWorkers extends ClusterProgram {
      * @param admission is called before a trial's workers start
      * @param leader tells the leader why this machine is refused. Empty on a first machine, and with {@code --server}: there a bad set-up
      *     ends a new run
+     * @param results where this machine keeps its copy of an experiment's result; empty for nowhere
      */
     public record Setting(
             boolean isBesideServer,
             Map<String, String> variables,
             BiConsumer<Experiment, List<Integer>> admission,
-            Optional<Consumer<String>> leader) {}
+            Optional<Consumer<String>> leader,
+            Function<Experiment, Optional<ResultFolder.Places>> results) {}
 
     /** The checkpoints of a run with slices or a training loop. */
     private record Kept(KeptRun run, boolean isSliced, boolean outlivesEnd) {}
@@ -69,6 +72,7 @@ public final class JoinWorkers extends ClusterProgram {
     private final CompletableFuture<String> refusal = new CompletableFuture<>();
     private final CompletableFuture<Void> left = new CompletableFuture<>();
     private volatile WeakReference<Trial> hosted = new WeakReference<>(null);
+    private volatile Optional<ResultFolder> result = Optional.empty();
     private volatile Optional<Kept> kept = Optional.empty();
 
     public JoinWorkers(JoinSetup setup, JoinMembers members, Setting setting) {
@@ -146,6 +150,15 @@ public final class JoinWorkers extends ClusterProgram {
         run.map(KeptRun::folder).ifPresent(RunLocks::hold);
         kept = run.map(each -> new Kept(each, isSliced, trial.keepsLastCheckpoint()));
         hosted = new WeakReference<>(trial);
+        result = setting.results
+                .apply(trial.experiment())
+                .map(places -> new ResultFolder(
+                        places,
+                        trial.experiment().name(),
+                        run.map(KeptRun::session),
+                        members.first(),
+                        setup.notices()));
+        result.ifPresent(copy -> trial.processes().ifPresent(each -> each.setResultCopy(copy)));
         members.endpoint()
                 .ifPresent(endpoint -> trial.processes()
                         .map(ModelProcesses::automatic)
@@ -225,6 +238,16 @@ public final class JoinWorkers extends ClusterProgram {
         } catch (IOException e) {
             setup.notices().accept("the server's last checkpoint cannot be kept: " + e);
         }
+    }
+
+    /** Whether this machine's scripts have been told to keep the result. */
+    boolean keepsResult() {
+        return result.filter(ResultFolder::isClaimed).isPresent();
+    }
+
+    /** As {@link ResultFolder#conclude}. */
+    public Optional<String> concludeResult() {
+        return result.flatMap(ResultFolder::conclude);
     }
 
     /** As {@link KeptRun#finish}; empty if nothing stays. */

@@ -209,6 +209,11 @@ public final class LocalWorkers implements WorkersPort {
     }
 
     @Override
+    public boolean keepsResult() {
+        return program.keepsResult();
+    }
+
+    @Override
     public CompletableFuture<Void> leave() {
         return calls.run(member.join()::leave).thenCompose(leaving -> left);
     }

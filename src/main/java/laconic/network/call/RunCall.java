@@ -28,7 +28,9 @@ public enum RunCall {
     /** The answer is the list of the shared files, or their contents. */
     CODE(Hello.Purpose.CODE, false),
     /** The request is a machine's identity and name, and why it cannot take part. One byte comes back. */
-    REFUSAL(Hello.Purpose.REFUSAL, false);
+    REFUSAL(Hello.Purpose.REFUSAL, false),
+    /** The answer is the file of the newest common model, which every worker has anyway. */
+    MODEL(Hello.Purpose.MODEL, false);
 
     /** One end's part of a call. */
     @FunctionalInterface

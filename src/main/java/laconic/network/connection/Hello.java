@@ -35,7 +35,7 @@ public sealed interface Hello {
         STATUS,
         PAGE,
         CODE,
-        REFUSAL
+        REFUSAL, MODEL
     }
 
     /**

@@ -147,7 +147,7 @@ public final class ElectionNetwork implements AutoCloseable {
         switch (hello.purpose()) {
             case ELECTION -> links.accept(connection, (Hello.Election) hello);
             case IDENTIFY -> links.identify(connection);
-            case MIRROR, STOP, REMOVE, OUTPUT, LOG, STATUS, PAGE, CODE, REFUSAL ->
+            case MIRROR, STOP, REMOVE, OUTPUT, LOG, STATUS, PAGE, CODE, REFUSAL, MODEL ->
                 RunCall.of(hello.purpose()).serve(connection, access.token(), started(service));
             case FILES -> KeeperCall.serve(connection, access.token(), started(files));
             case KEEPER -> throw new IOException("this machine is no keeper");

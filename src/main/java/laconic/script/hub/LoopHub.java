@@ -32,6 +32,7 @@ import laconic.script.message.Note;
 import laconic.script.message.RemoteCalls;
 import laconic.script.message.RemotePeers;
 import laconic.script.message.ScriptExit;
+import laconic.script.message.StepModel;
 
 /**
  * Wraps the server or coordinator of a run with training loops, to relay the workers' {@link RemoteCalls} and end their scripts. The run
@@ -344,6 +345,11 @@ public final class LoopHub extends NodeWrapper {
         return isRunning() && pinnedFile == null
                 ? files.export(new LoopRequest.Export(0, 0))
                 : CompletableFuture.completedFuture(null);
+    }
+
+    /** As {@link laconic.script.worker.Loop#currentModel}, from the first worker that has one. Any thread may call this. */
+    public CompletableFuture<StepModel> currentModel() {
+        return isRunning() ? files.current() : CompletableFuture.completedFuture(null);
     }
 
     private boolean isRunning() {

@@ -1,5 +1,6 @@
 package laconic.script.hub;
 
+import java.io.UncheckedIOException;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.List;
@@ -10,6 +11,7 @@ import laconic.compress.coding.Chunks;
 import laconic.node.Report;
 import laconic.script.message.LoopRequest;
 import laconic.script.message.RemoteCalls;
+import laconic.script.message.StepModel;
 
 /** Fetches model files from the workers' scripts. A result is null if no worker that was asked has a model. */
 final class ModelFiles {
@@ -35,6 +37,30 @@ final class ModelFiles {
                         .sorted(Comparator.comparing(worker -> !live.get(worker)))
                         .toList(),
                 request);
+    }
+
+    CompletableFuture<StepModel> current() {
+        CompletableFuture<StepModel> model = CompletableFuture.completedFuture(null);
+        for (int worker : all) {
+            model = model.thenCompose(
+                    found -> found == null ? current(worker) : CompletableFuture.completedFuture(found));
+        }
+        return model;
+    }
+
+    /** A full disk fails only this request. The sink runs in the hub's events, where an exception would end the run. */
+    private CompletableFuture<StepModel> current(int worker) {
+        Chunks.Spool file = spools.get();
+        CompletableFuture<StepModel> model = new CompletableFuture<>();
+        calls.call(worker, new LoopRequest.CurrentModel(), piece -> {
+                    try {
+                        file.append(piece);
+                    } catch (UncheckedIOException e) {
+                        model.completeExceptionally(e);
+                    }
+                })
+                .thenAccept(head -> model.complete(head == null ? null : new StepModel(head.round(), file.chunks())));
+        return model;
     }
 
     /** Requests a model file from these workers in turn. */

@@ -47,6 +47,9 @@ public sealed interface LoopRequest<R> {
     /** The file of the worker's newest model, if that is later than the round {@code after}. The hub knows of so many rounds. */
     record Export(long after, long rounds) implements OfHub<Bulk> {}
 
+    /** The file of a {@link StepModel}. Its step takes the place of the result's round. */
+    record CurrentModel() implements OfHub<Bulk> {}
+
     /** The file of the healthy model from before the worker's {@link Note.Status#jump}. Released frames have this record's name. */
     record SoundModel() implements OfHub<Bulk> {}
 

@@ -155,9 +155,11 @@ final class ChannelSession {
     }
 
     /** Sends a training loop the final model, and waits for its script to exit. */
-    void release(Parameters x, byte[] buffers) throws ProcessGoneException {
+    void release(Parameters x, byte[] buffers, Map<String, Object> extraFields) throws ProcessGoneException {
         transfer.offer(x, NONE, NONE);
-        ask(Map.of("do", "end"), buffers);
+        Map<String, Object> end = new LinkedHashMap<>(extraFields);
+        end.put("do", "end");
+        ask(end, buffers);
         source.awaitEnd();
         lines.drain(); // A trainer may have evaluated the final model.
     }

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import laconic.node.event.RunEvent;
 import laconic.script.channel.DealChannel;
 import laconic.script.channel.JsonChannel;
@@ -73,6 +74,19 @@ final class LoopProcess {
                 published.markIdle();
             }
         });
+    }
+
+    /** For a request that the run does not need. It starts no process, and the script survives a full disk. The result is empty. */
+    CompletableFuture<Map<String, Double>> askOptional(ScriptRequest request, Parameters x) {
+        return process.withSession(open -> {
+                    published.markBusy();
+                    try {
+                        open.ask(request, Map.of("optional", true), x, NONE, NONE);
+                    } finally {
+                        published.markIdle();
+                    }
+                })
+                .thenApply(done -> Map.of());
     }
 
     private Map<String, Double> train(ScriptRequest.Steps steps, Parameters x) {
@@ -213,11 +227,11 @@ final class LoopProcess {
     }
 
     /** Sends a training loop the final model x, and waits for the script to exit. */
-    CompletableFuture<Void> release(Parameters x, byte[] buffers) {
+    CompletableFuture<Void> release(Parameters x, byte[] buffers, Supplier<Map<String, Object>> fields) {
         closing.complete(null);
         return process.withSession(open -> {
             if (!errors.isFailing()) {
-                open.release(x, buffers);
+                open.release(x, buffers, fields.get());
                 errors.onExit(process.source);
             }
             process.disconnect(false);

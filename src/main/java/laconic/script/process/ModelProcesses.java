@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -45,6 +46,7 @@ public final class ModelProcesses implements AutoCloseable {
     private final Map<Integer, LoopVector> vectors = new HashMap<>();
     private volatile RoundSettings automatic;
     private volatile String machineName;
+    private volatile Optional<ResultCopy> resultCopy = Optional.empty();
     private volatile boolean isContinued;
     private volatile boolean leavesIfRefused;
     private volatile boolean leavesIfUnfit;
@@ -97,6 +99,15 @@ public final class ModelProcesses implements AutoCloseable {
     /** Null if all workers run in this process. */
     String machineName() {
         return machineName;
+    }
+
+    /** Makes the training loops write the result on this machine, too. Call it before any request. */
+    public void setResultCopy(ResultCopy copy) {
+        resultCopy = Optional.of(copy);
+    }
+
+    Optional<ResultCopy> resultCopy() {
+        return resultCopy;
     }
 
     /** The command has {@code --continue}, so the run's sites may have changed. Call it before any request. */

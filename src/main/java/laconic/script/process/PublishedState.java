@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.node.event.Gpus;
 import laconic.node.event.Logged;
@@ -75,6 +76,7 @@ final class PublishedState {
     volatile List<Gpus.Gpu> gpus = List.of();
     volatile Runnable onDeparted = () -> {};
     volatile Runnable onFirstJump = () -> {};
+    volatile Consumer<String> onUnsaved = sentence -> {};
     final LoopCheckpoints checkpoints = new LoopCheckpoints();
 
     /** The position in a line, or else its counts. */
@@ -145,6 +147,9 @@ final class PublishedState {
             notices.add(new RunEvent.Remark(fields.get("remark").textValue()));
         } else if (fields.has("warning")) {
             notices.add(new RunEvent.Warning(fields.get("warning").textValue()));
+        } else if (fields.has("unsaved")) {
+            notices.add(new RunEvent.Warning(fields.get("unsaved").textValue()));
+            onUnsaved.accept(fields.get("unsaved").textValue());
         } else if (fields.has("lost_state")) {
             notices.add(new RunEvent.LostState(fields.get("lost_state").textValue()));
         } else if (fields.has("damaged")) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -30,6 +31,7 @@ import laconic.script.message.Note;
 import laconic.script.message.RemoteCalls;
 import laconic.script.message.ScriptExit;
 import laconic.script.message.SiteNote;
+import laconic.script.message.StepModel;
 import laconic.script.message.TimeSpent;
 import laconic.script.process.child.ResidentMemory;
 import laconic.script.vector.Parameters;
@@ -401,9 +403,20 @@ public final class TrainingLoop implements Loop {
         if (joined.settings().checkpointsAtEnd() && !hasLastState) {
             process.saveState(null);
         }
-        return models.release(rounds)
+        return models.release(rounds, () -> resultFields(rounds))
                 .handle((done, e) -> e == null ? "" : e.getCause().getMessage())
                 .thenCompose(this::abort);
+    }
+
+    /** What the request {@code end} says of this machine's copy of the result. */
+    private Map<String, Object> resultFields(long rounds) {
+        Map<String, Object> fields = new HashMap<>();
+        machine.resultCopy().ifPresent(copy -> {
+            published.onUnsaved = copy::onFailure;
+            fields.put("result", copy.run() + "-" + rounds);
+            copy.claimModelFile().ifPresent(file -> fields.put("path", file.toString()));
+        });
+        return fields;
     }
 
     @Override
@@ -437,6 +450,14 @@ public final class TrainingLoop implements Loop {
     @Override
     public CompletableFuture<Report.ModelFile> healthyModel() {
         return healthyModel;
+    }
+
+    @Override
+    public CompletableFuture<StepModel> currentModel() {
+        long step = published.position.path("step").asLong();
+        return isEnding || published.away
+                ? CompletableFuture.completedFuture(null)
+                : models.currentModel().thenApply(file -> file == null ? null : new StepModel(step, file));
     }
 
     /** Forwards the script's output, notices and hands to the hub. Without a node, only logs the warnings. */

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import laconic.compress.coding.Chunks;
 import laconic.math.Ranges;
 import laconic.node.Report;
 import laconic.process.Timeouts;
@@ -88,15 +89,15 @@ final class WholeModels {
     }
 
     /** Sends the script the final model, and completes when it has exited. */
-    CompletableFuture<Void> release(long rounds) {
-        return buffers(rounds, "export").thenCompose(buffers -> process.release(last, buffers));
+    CompletableFuture<Void> release(long rounds, Supplier<Map<String, Object>> fields) {
+        return buffers(rounds, "export").thenCompose(buffers -> process.release(last, buffers, fields));
     }
 
     /** Ends the script if no hub does, with the last evaluated model, or else with that of the last round. */
     CompletableFuture<Void> releaseWithoutHub() {
         return peers.node().isPresent() || last == null && newest == null
                 ? CompletableFuture.completedFuture(null)
-                : process.release(last == null ? newest.x : last, JsonChannel.NO_BYTES);
+                : process.release(last == null ? newest.x : last, JsonChannel.NO_BYTES, Map::of);
     }
 
     /** Exports the model with which this worker began its last round; null unless that round is later than {@code after}. */
@@ -105,12 +106,27 @@ final class WholeModels {
         if (it == null || it.round <= after) {
             return CompletableFuture.completedFuture(null);
         }
+        return copy(it).thenCompose(stored -> export(stored.round, stored.x)).exceptionally(e -> null);
+    }
+
+    /** The file of {@link TrainingLoop#currentModel}. A script that cannot write it leaves it empty. */
+    CompletableFuture<Chunks> currentModel() {
+        Newest it = newest;
+        if (it == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return copy(it).thenCompose(stored -> ScriptEvaluator.exportModel(
+                        RemoteCalls.PIECE / Float.BYTES,
+                        request -> buffers(stored.round, "export")
+                                .thenCompose(mean ->
+                                        process.askOptional(new ScriptRequest.WithBuffers(request, mean), stored.x))))
+                .handle((file, e) -> file == null || file.length() == 0 ? null : file);
+    }
+
+    private CompletableFuture<Newest> copy(Newest it) {
         CompletableFuture<Void> copied = new CompletableFuture<>();
         copying = copied;
-        return store(it, 1)
-                .whenComplete((stored, e) -> copied.complete(null))
-                .thenCompose(stored -> export(stored.round, stored.x))
-                .exceptionally(e -> null);
+        return store(it, 1).whenComplete((stored, e) -> copied.complete(null));
     }
 
     /** Copies a round's model to a file, or the next round's if the worker overwrites it. */

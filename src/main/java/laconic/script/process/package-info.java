@@ -37,13 +37,15 @@
  * flush {}                      → {}; the loop replies when its last save is on the disk
  * state {bytes}                 → {bytes}; the state that another worker has requested
  * prepare {worker, round}       → {restart}; a returning loop reads its state and copies moments, before its next steps
- * end {}                        → {}; the run is over, and x is its model
+ * end {result, path}            → {}; the run is over, and x is its model; result: names that, if the machine keeps a copy; path: for its file
+ * export {path, optional}       → {}; an optional export leaves the file as it is if the disk is full
  * start {}                      → {}; the loop writes its parameters before any training
  *
  * {progress, copy: "read", range}, {progress, copy: "write", range}
  * {progress, steps, trained, waited, copied, held, samples, tokens, loss}; the round's figures, as far as known
  *     {…, step, epoch, done, validation_loss}; in the same line or alone: the loop's position
  * {progress, validated: step, loss}; a trainer's evaluation, also after the reply to {@code end}
+ * {progress, unsaved: a sentence}; the script cannot write this machine's copy of the result
  * {progress, ask: "stop"}; each loop's next {@code steps} sets {@code stop}
  * {progress, kept: round, kept_step}; the state beside a checkpoint is on the disk
  * {progress, early: a clause}; where and why the script ends before its last step

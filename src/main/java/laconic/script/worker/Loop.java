@@ -14,6 +14,7 @@ import laconic.script.message.LoopRequest;
 import laconic.script.message.Note;
 import laconic.script.message.ScriptExit;
 import laconic.script.message.SiteNote;
+import laconic.script.message.StepModel;
 import laconic.script.message.TimeSpent;
 
 /**
@@ -105,4 +106,9 @@ public interface Loop {
 
     /** As {@link LoopRequest.SoundModel}. The result may be null. */
     CompletableFuture<Report.ModelFile> healthyModel();
+
+    /** The model of the loop's last round, while the training goes on. After any failure the result is null, and the script is unharmed. */
+    default CompletableFuture<StepModel> currentModel() {
+        return CompletableFuture.completedFuture(null);
+    }
 }

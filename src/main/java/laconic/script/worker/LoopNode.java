@@ -131,6 +131,12 @@ public final class LoopNode extends NodeWrapper {
             Ranges replica = it.rounds() > it.after() && loop.hasTrained() ? node.heldModel(it.rounds()) : null;
             return asBulk(loop.export(it, replica == null || replica.length() == 0 ? null : replica));
         }
+        if (request instanceof LoopRequest.CurrentModel) {
+            return awaited(loop.currentModel()
+                    .thenApply(it -> it == null
+                            ? null
+                            : new LoopRequest.Bulk(it.step(), it.file().arrays())));
+        }
         if (request instanceof LoopRequest.SoundModel) {
             return asBulk(loop.healthyModel());
         }

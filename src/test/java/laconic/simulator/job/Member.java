@@ -197,6 +197,11 @@ final class Member implements WorkersPort {
     }
 
     @Override
+    public boolean keepsResult() {
+        return false;
+    }
+
+    @Override
     public CompletableFuture<Void> leave() {
         hasLeft = true;
         dropWorker();
