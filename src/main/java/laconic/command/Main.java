@@ -1,7 +1,5 @@
 package laconic.command;
 
-import laconic.command.rehearsal.ChildJoin;
-
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -17,6 +15,7 @@ import laconic.command.join.StatusCommand;
 import laconic.command.join.StopCommand;
 import laconic.command.join.TokenCommand;
 import laconic.command.option.ImpliedOverrides;
+import laconic.command.rehearsal.ChildJoin;
 import laconic.command.rehearsal.TryCommand;
 import laconic.experiment.Settings;
 import laconic.job.training.ExperimentOptions;

@@ -1,10 +1,7 @@
 package laconic.job;
 
-import laconic.process.Timeouts;
-
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -13,6 +10,7 @@ import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import laconic.job.AttemptsPort.Source;
 import laconic.process.ExitCodes;
+import laconic.process.Timeouts;
 
 /**
  * The life of a command that must first receive its code, or install its packages. An <b>attempt</b> is one {@link Machine} with one version of
@@ -97,7 +95,13 @@ public final class Attempts implements StateMachine<Void> {
 
     /** @param exit gets the command's exit code, with a reason that its user has not read yet */
     public Attempts(
-            Host<Void> host, Code code, boolean installs, Job.Waits waits, Timeouts timeouts, AttemptsPort port, Consumer<Ending> exit) {
+            Host<Void> host,
+            Code code,
+            boolean installs,
+            Job.Waits waits,
+            Timeouts timeouts,
+            AttemptsPort port,
+            Consumer<Ending> exit) {
         this.host = host;
         this.code = code;
         this.installs = installs;
@@ -136,8 +140,10 @@ public final class Attempts implements StateMachine<Void> {
                     if (source.code().isPresent()) {
                         review(source);
                     } else if (needsCode) {
-                        end(Ending.badInput("the machine at " + source.address()
-                                + " shares no code; add --share-code there, before the script's name, and copy the line that it then prints"));
+                        end(
+                                Ending.badInput(
+                                        "the machine at " + source.address()
+                                                + " shares no code; add --share-code there, before the script's name, and copy the line that it then prints"));
                     } else {
                         install();
                     }
@@ -153,19 +159,23 @@ public final class Attempts implements StateMachine<Void> {
     private CompletableFuture<Source> find(
             Predicate<Source> isWanted, long since, Duration timeout, UnaryOperator<String> explanation) {
         Steps steps = phases.steps();
-        return steps.watch(port.ask()).thenCompose(answers -> { // Each call has its own time-outs.
-            Optional<Source> best = answers.sources().stream().max(BEST_LAST).filter(isWanted);
-            if (best.isPresent()) {
-                return Steps.done(best.get());
-            }
-            if (host.now() - since > timeout.toNanos()) {
-                throw new Failure(Ending.unfinished(lack(answers, " within " + timeout.toSeconds() + " s")));
-            }
-            if (explanation != null) {
-                terminal.notice(explanation.apply(lack(answers, " yet")));
-            }
-            return steps.pause(RETRY).thenCompose(paused -> find(isWanted, since, timeout, null));
-        });
+        return steps.watch(port.ask())
+                .thenCompose(
+                        answers -> { // Each call has its own time-outs.
+                            Optional<Source> best =
+                                    answers.sources().stream().max(BEST_LAST).filter(isWanted);
+                            if (best.isPresent()) {
+                                return Steps.done(best.get());
+                            }
+                            if (host.now() - since > timeout.toNanos()) {
+                                throw new Failure(
+                                        Ending.unfinished(lack(answers, " within " + timeout.toSeconds() + " s")));
+                            }
+                            if (explanation != null) {
+                                terminal.notice(explanation.apply(lack(answers, " yet")));
+                            }
+                            return steps.pause(RETRY).thenCompose(paused -> find(isWanted, since, timeout, null));
+                        });
     }
 
     private static String lack(AttemptsPort.Answers answers, String duration) {
@@ -178,7 +188,8 @@ public final class Attempts implements StateMachine<Void> {
         Steps steps = phases.enter(Phase.REVIEWING);
         long before = port.received();
         steps.then(
-                steps.transfer("get the list of files", CONSENT.plus(waits.join()), port::activity, port.review(source)),
+                steps.transfer(
+                        "get the list of files", CONSENT.plus(waits.join()), port::activity, port.review(source)),
                 reviewed -> receive(source),
                 failure -> onBroken(source, failure, before));
     }

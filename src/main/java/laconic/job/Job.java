@@ -1,9 +1,8 @@
 package laconic.job;
 
-import java.util.Optional;
-
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import laconic.job.election.Rules;
 import laconic.process.Timeouts;
 

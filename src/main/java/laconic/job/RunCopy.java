@@ -1,9 +1,8 @@
 package laconic.job;
 
-import java.util.Optional;
-
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
@@ -30,7 +29,8 @@ public record RunCopy(
         byte[] server,
         List<String> removed,
         CodeVersion code) {
-    public static final RunCopy NONE = new RunCopy(RunRecord.State.BEGUN, 0, 0, "", "", "", new byte[0], List.of(), null);
+    public static final RunCopy NONE =
+            new RunCopy(RunRecord.State.BEGUN, 0, 0, "", "", "", new byte[0], List.of(), null);
 
     /** The components of release c86f3c81. */
     public record Earlier(
@@ -67,7 +67,15 @@ public record RunCopy(
         } catch (DecodeException e) {
             WithoutCode old = decodeEarlier(bytes);
             return new RunCopy(
-                    old.state, old.exitCode, old.term, old.address, old.directory, old.writer, old.server, old.removed, null);
+                    old.state,
+                    old.exitCode,
+                    old.term,
+                    old.address,
+                    old.directory,
+                    old.writer,
+                    old.server,
+                    old.removed,
+                    null);
         }
     }
 

@@ -153,18 +153,18 @@ final class Start {
         MemberRange range = job.members();
         arrived = 0;
         return awaitMembers(timeout).thenApply(waited -> {
-                    ServerPort.Members here = server.members();
-                    if (areEnough(here)) {
-                        seats.settle(here.names(), range.max());
-                        return seats.members();
-                    }
-                    if (server.hasScriptFailed()) {
-                        return List.of();
-                    }
-                    String reason = "only " + here.names().size() + " of " + range.min() + " members have come within "
-                            + job.waits().members().toSeconds() + " s";
-                    throw Failure.shared(Ending.unfinished(reason));
-                });
+            ServerPort.Members here = server.members();
+            if (areEnough(here)) {
+                seats.settle(here.names(), range.max());
+                return seats.members();
+            }
+            if (server.hasScriptFailed()) {
+                return List.of();
+            }
+            String reason = "only " + here.names().size() + " of " + range.min() + " members have come within "
+                    + job.waits().members().toSeconds() + " s";
+            throw Failure.shared(Ending.unfinished(reason));
+        });
     }
 
     /** The time begins anew at each word of a machine that receives its files, or installs its packages. */

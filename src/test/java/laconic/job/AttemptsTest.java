@@ -80,7 +80,8 @@ class AttemptsTest {
 
     @Test
     void aReceptionLastsAsLongAsBytesArriveAndNoLonger() {
-        Supplier<CompletableFuture<Void>> broken = () -> CompletableFuture.failedFuture(new AttemptsPort.Interrupted("reset"));
+        Supplier<CompletableFuture<Void>> broken =
+                () -> CompletableFuture.failedFuture(new AttemptsPort.Interrupted("reset"));
         reception = () -> {
             received++;
             return broken.get();

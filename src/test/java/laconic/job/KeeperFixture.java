@@ -1,6 +1,5 @@
 package laconic.job;
 
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -81,7 +80,15 @@ public abstract class KeeperFixture {
                 new StoredServer.Head(session, new byte[1], "", 3, Map.of()),
                 new StoredServer.Hub(new byte[1], 1, round, round, 0, 0));
         return new RunCopy(
-                state, 0, 5, "a:1", root.resolve("run").toString(), "", server.sealed(keeper.invitation()), List.of(), null);
+                state,
+                0,
+                5,
+                "a:1",
+                root.resolve("run").toString(),
+                "",
+                server.sealed(keeper.invitation()),
+                List.of(),
+                null);
     }
 
     protected Path folder(String machine) {
@@ -162,7 +169,16 @@ public abstract class KeeperFixture {
     /** It waits for no absent keeper. */
     static Job job(String machine, boolean isPod) {
         var waits = new Job.Waits(Duration.ZERO, Duration.ZERO, Duration.ZERO);
-        return new Job(machine, true, new MemberRange(3, 3), List.of("a:1"), false, isPod, Optional.empty(), waits, Timeouts.current());
+        return new Job(
+                machine,
+                true,
+                new MemberRange(3, 3),
+                List.of("a:1"),
+                false,
+                isPod,
+                Optional.empty(),
+                waits,
+                Timeouts.current());
     }
 
     /** @throws Failure if that is the answer */

@@ -75,7 +75,10 @@ class PausedLeaderTest {
         RunFolder.makePrivate(run.checkpoint());
         try (JobSystem system = new JobSystem()) {
             JoinWorkers program = new JoinWorkers(
-                    setup, members, new JoinWorkers.Setting(true, Map.of(), (each, nodes) -> {}, Optional.empty(), each -> Optional.empty()));
+                    setup,
+                    members,
+                    new JoinWorkers.Setting(
+                            true, Map.of(), (each, nodes) -> {}, Optional.empty(), each -> Optional.empty()));
             LocalWorkers workers = new LocalWorkers(
                     setup, members.workerBesideServer(), program, new CompletableFuture<>(), system.calls());
             PrintWriter nowhere = new PrintWriter(Writer.nullWriter());

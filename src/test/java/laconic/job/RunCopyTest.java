@@ -1,11 +1,10 @@
 package laconic.job;
 
-import java.util.Optional;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import laconic.compress.coding.DecodeException;
 import laconic.network.Garbage;
 import laconic.store.RunRecord;

@@ -396,7 +396,11 @@ enum Mutant {
             "job/Backup.java",
             "job.isStopFinal() ? keeper.status() : keeper.resume()",
             "keeper.status()"),
-    OLD_CODE_IS_ADMITTED(Target.WHOLE_JOB, "job/CodeVersion.java", "if (leaders.equals(hash)) {", "if (!isOrigin || leaders.equals(hash)) {"),
+    OLD_CODE_IS_ADMITTED(
+            Target.WHOLE_JOB,
+            "job/CodeVersion.java",
+            "if (leaders.equals(hash)) {",
+            "if (!isOrigin || leaders.equals(hash)) {"),
     LEADER_UNDOES_A_CORRECTION(Target.WHOLE_JOB, "job/CodeVersion.java", "!isOrigin && start < other.start", "false"),
     BROKEN_RECEPTION_TRAINS(
             Target.WHOLE_JOB,

@@ -1,14 +1,12 @@
 package laconic.command.join;
 
-import laconic.job.Attempts;
-
 import java.nio.file.Path;
 import java.util.ArrayList;
-import laconic.job.setup.JoinMembers;
-
 import java.util.List;
 import java.util.Optional;
 import laconic.experiment.BadInputException;
+import laconic.job.Attempts;
+import laconic.job.setup.JoinMembers;
 import picocli.CommandLine.Option;
 
 /** The options of {@code laconic join} with which a project travels. */
@@ -46,8 +44,14 @@ final class CodeOptions {
     @Option(
             names = INSTALL,
             description =
-                    "Runs the script in an environment of its own, which uv or pip builds from the requirements.txt or pyproject.toml of this folder.")
+                    "Runs the script in an environment of its own, which uv or pip builds from the uv.lock, requirements.txt or pyproject.toml of this folder.")
     boolean installs;
+
+    @Option(
+            names = "--extra",
+            paramLabel = "NAME",
+            description = "With --install: also installs this extra of the project on this machine; repeatable.")
+    List<String> extras = new ArrayList<>();
 
     /** Without a script, a token may also mean the built-in experiment. */
     Attempts.Code source(boolean hasToken, boolean hasScript) {
@@ -60,7 +64,8 @@ final class CodeOptions {
     /** A warning if one of these options has become an argument of the script. */
     static Optional<String> misplaced(List<String> arguments) {
         return arguments.stream()
-                .filter(word -> word.equals("--share-code") || word.matches(SHARE + "(=.*)?") || word.startsWith(ACCEPT))
+                .filter(word ->
+                        word.equals("--share-code") || word.matches(SHARE + "(=.*)?") || word.startsWith(ACCEPT))
                 .findFirst()
                 .map(word -> "warning: " + word + " stands after the script's name, so only the script gets it");
     }
@@ -87,6 +92,9 @@ final class CodeOptions {
         if (accepted != null && hasScript) {
             throw new BadInputException(
                     ACCEPT + " takes the script and its arguments from the sharing machine; leave them out here");
+        }
+        if (!extras.isEmpty() && !installs) {
+            throw new BadInputException("--extra " + extras.getFirst() + " needs " + INSTALL);
         }
         if (installs && place.trainsNothing) {
             throw new BadInputException(INSTALL + " contradicts --no-training, which needs no Python");

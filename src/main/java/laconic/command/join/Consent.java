@@ -1,14 +1,12 @@
 package laconic.command.join;
 
-import laconic.job.Attempts;
-
-import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import laconic.experiment.BadInputException;
+import laconic.job.Attempts;
 import laconic.job.code.Offer;
 import laconic.report.terminal.ProgressLine;
 

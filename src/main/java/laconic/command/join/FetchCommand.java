@@ -1,20 +1,16 @@
 package laconic.command.join;
 
-import java.nio.file.Path;
-
 import java.io.IOException;
-import java.time.Duration;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import laconic.command.option.Subcommand;
 import laconic.job.Attempts;
 import laconic.job.AttemptsPort;
-import laconic.job.Job;
 import laconic.job.code.LocalAttempts;
 import laconic.job.code.Offer;
-import laconic.job.setup.JoinMembers;
 import laconic.network.ClusterException;
 import laconic.process.ExitCodes;
-import laconic.process.Timeouts;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +43,7 @@ public final class FetchCommand extends Subcommand {
                 new LocalAttempts.Request(
                         Attempts.Code.FOR_REVIEW,
                         false,
+                        List.of(),
                         Optional.of(options.caller()),
                         "",
                         anyOffer -> {},

@@ -1,7 +1,5 @@
 package laconic.command.join;
 
-import java.util.stream.Stream;
-
 import java.io.IOException;
 import java.io.Reader;
 import java.nio.file.Files;
@@ -9,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.stream.Stream;
 import laconic.command.launcher.Launcher;
 import laconic.command.launcher.Variables;
 import laconic.experiment.BadInputException;

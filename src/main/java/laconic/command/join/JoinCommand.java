@@ -1,16 +1,6 @@
 package laconic.command.join;
 
 import java.io.IOException;
-
-import laconic.job.Attempts;
-import laconic.job.AttemptsPort;
-import laconic.job.Failure;
-import laconic.job.code.Offer;
-import laconic.job.code.MachineCode;
-import laconic.job.code.Meter;
-import laconic.job.code.LocalAttempts;
-import laconic.job.setup.ScriptSetting;
-
 import java.net.BindException;
 import java.net.DatagramSocket;
 import java.nio.file.Files;
@@ -21,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import laconic.actor.rules.Roster;
@@ -35,9 +24,15 @@ import laconic.command.option.Subcommand;
 import laconic.experiment.BadInputException;
 import laconic.experiment.FaultsConfig;
 import laconic.experiment.Topologies;
+import laconic.job.Attempts;
+import laconic.job.AttemptsPort;
+import laconic.job.Failure;
 import laconic.job.Job;
 import laconic.job.MemberRange;
-import laconic.job.code.SharedCode;
+import laconic.job.code.LocalAttempts;
+import laconic.job.code.MachineCode;
+import laconic.job.code.Meter;
+import laconic.job.code.Offer;
 import laconic.job.machine.Joining;
 import laconic.job.machine.Signals;
 import laconic.job.resume.FirstInvitation;
@@ -47,6 +42,7 @@ import laconic.job.setup.JoinFolders;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
 import laconic.job.setup.JoinTraining;
+import laconic.job.setup.ScriptSetting;
 import laconic.job.status.Contact;
 import laconic.job.training.Console;
 import laconic.job.training.ExperimentOptions;
@@ -189,10 +185,12 @@ public final class JoinCommand extends Subcommand {
         Optional<Caller> caller = token != null
                 ? Optional.of(Caller.of(token, Optional.empty()))
                 : place.hasInvitation() ? Optional.of(Caller.of(place.invitation.read())) : Optional.empty();
-        caller.ifPresent(each -> publishContact(each.token(), place.invitation.file().orElse(null), null));
+        caller.ifPresent(
+                each -> publishContact(each.token(), place.invitation.file().orElse(null), null));
         Consent consent = new Consent(code.accepted, notices);
         return LocalAttempts.run(
-                new LocalAttempts.Request(source, code.installs, caller, place.name(), consent::require, err()),
+                new LocalAttempts.Request(
+                        source, code.installs, code.extras, caller, place.name(), consent::require, err()),
                 (offer, installed) -> {
                     received = offer;
                     python = installed;
@@ -485,7 +483,16 @@ public final class JoinCommand extends Subcommand {
     private Joining joining(JoinSetup setup, Optional<SharedInvitation> invitation, Optional<JoinState> first) {
         Console console = console(ShowOptions.of(strict).withTensorBoard(tensorBoard));
         return new Joining(
-                setup, endpoint -> agreed(setup, endpoint), trains(), invitation, choice(), first, ownCode.shared(), metricsAddress, console, signals);
+                setup,
+                endpoint -> agreed(setup, endpoint),
+                trains(),
+                invitation,
+                choice(),
+                first,
+                ownCode.shared(),
+                metricsAddress,
+                console,
+                signals);
     }
 
     private JoinSetup agreed(JoinSetup own, WorkerEndpoint endpoint) {

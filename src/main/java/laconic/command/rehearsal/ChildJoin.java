@@ -1,25 +1,11 @@
 package laconic.command.rehearsal;
 
-import java.io.IOException;
 import java.lang.management.ManagementFactory;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
-import laconic.job.code.Offer;
-import laconic.job.code.ProjectEnvironment;
-import laconic.job.training.ExperimentOptions;
-import laconic.job.training.Training;
 import laconic.process.ExitCodes;
-import laconic.process.Scripts;
-import laconic.store.TemporaryFolder;
-import laconic.store.WorkerFolders;
-import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.PositionalParamSpec;
-import picocli.CommandLine.ParseResult;
 
 /** Starts a {@code laconic join} in a second JVM, which ends with this one. */
 public final class ChildJoin {

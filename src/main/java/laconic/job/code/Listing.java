@@ -45,7 +45,8 @@ final class Listing {
         List<String> lines = new ArrayList<>();
         project.files().stream()
                 .collect(Collectors.groupingBy(CodeFile::reason, TreeMap::new, Collectors.toList()))
-                .forEach((reason, files) -> groups(files).forEach((name, group) -> lines.add(line(name, group, reason))));
+                .forEach((reason, files) ->
+                        groups(files).forEach((name, group) -> lines.add(line(name, group, reason))));
         return lines;
     }
 

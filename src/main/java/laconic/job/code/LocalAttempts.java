@@ -1,13 +1,8 @@
 package laconic.job.code;
 
-import laconic.process.Timeouts;
-import laconic.job.setup.JoinMembers;
-import laconic.job.pin.WrittenFiles;
-
-import laconic.process.ExitCodes;
-
 import java.io.PrintWriter;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -15,16 +10,18 @@ import laconic.job.Attempts;
 import laconic.job.AttemptsPort;
 import laconic.job.Ending;
 import laconic.job.Failure;
-import laconic.job.Job;
 import laconic.job.Terminal;
 import laconic.job.actor.Calls;
 import laconic.job.actor.JobSystem;
+import laconic.job.pin.WrittenFiles;
+import laconic.job.setup.JoinMembers;
 import laconic.job.status.Refusals;
 import laconic.job.training.Failures;
 import laconic.network.call.Caller;
+import laconic.process.ExitCodes;
 import laconic.process.Scripts;
+import laconic.process.Timeouts;
 import laconic.report.terminal.ProgressLine;
-import laconic.report.terminal.RemoteProgress;
 import laconic.store.RunLocks;
 
 /** The {@link AttemptsPort} of a real machine, in the folder where its command was typed. It runs the {@link Attempts} under their actor. */
@@ -41,12 +38,14 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
     }
 
     /**
+     * @param extras those of the project, for the installation
      * @param caller empty on a machine that has no other machine to call
      * @param consent throws unless this machine may take the offer
      */
     public record Request(
             Attempts.Code code,
             boolean installs,
+            List<String> extras,
             Optional<Caller> caller,
             String machine,
             Consumer<Offer> consent,
@@ -72,8 +71,7 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
         this.calls = calls;
         notices = ProgressLine.notices(false, request.err());
         meter = new Meter(request.err());
-        reception = request.caller()
-                .map(caller -> new Reception(caller, folder, new Digests(state, meter), notices));
+        reception = request.caller().map(caller -> new Reception(caller, folder, new Digests(state, meter), notices));
     }
 
     /** Returns the command's exit code. */
@@ -84,7 +82,13 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
             system.<Void>spawn(
                     "attempts",
                     host -> new Attempts(
-                            host, request.code(), request.installs(), JoinMembers.waits(), Timeouts.current(), port, end::complete));
+                            host,
+                            request.code(),
+                            request.installs(),
+                            JoinMembers.waits(),
+                            Timeouts.current(),
+                            port,
+                            end::complete));
             return Failures.print(new Failure(system.await(end)), request.err());
         }
     }
@@ -125,7 +129,9 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
     public CompletableFuture<Void> receive(Source source) {
         return calls.run(() -> {
             WrittenFiles written = WrittenFiles.of(state.orElse(null), folder);
-            reception.orElseThrow().receive(source, offer.orElseThrow(), written.names(), request.code() != Attempts.Code.FOR_REVIEW);
+            reception
+                    .orElseThrow()
+                    .receive(source, offer.orElseThrow(), written.names(), request.code() != Attempts.Code.FOR_REVIEW);
         });
     }
 
@@ -145,7 +151,7 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
             isInstalling = true;
             Path environments = state.orElseThrow().resolve("environments");
             python = Optional.of(ProjectEnvironment.prepare(
-                    folder, environments, Scripts.beside(folder).python(), notices));
+                    folder, environments, Scripts.beside(folder).python(), request.extras(), notices));
             isInstalling = false;
         });
     }
@@ -160,7 +166,8 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
 
     @Override
     public CompletableFuture<Void> refuse(String reason) {
-        return calls.run(() -> request.caller().ifPresent(caller -> Refusals.report(caller, request.machine(), reason)));
+        return calls.run(
+                () -> request.caller().ifPresent(caller -> Refusals.report(caller, request.machine(), reason)));
     }
 
     @Override

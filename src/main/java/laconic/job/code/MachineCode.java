@@ -5,7 +5,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -16,7 +15,6 @@ import laconic.job.pin.PinnedCode;
 import laconic.job.pin.WrittenFiles;
 import laconic.job.setup.JoinSetup;
 import laconic.job.setup.JoinTraining;
-import laconic.network.auth.Token;
 import laconic.process.Script;
 
 /** The code with which one machine trains: pinned, and perhaps shared or received. The project is the folder where the command was typed. */
@@ -56,16 +54,17 @@ public final class MachineCode implements AutoCloseable {
         digests.meter().begin("verifying the code", 0, new Project(code).bytes());
         for (CodeFile file : code) {
             if (!digests.compute(place(file.name())).equals(file.sha256())) {
-                throw new BadInputException(folder.resolve(file.name())
-                        + " was edited on this machine after it had arrived; move the file away, or start in an empty folder");
+                throw new BadInputException(
+                        folder.resolve(file.name())
+                                + " was edited on this machine after it had arrived; move the file away, or start in an empty folder");
             }
         }
         digests.meter().end();
         shared = Optional.of(new SharedCode(offer, false, this::place));
         variables.put(RECEIVED, folder.toString());
         setup.notices()
-                .accept("this machine has the code with the hash " + shared.get().version().hash() + ", and runs "
-                        + offer.command());
+                .accept("this machine has the code with the hash "
+                        + shared.get().version().hash() + ", and runs " + offer.command());
     }
 
     /**

@@ -1,10 +1,9 @@
 package laconic.job.code;
 
 import java.io.PrintWriter;
-import laconic.report.terminal.ProgressLine;
-
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
+import laconic.report.terminal.ProgressLine;
 import laconic.report.terminal.RemoteProgress;
 
 /** Shows the progress of long work on files. One thread works, and any thread may read. */

@@ -53,7 +53,8 @@ final class Parts {
             }
         }
         return files.stream()
-                .map(file -> new Rest(file, Math.min(file.size(), of(file).toFile().length())))
+                .map(file ->
+                        new Rest(file, Math.min(file.size(), of(file).toFile().length())))
                 .toList();
     }
 

@@ -1,13 +1,12 @@
 package laconic.job.code;
 
-import java.security.MessageDigest;
-import java.util.HexFormat;
-import laconic.compress.coding.Sha256;
-
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import laconic.compress.coding.Sha256;
 import laconic.experiment.BadInputException;
 
 /** Lists the files that travel. Call {@link #check} on a received list before any other method. */
@@ -41,7 +40,8 @@ public record Project(List<CodeFile> files) {
             throw refusal("has no list of files");
         }
         if (files.size() > MAX_FILES) {
-            throw refusal("has " + files.size() + " files; at most " + MAX_FILES + " are allowed, so pack small files into archives");
+            throw refusal("has " + files.size() + " files; at most " + MAX_FILES
+                    + " are allowed, so pack small files into archives");
         }
         DistinctNames names = new DistinctNames();
         for (CodeFile file : files) {

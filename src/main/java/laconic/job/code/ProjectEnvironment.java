@@ -45,15 +45,10 @@ public final class ProjectEnvironment {
      * ends the installer.
      *
      * @param environments the folder that has one environment for each set of inputs
+     * @param extras the project's optional dependencies that this machine needs
      * @param notices gets the installer's lines, on another thread
      * @throws BadInputException if the project names no requirements, or if they cannot be installed
      */
-    public static Path prepare(Path project, Path environments, List<String> basePython, Consumer<String> notices)
-            throws IOException, InterruptedException {
-        return prepare(project, environments, basePython, List.of(), notices);
-    }
-
-    /** The same, with some of the project's optional dependencies. */
     public static Path prepare(
             Path project, Path environments, List<String> basePython, List<String> extras, Consumer<String> notices)
             throws IOException, InterruptedException {

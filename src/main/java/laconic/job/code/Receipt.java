@@ -1,15 +1,14 @@
 package laconic.job.code;
 
-import java.util.LinkedHashSet;
-import java.nio.channels.FileChannel;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.StandardCopyOption;
-
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -67,7 +66,11 @@ record Receipt(Set<Entry> entries) {
     /** Atomic. The folder of the {@link Parts} must exist. */
     void write(Path folder) throws IOException {
         Path aside = folder.resolve(Parts.FOLDER).resolve(FILE);
-        Files.write(aside, entries.stream().map(Entry::line).toList(), StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING);
+        Files.write(
+                aside,
+                entries.stream().map(Entry::line).toList(),
+                StandardOpenOption.CREATE,
+                StandardOpenOption.TRUNCATE_EXISTING);
         try (FileChannel written = FileChannel.open(aside, StandardOpenOption.WRITE)) {
             written.force(false);
         }

@@ -1,24 +1,22 @@
 package laconic.job.code;
 
-import laconic.network.connection.Silence;
-import laconic.network.socket.Proxy;
-
 import java.io.EOFException;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import laconic.network.ClusterException;
 import laconic.experiment.BadInputException;
 import laconic.job.AttemptsPort;
 import laconic.job.AttemptsPort.Source;
+import laconic.network.ClusterException;
 import laconic.network.call.Caller;
 import laconic.network.call.Poll;
 import laconic.network.call.RunCall;
+import laconic.network.connection.Silence;
 import laconic.network.socket.Failures;
+import laconic.network.socket.Proxy;
 import laconic.process.Timeouts;
 
 /** Gets a run's {@link SharedCode} into a folder. Each method makes one attempt, and blocks. {@link laconic.job.Attempts} decides what follows. */
@@ -85,7 +83,8 @@ public final class Reception implements AutoCloseable {
         try {
             caller.call(RunCall.CODE, source.address(), Timeouts.current().reply(), exchange);
         } catch (IOException e) {
-            throw new IOException(e.getCause() instanceof EOFException ? "the connection was closed" : Failures.reason(e), e);
+            throw new IOException(
+                    e.getCause() instanceof EOFException ? "the connection was closed" : Failures.reason(e), e);
         }
     }
 

@@ -49,7 +49,8 @@ public final class SharedCode {
         try (Transfer transfer = new Transfer()) {
             for (Rest rest : rests) {
                 Path file = places.apply(rest.file().name());
-                if (!Files.isRegularFile(file) || Files.size(file) != rest.file().size()) {
+                if (!Files.isRegularFile(file)
+                        || Files.size(file) != rest.file().size()) {
                     Transfer.sendChanged(out);
                     return;
                 }

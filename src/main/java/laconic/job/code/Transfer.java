@@ -97,8 +97,9 @@ final class Transfer implements AutoCloseable {
     }
 
     static BadInputException changed(String name) {
-        return new BadInputException("the shared file " + name
-                + " has changed on the sharing machine since its command was typed; stop that command, and type it again");
+        return new BadInputException(
+                "the shared file " + name
+                        + " has changed on the sharing machine since its command was typed; stop that command, and type it again");
     }
 
     private static BadInputException damaged(String name) {

@@ -1,7 +1,5 @@
 package laconic.job.leader;
 
-import java.util.concurrent.Future;
-
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +7,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import laconic.actor.member.ClusterMember;
 import laconic.experiment.BadInputException;

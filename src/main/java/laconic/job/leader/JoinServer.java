@@ -1,7 +1,5 @@
 package laconic.job.leader;
 
-import java.util.function.LongSupplier;
-
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import laconic.actor.host.PlannedReturn;
 import laconic.actor.rules.Seating;

@@ -220,7 +220,8 @@ public final class LocalServer implements ServerPort {
             line.onScripts(scripts);
             network = access.network(setup(), workers().isPresent());
             needed = remainingMembers.isPresent() ? remainingMembers : withoutRemoved(opened);
-            program = new JoinServer(setup(), network, opened.folder().record(), scripts, term, line, needed, seat.announcements());
+            program = new JoinServer(
+                    setup(), network, opened.folder().record(), scripts, term, line, needed, seat.announcements());
             seat.page().ifPresent(program::showJob);
             completion = new Completion(setup(), network, scripts.besideServer(), opened, calls);
             run = Optional.of(new ServedRun(seat, opened, network.members(), scripts, program));

@@ -1,9 +1,8 @@
 package laconic.job.leader;
 
-import java.util.function.LongSupplier;
-
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import laconic.job.setup.JoinSetup;
 import laconic.job.training.Console;

@@ -100,7 +100,8 @@ final class Admission {
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
-                new JoinWorkers(agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader, results)),
+                new JoinWorkers(
+                        agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader, results)),
                 endpoint.filter(any -> network.hasFixedLeader())
                         .map(WorkerEndpoint::refusal)
                         .orElseGet(CompletableFuture::new),

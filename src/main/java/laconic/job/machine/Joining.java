@@ -1,12 +1,9 @@
 package laconic.job.machine;
 
-import laconic.job.CodeVersion;
-
-import laconic.job.setup.TrainingDescription;
-
 import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
+import laconic.job.CodeVersion;
 import laconic.job.RunCopy;
 import laconic.job.code.SharedCode;
 import laconic.job.leader.TermDirectory;
@@ -16,6 +13,7 @@ import laconic.job.resume.RunChoice;
 import laconic.job.setup.JoinLog;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.setup.TrainingDescription;
 import laconic.job.training.ClusterRun;
 import laconic.job.training.Console;
 import laconic.network.ClusterException;
@@ -87,7 +85,9 @@ public record Joining(
             try (LinkNetwork network = new LinkNetwork(
                     new LinkNetwork.Way(token.shownBy(setup.machine()), key, port, metrics, stored),
                     id,
-                    setup.terms(sessionOfSites(), code.map(each -> each.version().hash()).orElse(null)),
+                    setup.terms(
+                            sessionOfSites(),
+                            code.map(each -> each.version().hash()).orElse(null)),
                     setup.notices())) {
                 network.checkTermsWith(terms -> objection(TrainingDescription.parse(terms), network.isAdmitted()));
                 onListening.run();

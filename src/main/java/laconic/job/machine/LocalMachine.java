@@ -1,8 +1,5 @@
 package laconic.job.machine;
 
-import laconic.job.code.SharedCode;
-import laconic.job.status.Announcements;
-
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -14,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import laconic.actor.member.ClusterMember;
-import laconic.actor.member.MemberConfig;
 import laconic.actor.web.WebServer;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
@@ -32,6 +28,7 @@ import laconic.job.VotingPort;
 import laconic.job.WorkersPort;
 import laconic.job.actor.Calls;
 import laconic.job.actor.JobSystem;
+import laconic.job.code.SharedCode;
 import laconic.job.election.ReplicatedEntry;
 import laconic.job.election.Standing;
 import laconic.job.keeper.KeeperClient;
@@ -46,6 +43,7 @@ import laconic.job.mirror.RowCopies;
 import laconic.job.resume.StoredServer;
 import laconic.job.setup.JoinMembers;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Announcements;
 import laconic.job.status.TermView;
 import laconic.job.training.Failures;
 import laconic.job.training.RunFolder;
@@ -144,7 +142,8 @@ final class LocalMachine implements MachinePort, Terminal {
     }
 
     private MachineCalls serveCalls(LinkNetwork links) {
-        MachineCalls answers = new MachineCalls(links, this::setup, request.code(), announcements, () -> standing, () -> server);
+        MachineCalls answers =
+                new MachineCalls(links, this::setup, request.code(), announcements, () -> standing, () -> server);
         links.serveCalls(answers);
         return answers;
     }

@@ -1,8 +1,5 @@
 package laconic.job.machine;
 
-import laconic.job.code.CodeCalls;
-import laconic.job.status.Announcements;
-
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -11,10 +8,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import laconic.job.ElectionNews;
+import laconic.job.code.CodeCalls;
 import laconic.job.code.SharedCode;
 import laconic.job.election.Standing;
 import laconic.job.leader.LocalServer;
 import laconic.job.setup.JoinSetup;
+import laconic.job.status.Announcements;
 import laconic.job.status.Attendee;
 import laconic.job.status.JobPage;
 import laconic.job.status.Refusals;

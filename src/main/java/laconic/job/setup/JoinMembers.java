@@ -1,7 +1,5 @@
 package laconic.job.setup;
 
-import laconic.job.Job;
-
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueFactory;
 import java.net.InetSocketAddress;
@@ -17,6 +15,7 @@ import laconic.actor.member.MemberConfig;
 import laconic.actor.wire.AkkaSettings;
 import laconic.actor.wire.DirectPort;
 import laconic.experiment.BadInputException;
+import laconic.job.Job;
 import laconic.network.ClusterException;
 import laconic.network.routing.Endpoint;
 import laconic.network.socket.HostPort;

@@ -1,13 +1,11 @@
 package laconic.job.setup;
 
-import java.util.Optional;
-import laconic.process.Script;
-
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import laconic.experiment.BadInputException;
@@ -15,6 +13,7 @@ import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
 import laconic.network.routing.WorkerEndpoint;
+import laconic.process.Script;
 import laconic.process.Scripts;
 import laconic.store.RunRecord;
 
@@ -67,8 +66,8 @@ public record JoinSetup(
             throw new BadInputException(
                     "the leader's command lacks --continue; give that option to all machines that may lead, or to none");
         }
-        JoinSetup setup =
-                of(withSettingsOf(first, command.apply(first.members()), notices), machine, continues, setting, notices);
+        JoinSetup setup = of(
+                withSettingsOf(first, command.apply(first.members()), notices), machine, continues, setting, notices);
         setup.check.require(first);
         return setup;
     }
@@ -104,7 +103,9 @@ public record JoinSetup(
 
     /** Empty for an experiment without a script. */
     public Optional<Script> script() {
-        return Optional.of(experiment).filter(Experiment::hasScript).map(each -> each.scriptIn(setting.applyTo(each.scripts())));
+        return Optional.of(experiment)
+                .filter(Experiment::hasScript)
+                .map(each -> each.scriptIn(setting.applyTo(each.scripts())));
     }
 
     public RunRecord.Command command() {

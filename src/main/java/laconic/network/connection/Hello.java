@@ -35,7 +35,8 @@ public sealed interface Hello {
         STATUS,
         PAGE,
         CODE,
-        REFUSAL, MODEL
+        REFUSAL,
+        MODEL
     }
 
     /**

@@ -69,8 +69,19 @@ final class HelloCodec {
                 switch (purpose) {
                     case CONTROL, BULK, PROBE, RESUME -> new Hello.Link(pass, purpose, name, number, port, route);
                     case ELECTION -> new Hello.Election(pass, name, number, route.peer(), route.place());
-                    case MIRROR, STOP, KEEPER, FILES, IDENTIFY, REMOVE, OUTPUT, LOG, STATUS, PAGE, CODE, REFUSAL, MODEL ->
-                        new Hello.Call(pass, purpose, route);
+                    case MIRROR,
+                            STOP,
+                            KEEPER,
+                            FILES,
+                            IDENTIFY,
+                            REMOVE,
+                            OUTPUT,
+                            LOG,
+                            STATUS,
+                            PAGE,
+                            CODE,
+                            REFUSAL,
+                            MODEL -> new Hello.Call(pass, purpose, route);
                 });
     }
 }

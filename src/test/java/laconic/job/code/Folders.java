@@ -2,15 +2,10 @@ package laconic.job.code;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.ByteArrayInputStream;
-import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -34,7 +29,8 @@ final class Folders {
     }
 
     static CodeFile file(String name, String text) {
-        return new CodeFile(name, text.getBytes(StandardCharsets.UTF_8).length, CodeFile.hash(text), false, Reason.MODULE);
+        return new CodeFile(
+                name, text.getBytes(StandardCharsets.UTF_8).length, CodeFile.hash(text), false, Reason.MODULE);
     }
 
     /** Everything below a folder, with the contents of the files. */

@@ -62,7 +62,8 @@ class ProjectEnvironmentTest {
 
     @Test
     void aProjectWithoutRequirementsIsRefused() {
-        assertThatThrownBy(() -> ProjectEnvironment.prepare(folder, folder, PythonScripts.PYTHON, notices::add))
+        assertThatThrownBy(
+                        () -> ProjectEnvironment.prepare(folder, folder, PythonScripts.PYTHON, List.of(), notices::add))
                 .isInstanceOf(BadInputException.class)
                 .hasMessageContaining("has no requirements.txt, pyproject.toml or setup.py");
     }
@@ -78,7 +79,8 @@ class ProjectEnvironmentTest {
 
     @Test
     void aMissingPythonIsRefused() {
-        assertThatThrownBy(() -> ProjectEnvironment.prepare(project, folder, List.of("no-python"), notices::add))
+        assertThatThrownBy(() ->
+                        ProjectEnvironment.prepare(project, folder, List.of("no-python"), List.of(), notices::add))
                 .isInstanceOf(BadInputException.class)
                 .hasMessageStartingWith("no-python cannot be started");
     }

@@ -1,46 +1,44 @@
 package laconic.job.code;
 
-import java.util.ArrayList;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
-import java.util.function.UnaryOperator;
-import java.io.PrintWriter;
-import java.io.Writer;
-import java.io.ByteArrayInputStream;
-import java.nio.file.attribute.FileTime;
-import laconic.job.code.Parts.Rest;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import static org.assertj.core.api.Assertions.assertThatCode;
-
 import static laconic.job.code.Folders.create;
 import static laconic.job.code.Folders.file;
 import static laconic.job.code.Folders.run;
 import static laconic.job.code.Folders.state;
 import static laconic.job.code.Folders.write;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.Writer;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
+import laconic.job.code.Parts.Rest;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ProjectFolderTest {
 
@@ -164,7 +162,8 @@ class ProjectFolderTest {
         assertThat(notices).containsExactly("new: new.py", "changed: train.py", "removed: lib/model.py");
         assertThat(here.resolve("train.py")).hasContent("corrected");
         assertThat(here.toFile().list())
-                .containsExactlyInAnyOrder(Receipt.FILE, FolderLock.FILE, "new.py", "result.txt", "rows.csv", "train.py");
+                .containsExactlyInAnyOrder(
+                        Receipt.FILE, FolderLock.FILE, "new.py", "result.txt", "rows.csv", "train.py");
     }
 
     @Test
@@ -204,8 +203,7 @@ class ProjectFolderTest {
     void refusesANameThatLeavesTheFolder() throws IOException {
         for (String name : List.of("../escaped.py", top.resolve("escaped.py").toString())) {
             Project offered = new Project(List.of(file("a.py", "a"), file(name, "b")));
-            assertRefusedWithoutWriting(
-                    () -> travel(offered, UnaryOperator.identity()), name);
+            assertRefusedWithoutWriting(() -> travel(offered, UnaryOperator.identity()), name);
         }
     }
 
@@ -225,7 +223,8 @@ class ProjectFolderTest {
     void refusesALinkThatAppearsDuringTheTransfer() throws IOException {
         Path outside = Files.createDirectory(top.resolve("outside"));
         UnaryOperator<byte[]> link = bytes -> {
-            assertThatCode(() -> Files.createSymbolicLink(here.resolve("lib"), outside)).doesNotThrowAnyException();
+            assertThatCode(() -> Files.createSymbolicLink(here.resolve("lib"), outside))
+                    .doesNotThrowAnyException();
             return bytes;
         };
         assertThatThrownBy(() -> travel(projectOf(first), link)).hasMessageContaining("through the link");

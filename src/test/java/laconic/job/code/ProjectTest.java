@@ -1,13 +1,12 @@
 package laconic.job.code;
 
-import java.util.Collections;
-
 import static laconic.job.code.Folders.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -136,9 +135,10 @@ class ProjectTest {
     @Test
     void manyFilesWithOneReasonAreListedByTheirFolders() {
         Stream<CodeFile> images = IntStream.range(0, 300)
-                .mapToObj(k -> new CodeFile("data/class" + k % 2 + "/" + k + ".png", 10_000_000, HASH, false, Reason.ASKED));
-        Project project =
-                new Project(Stream.concat(images, Stream.of(file("lib/a.py", "a"))).toList());
+                .mapToObj(k ->
+                        new CodeFile("data/class" + k % 2 + "/" + k + ".png", 10_000_000, HASH, false, Reason.ASKED));
+        Project project = new Project(
+                Stream.concat(images, Stream.of(file("lib/a.py", "a"))).toList());
 
         assertThat(Listing.lines(project))
                 .map(line -> line.replaceAll(" +", " "))

@@ -85,7 +85,8 @@ class TokenRightsTest {
     @Test
     void aTokenSeesTheRunAndOnlyTheOwnerSteersIt() throws IOException {
         List<RunCall> ofOwner = List.of(RunCall.MIRROR, RunCall.STOP, RunCall.REMOVE, RunCall.OUTPUT);
-        List<RunCall> ofAll = List.of(RunCall.LOG, RunCall.STATUS, RunCall.PAGE, RunCall.CODE, RunCall.REFUSAL, RunCall.MODEL);
+        List<RunCall> ofAll =
+                List.of(RunCall.LOG, RunCall.STATUS, RunCall.PAGE, RunCall.CODE, RunCall.REFUSAL, RunCall.MODEL);
         assertThat(Stream.concat(ofOwner.stream(), ofAll.stream())).containsOnly(RunCall.values());
 
         for (Token token : List.of(lima, invitation.token())) {

@@ -1,14 +1,13 @@
 package laconic.simulator.job;
 
-import laconic.job.CodeVersion;
-import laconic.job.AttemptsPort;
-
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import laconic.job.AttemptsPort;
+import laconic.job.CodeVersion;
 import laconic.job.Ending;
 import laconic.job.Failure;
 import laconic.job.Host;
@@ -78,7 +77,12 @@ final class Command implements MachinePort, Terminal {
     private boolean leads;
     private boolean isLeaving;
 
-    Command(World world, Computer computer, Optional<CodeVersion> code, int version, BiConsumer<Command, Ending> onExit) {
+    Command(
+            World world,
+            Computer computer,
+            Optional<CodeVersion> code,
+            int version,
+            BiConsumer<Command, Ending> onExit) {
         this.world = world;
         this.computer = computer;
         this.code = code;
@@ -141,7 +145,9 @@ final class Command implements MachinePort, Terminal {
 
     /** A machine that is ending does not answer a call for its code. */
     boolean sharesCode() {
-        return computer.index < world.shape.addresses() && !isLeaving && !(server != null && server.isEnding && serving().isPresent());
+        return computer.index < world.shape.addresses()
+                && !isLeaving
+                && !(server != null && server.isEnding && serving().isPresent());
     }
 
     AttemptsPort.Source asSource(String address) {

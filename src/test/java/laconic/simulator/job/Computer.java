@@ -1,11 +1,10 @@
 package laconic.simulator.job;
 
-import laconic.job.CodeVersion;
-
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import laconic.job.CodeVersion;
 import laconic.job.Ending;
 import laconic.job.election.Promise;
 

@@ -1,7 +1,5 @@
 package laconic.simulator.job;
 
-import laconic.job.Ending;
-
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -11,6 +9,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import laconic.job.Ending;
 import laconic.job.Voting;
 import laconic.job.VotingPort;
 import laconic.job.election.ElectionMessage;

@@ -96,7 +96,8 @@ final class Receiver implements AttemptsPort, Terminal {
                 String address = Integer.toString(place);
                 reach(place).ifPresent(each -> sources.add(each.asSource(address)));
             }
-            return CompletableFuture.completedFuture(new Answers(sources, duration -> "nobody has answered" + duration));
+            return CompletableFuture.completedFuture(
+                    new Answers(sources, duration -> "nobody has answered" + duration));
         });
     }
 

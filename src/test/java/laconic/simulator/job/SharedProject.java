@@ -61,7 +61,8 @@ final class SharedProject {
         int running = worker.runningVersion;
         world.story.require(
                 running == leader.runningVersion,
-                worker + " trains with version " + running + " under " + leader + ", which has " + leader.runningVersion);
+                worker + " trains with version " + running + " under " + leader + ", which has "
+                        + leader.runningVersion);
         if (running > newestTrained) {
             newestTrained = running;
             world.story.tell(worker, Episode.CORRECTED_TRAINING, "with version " + running);
@@ -72,12 +73,12 @@ final class SharedProject {
     void onPlacement(Command leader) {
         world.story.require(
                 !isShared || leader.runningVersion >= newestTrained || hasForgotten,
-                leader + " goes back to version " + leader.runningVersion + ", after version " + newestTrained + " has trained");
+                leader + " goes back to version " + leader.runningVersion + ", after version " + newestTrained
+                        + " has trained");
     }
 
     /** The votes that knew of a correction may be gone. */
     void onLostDisk() {
         hasForgotten = true;
     }
-
 }
