@@ -16,6 +16,12 @@ public final class MissingFile {
         return REMARK.matcher(error).find();
     }
 
+    /** Whether an error with its advice will come again. A file outside the project may be away only for a moment. */
+    static boolean hasStayed(String advised, boolean isRepeated) {
+        Matcher remark = REMARK.matcher(advised);
+        return remark.find() ? isRepeated || !remark.group(2).equals("a file") : advised.contains(" is missing there");
+    }
+
     /** The line of a failed script's output that has its error. */
     public static String lineIn(List<String> output) {
         return output.reversed().stream().filter(MissingFile::isIn).findFirst().orElse(output.getLast());

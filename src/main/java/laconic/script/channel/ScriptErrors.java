@@ -105,6 +105,11 @@ public final class ScriptErrors {
         return isOwn || hasFailedToStart ? last : null;
     }
 
+    /** The script's error, if it misses a file that has stayed on the sharing machine; else null. */
+    public synchronized ProcessException ofMissingFile() {
+        return last != null && MissingFile.hasStayed(last.getMessage(), count > 1) ? last : null;
+    }
+
     public synchronized ScriptExit toExit() {
         return new ScriptExit(firstCode, last == null ? "" : last.getMessage());
     }

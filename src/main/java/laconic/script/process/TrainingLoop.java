@@ -213,9 +213,10 @@ public final class TrainingLoop implements Loop {
     }
 
     private Optional<String> errorOfSetUp() {
-        return machine.leavesIfUnfit() && !published.hasStepped
-                ? Optional.ofNullable(script.errors.ofSetUp(doOthersTrain)).map(ProcessException::withOutput)
-                : Optional.empty();
+        return Optional.of(script.errors)
+                .filter(any -> machine.leavesIfUnfit())
+                .map(errors -> published.hasStepped ? errors.ofMissingFile() : errors.ofSetUp(doOthersTrain))
+                .map(ProcessException::withOutput);
     }
 
     private void onFailure() {
