@@ -25,11 +25,16 @@ final class Transfer implements AutoCloseable {
     /** After a block that has not shrunk, so many go as they are. Weights and images then cost no processor time. */
     private static final int UNTRIED_BLOCKS = 64;
 
+    private static final int FIRST_BLOCKS = 64;
+
     private final byte[] plain = new byte[BLOCK + 1];
     private final byte[] packed = new byte[BLOCK];
     private final Deflater deflater = new Deflater(Deflater.BEST_SPEED);
     private final Inflater inflater = new Inflater();
     private int untried;
+    private long blocks;
+    private long deflatingNanos;
+    private long writingNanos;
 
     /** Returns false, and ends the stream, if the content has fewer bytes. */
     boolean send(InputStream content, long bytes, DataOutputStream out) throws IOException {
@@ -39,11 +44,21 @@ final class Transfer implements AutoCloseable {
                 sendChanged(out);
                 return false;
             }
-            int shrunk = untried-- > 0 ? length : deflate(length);
+            long began = System.nanoTime();
+            int shrunk = untried-- > 0 || isLinkFast() ? length : deflate(length);
+            long deflated = System.nanoTime();
             out.writeInt(shrunk);
             out.write(shrunk < length ? packed : plain, 0, shrunk);
+            blocks++;
+            deflatingNanos += deflated - began;
+            writingNanos += System.nanoTime() - deflated;
         }
         return true;
+    }
+
+    /** Whether deflating would hold up the link. The first writes only fill the socket's buffers. */
+    private boolean isLinkFast() {
+        return blocks > FIRST_BLOCKS && deflatingNanos > writingNanos / 2;
     }
 
     static void sendChanged(DataOutputStream out) throws IOException {
