@@ -270,7 +270,8 @@ public final class Attempts implements StateMachine<Void> {
                 find(this::decidesWait, host.now(), waits.server(), sentence -> waiting),
                 source -> {
                     if (hasThisCode(source)) {
-                        terminal.notice("the run goes on without this machine; this command joins it again");
+                        terminal.notice(
+                                "the run has no correction for this machine; when the cause is mended, this command joins it again");
                         end(last);
                     } else {
                         review(source);

@@ -66,7 +66,7 @@ class AttemptsTest {
         host.pass(MOMENT);
 
         assertThat(exit.getNow(null).exitCode()).isEqualTo(2);
-        assertThat(lines).last().asString().startsWith("the run goes on without this machine");
+        assertThat(lines).last().asString().startsWith("the run has no correction for this machine");
     }
 
     @Test

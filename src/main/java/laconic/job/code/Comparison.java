@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import laconic.experiment.BadInputException;
 
@@ -23,7 +25,9 @@ final class Comparison {
     private final Set<String> written;
     private final Digests digests;
     private final List<CodeFile> toWrite = new ArrayList<>();
-    private final Set<String> toDelete = new TreeSet<>();
+
+    /** By name, the digests. */
+    private final Map<String, String> toDelete = new TreeMap<>();
 
     /** The names of {@link #toDelete}, by their folded form. */
     private final Map<String, String> foldedToDelete = new HashMap<>();
@@ -54,8 +58,23 @@ final class Comparison {
         return toWrite;
     }
 
-    Set<String> toDelete() {
+    /** By name, the digests. */
+    Map<String, String> toDelete() {
         return toDelete;
+    }
+
+    /** What a correction adds, changes and removes; empty at the first reception. */
+    List<String> changes() {
+        Set<String> earlier = receipt.receivedNames();
+        Map<Boolean, List<String>> isChanged =
+                toWrite.stream().map(CodeFile::name).collect(Collectors.partitioningBy(earlier::contains));
+        return Stream.of(
+                        Map.entry("new", isChanged.get(false)),
+                        Map.entry("changed", isChanged.get(true)),
+                        Map.entry("removed", List.copyOf(toDelete.keySet())))
+                .filter(each -> !earlier.isEmpty() && !each.getValue().isEmpty())
+                .map(each -> each.getKey() + ": " + Listing.names(each.getValue()))
+                .toList();
     }
 
     /** Whether the folder has the project. A read-only folder then needs no record. */
@@ -70,9 +89,10 @@ final class Comparison {
         if (firstLink(name).isPresent() || !Files.isRegularFile(path)) {
             return;
         }
-        if (receipt.hasReceived(name, digests.of(path))) {
+        String digest = digests.of(path);
+        if (receipt.hasReceived(name, digest)) {
             requireWritable(name);
-            toDelete.add(name);
+            toDelete.put(name, digest);
             foldedToDelete.put(FileNames.folded(name), name);
         } else if (FileNames.isCodeOrSettings(name) && !written.contains(name)) {
             throw ofThisMachine(name, "is no longer shared");
@@ -135,7 +155,7 @@ final class Comparison {
     /** Whether the deletions leave nothing of a file or a folder. */
     private boolean vanishes(Path path) throws IOException {
         if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            return toDelete.contains(LocalFiles.name(folder, path));
+            return toDelete.containsKey(LocalFiles.name(folder, path));
         }
         List<Path> inside;
         try (Stream<Path> paths = Files.list(path)) {

@@ -35,7 +35,11 @@ final class Parts {
     }
 
     Path of(CodeFile file) {
-        return folder.resolve(CodeFile.hash(file.sha256() + file.name()));
+        return of(file.name(), file.sha256());
+    }
+
+    Path of(String name, String sha256) {
+        return folder.resolve(CodeFile.hash(sha256 + name));
     }
 
     /** Deletes the parts of all other files, and says what these files lack. */
@@ -78,8 +82,8 @@ final class Parts {
         return false;
     }
 
-    void remove() throws IOException {
-        TemporaryFolder.remove(folder);
+    void removeIfEmpty() {
+        folder.toFile().delete();
     }
 
     static BadInputException unwritable(Path project, IOException cause) {

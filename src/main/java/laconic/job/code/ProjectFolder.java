@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -99,7 +101,7 @@ final class ProjectFolder implements AutoCloseable {
         if (!Set.copyOf(wanted).containsAll(now.toWrite())) {
             throw new IOException(folder + " has changed during the transfer");
         }
-        now.receipt().changes(offered).forEach(notices);
+        now.changes().forEach(notices);
         try {
             apply(offered, now);
         } catch (IOException e) {
@@ -174,8 +176,8 @@ final class ProjectFolder implements AutoCloseable {
     private void apply(Project offered, Comparison comparison) throws IOException {
         Receipt both = comparison.receipt().with(comparison.toWrite());
         both.write(folder);
-        for (String name : comparison.toDelete()) {
-            delete(name);
+        for (Map.Entry<String, String> each : comparison.toDelete().entrySet()) {
+            withdraw(each.getKey(), each.getValue());
         }
         for (CodeFile file : comparison.toWrite()) {
             Path path = folder.resolve(file.name());
@@ -188,13 +190,16 @@ final class ProjectFolder implements AutoCloseable {
             meter.add(0);
         }
         both.of(offered).write(folder);
-        parts.remove();
+        parts.removeIfEmpty();
     }
 
-    /** Also deletes the folders that become empty, because Python would import one as a package. */
-    private void delete(String name) throws IOException {
+    /**
+     * The file stays among the parts until the folder changes again, so a forgotten {@code --share} costs no second transfer. Folders that
+     * become empty are deleted, because Python would import one as a package.
+     */
+    private void withdraw(String name, String sha256) throws IOException {
         Path path = folder.resolve(name);
-        Files.deleteIfExists(path);
+        Files.move(path, parts.of(name, sha256), StandardCopyOption.REPLACE_EXISTING);
         for (int depth = FileNames.folders(name).size(); depth > 0; depth--) {
             Bytecode.deleteBeside(path);
             path = path.getParent();

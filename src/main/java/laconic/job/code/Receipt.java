@@ -7,31 +7,27 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * The hidden record of a folder's last reception, with one line for each file. While a reception writes, the record has both versions of a
+ * The hidden record of a folder's last reception, with one line for each file that has arrived. While a reception writes, the record has both versions of a
  * file, so that neither counts as a local edit after a crash.
  */
 record Receipt(Set<Entry> entries) {
 
-    /** @param isReceived false for a file that this machine had already; a reception never replaces or deletes such a file */
-    record Entry(String name, String sha256, boolean isExecutable, boolean isReceived) {
+    record Entry(String name, String sha256, boolean isExecutable) {
 
-        static Entry of(CodeFile file, boolean isReceived) {
-            return new Entry(file.name(), file.sha256(), file.isExecutable(), isReceived);
+        static Entry of(CodeFile file) {
+            return new Entry(file.name(), file.sha256(), file.isExecutable());
         }
 
         String line() {
-            return sha256 + (isExecutable ? " x " : " - ") + (isReceived ? "received " : "local ") + name;
+            return sha256 + (isExecutable ? " x" : " -") + " received " + name;
         }
     }
 
@@ -53,9 +49,10 @@ record Receipt(Set<Entry> entries) {
                 if (!parts.matches() || FileNames.fault(parts.group(4)).isPresent()) {
                     return NONE;
                 }
-                boolean isExecutable = parts.group(2).equals("x");
-                boolean isReceived = parts.group(3).equals("received");
-                entries.add(new Entry(parts.group(4), parts.group(1), isExecutable, isReceived));
+                if (parts.group(3).equals("received")) { // Release 88ec26c3 has also listed the machine's own files.
+                    entries.add(new Entry(
+                            parts.group(4), parts.group(1), parts.group(2).equals("x")));
+                }
             }
             return new Receipt(entries);
         } catch (IOException unreadable) {
@@ -80,57 +77,27 @@ record Receipt(Set<Entry> entries) {
     /** This record, with files that are about to be written. */
     Receipt with(List<CodeFile> files) {
         Set<Entry> both = new LinkedHashSet<>(entries);
-        files.forEach(file -> both.add(Entry.of(file, true)));
+        files.forEach(file -> both.add(Entry.of(file)));
         return new Receipt(both);
     }
 
     /** The record of a folder that has exactly this project now. */
     Receipt of(Project project) {
-        Set<Entry> own = new LinkedHashSet<>();
-        project.files().forEach(file -> own.add(Entry.of(file, hasReceived(file.name(), file.sha256()))));
-        return new Receipt(own);
+        return new Receipt(project.files().stream()
+                .filter(file -> hasReceived(file.name(), file.sha256()))
+                .map(Entry::of)
+                .collect(Collectors.toCollection(LinkedHashSet::new)));
     }
 
     Set<String> receivedNames() {
-        return entries.stream().filter(Entry::isReceived).map(Entry::name).collect(Collectors.toSet());
+        return entries.stream().map(Entry::name).collect(Collectors.toSet());
     }
 
     boolean hasReceived(String name, String sha256) {
-        return entries.contains(new Entry(name, sha256, false, true))
-                || entries.contains(new Entry(name, sha256, true, true));
+        return entries.contains(new Entry(name, sha256, false)) || entries.contains(new Entry(name, sha256, true));
     }
 
     boolean hasReceived(CodeFile file) {
-        return entries.contains(Entry.of(file, true));
-    }
-
-    /** What is new, changed or removed in the offer. */
-    List<String> changes(Project offered) {
-        if (entries.isEmpty()) {
-            return List.of();
-        }
-        Map<String, Entry> earlier = new TreeMap<>();
-        entries.forEach(entry -> earlier.putIfAbsent(entry.name(), entry));
-        List<String> added = new ArrayList<>();
-        List<String> changed = new ArrayList<>();
-        for (CodeFile file : offered.files()) {
-            Entry entry = earlier.remove(file.name());
-            if (entry == null) {
-                added.add(file.name());
-            } else if (!entry.equals(Entry.of(file, entry.isReceived()))) {
-                changed.add(file.name());
-            }
-        }
-        List<String> lines = new ArrayList<>();
-        addLine(lines, "new", added);
-        addLine(lines, "changed", changed);
-        addLine(lines, "removed", List.copyOf(earlier.keySet()));
-        return lines;
-    }
-
-    private static void addLine(List<String> lines, String label, List<String> names) {
-        if (!names.isEmpty()) {
-            lines.add(label + ": " + Listing.names(names));
-        }
+        return entries.contains(Entry.of(file));
     }
 }

@@ -163,7 +163,32 @@ class ProjectFolderTest {
         assertThat(here.resolve("train.py")).hasContent("corrected");
         assertThat(here.toFile().list())
                 .containsExactlyInAnyOrder(
-                        Receipt.FILE, FolderLock.FILE, "new.py", "result.txt", "rows.csv", "train.py");
+                        Receipt.FILE, FolderLock.FILE, Parts.FOLDER, "new.py", "result.txt", "rows.csv", "train.py");
+    }
+
+    @Test
+    void dataThatIsSharedAgainAfterASlipDoesNotTravelAgain() throws IOException {
+        travel();
+        Path aside = Files.move(first.resolve("rows.csv"), top.resolve("aside"));
+        travel();
+        assertThat(here.resolve("rows.csv")).doesNotExist();
+        Files.move(aside, first.resolve("rows.csv"));
+        travel();
+        assertThat(asked).isEmpty();
+        assertThat(projectOf(here)).isEqualTo(projectOf(first));
+        assertThat(here.resolve(Parts.FOLDER)).doesNotExist();
+    }
+
+    @Test
+    void theRecordOfAnEarlierReleaseTellsReceivedFilesFromThisMachines() throws IOException {
+        create(here, "old.csv", "mine.csv");
+        write(
+                here,
+                Receipt.FILE,
+                CodeFile.hash("old.csv") + " - received old.csv\n" + CodeFile.hash("mine.csv") + " - local mine.csv\n");
+        travel();
+        assertThat(notices).contains("removed: old.csv");
+        assertThat(here.resolve("mine.csv")).exists();
     }
 
     @Test
@@ -357,6 +382,7 @@ class ProjectFolderTest {
         Files.delete(first.resolve("rows.csv"));
         travel();
         assertThat(here.resolve("rows.csv")).exists();
+        assertThat(notices).isEmpty();
     }
 
     @Test
@@ -385,7 +411,7 @@ class ProjectFolderTest {
     @Test
     void aDamagedRecordCountsAsNone() throws IOException {
         write(top, "victim.txt", "x");
-        String outside = Receipt.Entry.of(file("../victim.txt", "x"), true).line();
+        String outside = Receipt.Entry.of(file("../victim.txt", "x")).line();
         for (String text : List.of(outside, "nonsense")) {
             write(here, Receipt.FILE, text);
             travel();
