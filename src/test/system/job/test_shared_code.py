@@ -194,19 +194,16 @@ def test_a_correction_reaches_the_standbys_of_an_invitation(user):
         assert project.steps(name)[count].number >= 10
 
 
-def write_wheel(file):
-    """The package `tiny`. It lends this Python's packages, and its empty folder `numpy` spares that download."""
+def write_wheel(folder, package, files):
+    info = f"{package}-1.dist-info"
     contents = {
-        "tiny.py": "VERSION = 'installed'\n",
-        "tiny.pth": sysconfig.get_path("purelib") + "\n",
-        "numpy/empty": "",
-        "tiny-1.dist-info/METADATA": "Metadata-Version: 2.1\nName: tiny\nVersion: 1\n",
-        "tiny-1.dist-info/WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
+        **files,
+        f"{info}/METADATA": f"Metadata-Version: 2.1\nName: {package}\nVersion: 1\n",
+        f"{info}/WHEEL": "Wheel-Version: 1.0\nRoot-Is-Purelib: true\nTag: py3-none-any\n",
     }
-    record = "tiny-1.dist-info/RECORD"
-    contents[record] = "".join(f"{name},,\n" for name in [*contents, record])
-    file.parent.mkdir()
-    with zipfile.ZipFile(file, "w") as wheel:
+    contents[f"{info}/RECORD"] = "".join(f"{name},,\n" for name in [*contents, f"{info}/RECORD"])
+    folder.mkdir(exist_ok=True)
+    with zipfile.ZipFile(folder / f"{package}-1-py3-none-any.whl", "w") as wheel:
         for name, text in contents.items():
             wheel.writestr(name, text)
 
@@ -214,7 +211,9 @@ def write_wheel(file):
 @pytest.mark.slow
 def test_a_missing_package_is_named_at_once_and_install_provides_it(user, share):
     project = Project(user, "north")
-    write_wheel(project.folder / "wheels/tiny-1-py3-none-any.whl")
+    write_wheel(project.folder / "wheels", "tiny", {"tiny.py": "VERSION = 'installed'\n"})
+    # This stand-in lends the packages of this Python, and so spares a download.
+    write_wheel(project.folder / "wheels", "numpy", {"lent.pth": sysconfig.get_path("purelib") + "\n"})
     project.write("requirements.txt", "--no-index\n--find-links wheels\ntiny\n")
     project.write("tuner/version.py", "from tiny import VERSION\n")
 
