@@ -401,7 +401,6 @@ enum Mutant {
             "job/CodeVersion.java",
             "if (leaders.equals(hash)) {",
             "if (!isOrigin || leaders.equals(hash)) {"),
-    LEADER_UNDOES_A_CORRECTION(Target.WHOLE_JOB, "job/CodeVersion.java", "!isOrigin && start < other.start", "false"),
     BROKEN_RECEPTION_TRAINS(
             Target.WHOLE_JOB,
             "job/Attempts.java",

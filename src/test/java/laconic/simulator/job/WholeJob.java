@@ -20,7 +20,7 @@ public final class WholeJob {
         this(new World(seed), faults);
     }
 
-    private WholeJob(World world, BiConsumer<World, Operator> faults) {
+    WholeJob(World world, BiConsumer<World, Operator> faults) {
         this.world = world;
         Operator operator = new Operator(world);
         operator.startAll();
