@@ -119,6 +119,20 @@ def test_without_a_runtime_an_old_java_home_is_refused(wheel, real_launcher, mon
     )
 
 
+@pytest.mark.parametrize("option", [["--token", "lac1_Secret"], ["--token=lac1_Secret"]])
+def test_a_typed_token_leaves_the_words_of_the_process(wheel, real_launcher, option):
+    fake_java(wheel / "home", "25.0.3")
+    java = wheel / "home" / "bin" / "java"
+    java.write_text(java.read_text().replace('echo home "$JAVA_HOME"', 'echo "$LACONIC_TOKEN;$*"'))
+    words = [*program.find(), "status", *option, "a b", "--token", "hf_own"]
+
+    variable, arguments = subprocess.check_output(words, text=True).strip().split(";")
+
+    assert variable == "lac1_Secret"
+    assert arguments.endswith("Main status --token $LACONIC_TOKEN a b --token hf_own")
+    assert "Secret" not in arguments
+
+
 def test_windows_is_refused(monkeypatch):
     monkeypatch.setattr(sys, "platform", "win32")
     with pytest.raises(SystemExit, match="^laconic: Laconic runs on Linux and macOS; on Windows use WSL$"):

@@ -118,10 +118,10 @@ class ByToken(Machines):
             lambda: (
                 self._has_trained(first, 1)
                 if command.other == "comes late"
-                else re.search(r"--token \S+ ", self._printed())
+                else re.search(r"LACONIC_TOKEN=\S+ ", self._printed())
             )
         )
-        if command.other != "stays away" and (token := re.search(r"--token (\S+)", self._printed())):
+        if command.other != "stays away" and (token := re.search(r"LACONIC_TOKEN=(\S+)", self._printed())):
             self._commands[1 - first] = self._start(1 - first, "join", "--token", token[1], "train.py")
             self._wait(lambda: self._has_trained(1 - first, 1) or (self.homes[first] / "over").exists())
         slow.unlink()

@@ -220,7 +220,7 @@ def test_a_missing_package_is_named_at_once_and_install_provides_it(user, share)
     north = share()
     assert north.end() == 2
     assert re.search("needs tiny, .* lacks.*--install", north.printed())
-    assert "--token" not in north.printed()
+    assert "LACONIC_TOKEN=" not in north.printed()
 
     north = share("--install", *MODULE)
     token = await_token(north)

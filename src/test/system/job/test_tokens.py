@@ -48,6 +48,7 @@ def test_a_removed_machine_is_cut_off_and_the_restarted_run_goes_on_without_it(u
     wait("the end of its connections", lambda: not ports & south.dialled_ports(), seconds=CUT_OFF_SECONDS)
     south.signal_family(signal.SIGCONT)
     await_line(south, REMOVED)
+    assert "revoked for good" in user.run("north", "token", "south", code=2)
     assert_removed(user.type("west", "join", *own, "--accept-code"))
     project.await_steps(north=north, east=east)
 

@@ -13,5 +13,5 @@ def build(launcher: str) -> None:
 
 def token_in(printed: str) -> str:
     """The token that a first machine has printed; empty until the whole token is there."""
-    found = re.search(r"--token (\S+) ", printed)
+    found = re.search(r"LACONIC_TOKEN=(\S+) ", printed)
     return found[1] if found else ""

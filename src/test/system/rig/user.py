@@ -150,4 +150,4 @@ def await_line(command: Command, pattern: str, times: int = 1) -> str:
 
 
 def await_token(first: Command) -> str:
-    return await_line(first, r"laconic join --token (\S+) ")
+    return await_line(first, r"LACONIC_TOKEN=(\S+) ")

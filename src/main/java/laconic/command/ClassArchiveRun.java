@@ -39,10 +39,10 @@ public final class ClassArchiveRun {
         new Thread(() -> System.exit(Main.execute(out, err, invite)), "first-machine").start();
         String token = new BufferedReader(printed)
                 .lines()
-                .filter(line -> line.contains("--token"))
+                .filter(line -> line.contains("LACONIC_TOKEN="))
                 .findFirst()
                 .orElseThrow()
-                .replaceFirst(".*--token (\\S+).*", "$1");
+                .replaceFirst(".*LACONIC_TOKEN=(\\S+).*", "$1");
         Main.execute(err, err, "join", "--token", token, "quickstart");
     }
 

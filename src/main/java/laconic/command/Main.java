@@ -1,5 +1,11 @@
 package laconic.command;
 
+import laconic.process.PageKey;
+
+import laconic.command.join.TypedTokens;
+import laconic.network.ClusterException;
+import laconic.experiment.BadInputException;
+
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -90,6 +96,7 @@ public final class Main {
         try {
             Timeouts.current();
             Notice.current();
+            PageKey.ofProcess();
         } catch (IllegalArgumentException e) {
             err.println("laconic: " + e.getMessage());
             System.exit(ExitCodes.BAD_INPUT);
@@ -127,7 +134,13 @@ public final class Main {
         return execute(commandLine(neededFor(arguments)), out, err, arguments);
     }
 
-    static int execute(CommandLine line, PrintWriter out, PrintWriter err, String... arguments) {
+    static int execute(CommandLine line, PrintWriter out, PrintWriter err, String... typed) {
+        String[] arguments;
+        try {
+            arguments = TypedTokens.checked(typed, System.getenv());
+        } catch (ClusterException | BadInputException e) {
+            return Failures.print(e, err);
+        }
         RunCommand.findScriptArguments(line, arguments);
         line.setOut(out);
         line.setErr(err);

@@ -72,7 +72,7 @@ class JoinByTokenTest {
         Stream<String> place = Stream.of("--invite", "10.99.0.10:40001", "--listen", "2551", "--members", "3");
         join(0, "", Stream.concat(place, Stream.of(options)).toArray(String[]::new));
         await().atMost(TIMEOUT).until(() -> log(0).contains(" mine.conf\n"));
-        return Pattern.compile("laconic join --token (\\S+) mine.conf")
+        return Pattern.compile("LACONIC_TOKEN=(\\S+) laconic join mine.conf")
                 .matcher(log(0))
                 .results()
                 .findFirst()

@@ -177,7 +177,8 @@ class JoinTest {
                 exec 3< <(exec laconic join --invite 127.0.0.1:$PORT --members 2 --out run train.py first 2>first.txt)
                 first=$!
                 trap 'kill $first 2>/dev/null' EXIT
-                read -r _ <&3 && read -r _ _ _ token _ <&3
+                read -r _ <&3 && read -r variable _ <&3
+                token=${variable#LACONIC_TOKEN=}
                 laconic join --token "$token" other/mine.py second
                 echo "exit code $?"
                 laconic join --token "$token" --allow-different other/mine.py second && wait $first

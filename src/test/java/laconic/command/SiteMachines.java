@@ -81,7 +81,7 @@ final class SiteMachines implements AutoCloseable {
     }
 
     String token() throws IOException {
-        return printed(names.get(0), "--token (\\S+) .*train\\.py");
+        return printed(names.get(0), "LACONIC_TOKEN=(\\S+) .*train\\.py");
     }
 
     /** The address of the live page, as the machine prints it. */

@@ -1,5 +1,8 @@
 package laconic.command.join;
 
+import java.nio.file.Files;
+import laconic.job.training.ExperimentOptions;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -68,6 +71,14 @@ final class CodeOptions {
                         word.equals("--share-code") || word.matches(SHARE + "(=.*)?") || word.startsWith(ACCEPT))
                 .findFirst()
                 .map(word -> "warning: " + word + " stands after the script's name, so only the script gets it");
+    }
+
+    /** @param file as a machine with a token has typed it; null for none */
+    static void requireOwnScript(String file) {
+        if (file != null && ExperimentOptions.isScript(file) && !Files.exists(Path.of(file))) {
+            throw new BadInputException(file + " does not exist; copy it here, or, if the first machine has --share-code, write "
+                    + ACCEPT + " in its place");
+        }
     }
 
     /** @param hasScript whether the command names a script or an experiment */

@@ -1,5 +1,6 @@
 package laconic.command.join;
 
+
 import java.io.IOException;
 import java.net.BindException;
 import java.net.DatagramSocket;
@@ -166,11 +167,15 @@ public final class JoinCommand extends Subcommand {
 
     @Override
     public Integer call() throws Exception {
+        TypedTokens.refuseAmong(arguments);
         place.check();
         code.check(place, experiment.named());
         ExperimentOptions typed = experiment;
         experiment = withOptions(typed);
         Token token = place.token();
+        if (token != null) {
+            CodeOptions.requireOwnScript(experiment.file());
+        }
         // Java would remember a name for 30 s, and a replaced pod has a new address.
         Security.setProperty("networkaddress.cache.ttl", "2");
         Security.setProperty("networkaddress.cache.negative.ttl", "2");
@@ -437,8 +442,9 @@ public final class JoinCommand extends Subcommand {
         if (asked.members().max() > 1 || !trains()) {
             asked.options(List.of()).changeOfChoice().ifPresent(notices);
             out().println("On each other machine, run:");
-            String fetching = "laconic join --token " + token.text() + " " + CodeOptions.ACCEPT;
-            out().println("  " + (code.shares ? fetching : asked.commandOfOthers(token)));
+            String words = code.shares ? CodeOptions.ACCEPT : asked.wordsOfOthers();
+            // As an option, the token would be in the list of processes, which all users of a computer can read.
+            out().println(("  " + JoinPlace.TOKEN_VARIABLE + "=" + token.text() + " laconic join " + words).stripTrailing());
             out().flush();
         }
     }

@@ -43,7 +43,7 @@ final class JoinPlace {
             names = "--token",
             paramLabel = "TOKEN",
             description =
-                    "On every other machine: what the first has printed. LACONIC_TOKEN does the same, and ps does not show it.")
+                    "On every other machine: what the first has printed. LACONIC_TOKEN does the same.")
     private String token;
 
     @Option(

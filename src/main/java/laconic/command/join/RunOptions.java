@@ -29,7 +29,7 @@ final class RunOptions {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "Any token of the run. LACONIC_TOKEN does the same, and ps does not show it.")
+            description = "Any token of the run. LACONIC_TOKEN does the same.")
     private String token;
 
     /** @param deed completes "only the run's owner may" */

@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 /** The terminal of a rehearsal: the first machine's lines without those that mean nothing here, and the other machines' errors. */
 final class Screen {
 
-    private static final Pattern TOKEN = Pattern.compile("  laconic join --token (\\S+).*");
+    private static final Pattern TOKEN = Pattern.compile("  LACONIC_TOKEN=(\\S+).*");
     private static final Pattern PAGE = Pattern.compile("this machine.* page is at (\\S+)");
 
     /** The first machine tells of the run's end itself. */

@@ -13,7 +13,6 @@ import laconic.experiment.ExperimentKeys;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
 import laconic.job.training.ModuleOption;
-import laconic.network.auth.Token;
 import laconic.store.RunRecord;
 
 /** What a {@code laconic join} command says to train, as an experiment and as words. */
@@ -38,8 +37,9 @@ public record JoinTraining(
         return new RunRecord.Command(members.toString(), continues, training(), project());
     }
 
-    public String commandOfOthers(Token token) {
-        return ("laconic join --token " + token.text() + " " + ofOthers().training(experiment.typed(), true)).strip();
+    /** What follows {@code laconic join} on the other machines. */
+    public String wordsOfOthers() {
+        return ofOthers().training(experiment.typed(), true);
     }
 
     /** What the other machines type. A machine checks its command before it connects, so that command must be complete in itself. */

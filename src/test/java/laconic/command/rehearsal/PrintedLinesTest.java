@@ -68,7 +68,7 @@ class PrintedLinesTest {
         Screen screen = new Screen(writer, writer, false);
 
         screen.onLineOfFirst(writer, "On each other machine, run:");
-        screen.onLineOfFirst(writer, "  laconic join --token lac1_secret train.py");
+        screen.onLineOfFirst(writer, "  LACONIC_TOKEN=lac1_secret laconic join train.py");
         screen.onLineOfFirst(writer, "  the experiment injects faults");
         screen.onLineOfFirst(writer, "step 1");
         screen.onLineOfOther("B", "step 1");

@@ -10,7 +10,6 @@ import java.util.List;
 import laconic.experiment.BadInputException;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
-import laconic.network.auth.Invitation;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,7 +47,7 @@ class SharedSettingsTest {
     @Test
     void theOthersTypeOnlyWhatDoesNotTravel() throws IOException {
         JoinTraining first = typed("local.steps=8", "problem.processes-per-worker=2", "faults={ loss = 0.1 }");
-        assertThat(first.commandOfOthers(Invitation.create().token("127.0.0.1:1")))
+        assertThat(" " + first.wordsOfOthers())
                 .doesNotContain("--set")
                 .contains(" --processes-per-worker 2 ");
         assertThat(first.training()).as("the stored form").contains("--set problem.processes-per-worker=2");
