@@ -69,6 +69,10 @@ class Release:
         except OSError:
             return ""
 
+    def live_page(self, pod: Pod) -> str:
+        """The page's data as JSON; empty if the pod does not answer."""
+        return self.page(pod, f"/{os.environ['LACONIC_PAGE_KEY']}/live.json")
+
     def _job(self, patch: object = None) -> Any:
         return self._call("apis/batch", f"jobs/{self.name}", patch)
 

@@ -136,7 +136,7 @@ class Supervisor:
 
     def _tell_warnings(self, leader: Pod) -> None:
         try:
-            warnings = json.loads(self.release.page(leader, "/live.json"))["run"]["warnings"]
+            warnings = json.loads(self.release.live_page(leader))["run"]["warnings"]
         except (ValueError, KeyError, TypeError):  # The run has not begun.
             return
         for text in warnings:

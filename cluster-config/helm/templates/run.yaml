@@ -18,6 +18,10 @@ data:
   LACONIC_KEEPER: "{{ .Release.Name }}-keeper.{{ include "laconic.domain" . }}:2551"
   LACONIC_NOTICE: "{{ .Values.noticeSeconds }}s"
   LACONIC_STATE: /state
+  # The supervisor reads the run's warnings from the live page. With existingSecret, equal values must give an equal chart.
+  {{- $key := ternary (randAlphaNum 24) (include "laconic.digest" .) (empty .Values.existingSecret) }}
+  {{- $found := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name }}
+  LACONIC_PAGE_KEY: {{ dig "data" "LACONIC_PAGE_KEY" $key $found | quote }}
   # Each script compares these with what it uses.
   LACONIC_RESERVED_GPUS: {{ toJson .Values.gpus | quote }}
   LACONIC_RESERVED_KEEPER: {{ .Values.keeper.storage }}

@@ -23,6 +23,10 @@ spec:
         - name: supervisor
           {{- include "laconic.container" . | nindent 10 }}
           command: [python3, -u, /etc/laconic/supervisor.py, {{ .Release.Name | quote }}]
+          env:
+            - name: LACONIC_PAGE_KEY
+              valueFrom:
+                configMapKeyRef: {name: {{ .Release.Name | quote }}, key: LACONIC_PAGE_KEY}
           resources:
             requests: {cpu: 10m, memory: 64Mi}
             limits: {memory: 256Mi}

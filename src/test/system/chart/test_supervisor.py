@@ -26,9 +26,10 @@ class Cluster:
     def free(self, machine):
         del self.running[machine]
 
+    def live_page(self, pod):
+        return json.dumps({"run": self.run})
+
     def page(self, pod, path):
-        if path == "/live.json":
-            return json.dumps({"run": self.run})
         return self.status if path == "/status" else f"laconic_leader 1.0\nlaconic_script_step {self.step}\n"
 
     def failure(self):

@@ -1,5 +1,7 @@
 package laconic.actor.host;
 
+import laconic.process.PageKey;
+
 import java.nio.file.Path;
 import java.util.BitSet;
 import java.util.List;
@@ -118,6 +120,11 @@ public record Program(
         /** For a machine of a run by token: gives its live page the whole run, as JSON. */
         default Optional<Supplier<String>> jobPage() {
             return Optional.empty();
+        }
+
+        /** What the address of this member's live page must have. */
+        default PageKey pageKey() {
+            return PageKey.NONE;
         }
 
         /** For a server: what it asks the members that host workers; null for nothing. */

@@ -137,7 +137,8 @@ public final class ClusterMember {
         return new MemberPages(
                 () -> scrapes.serve(metrics::scrape),
                 () -> membership != null && membership.isReady(),
-                page.contents(assembler.jobPage()));
+                page.contents(assembler.jobPage()),
+ assembler.pageKey());
     }
 
     /** For a server: the run that it has started last. */
@@ -224,7 +225,7 @@ public final class ClusterMember {
         String bound = config.metrics().host();
         String own = config.endpoint() == null ? config.host() : ThisHost.name();
         String host = bound.equals("0.0.0.0") ? own : bound;
-        return server == null ? "" : "; its page is at http://" + host + ":" + server.port();
+        return server == null ? "" : "; its page is at http://" + host + ":" + server.port() + assembler.pageKey().path();
     }
 
     private synchronized void enter() throws ClusterException {

@@ -1,8 +1,11 @@
 package laconic.actor.web;
 
+import laconic.process.PageKey;
+
 import com.sun.net.httpserver.HttpExchange;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import laconic.actor.web.WebServer.Answer;
@@ -13,8 +16,9 @@ import laconic.actor.web.WebServer.Answer;
  *
  * @param ready whether this process can take work; {@code /ready} answers 200 or 503
  * @param contents further resources, by URL path
+ * @param key which only the contents need
  */
-public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<String, Content> contents)
+public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<String, Content> contents, PageKey key)
         implements WebServer.Pages {
 
     /** A resource. {@code type} is its Content-Type. */
@@ -25,6 +29,10 @@ public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<S
             "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; img-src data:;"
                     + " base-uri 'none'; form-action 'none'; frame-ancestors 'none'";
 
+    public MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<String, Content> contents) {
+        this(metrics, ready, contents, PageKey.NONE);
+    }
+
     @Override
     public Answer answer(HttpExchange request) {
         request.getResponseHeaders().set("Content-Security-Policy", POLICY);
@@ -33,12 +41,19 @@ public record MemberPages(Supplier<String> metrics, BooleanSupplier ready, Map<S
             request.getResponseHeaders().set("Allow", "GET, HEAD");
             return Answer.sentence(405, "GET or HEAD");
         }
-        String path = String.valueOf(request.getRequestURI().getPath()).replaceFirst("(?<=.)/$", "");
+        String requested = String.valueOf(request.getRequestURI().getPath()).replaceAll("/+", "/");
+        Optional<String> opened = key.open(requested);
+        String path = opened.orElse(requested).replaceFirst("(?<=.)/$", "");
         return switch (path) {
             case "/metrics" -> Answer.text(200, PROMETHEUS_TEXT, metrics.get());
             case "/alive" -> Answer.sentence(200, "alive");
             case "/ready" -> ready.getAsBoolean() ? Answer.sentence(200, "ready") : Answer.sentence(503, "not ready");
             default -> {
+                if (opened.isEmpty()) {
+                    yield Answer.sentence(
+                            403,
+                            "The live page needs its whole address, which laconic join has printed. /metrics, /alive and /ready are open.");
+                }
                 Content content = contents.get(path);
                 yield content == null
                         ? Answer.sentence(404, "/metrics, /alive, /ready")

@@ -1,5 +1,7 @@
 package laconic.job.machine;
 
+import laconic.process.PageKey;
+
 import com.sun.net.httpserver.HttpExchange;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -56,7 +58,7 @@ record MachinePages(
                     new MachinePages(lead, isReady, member, new LivePage("machine", Version.text()).contents(job));
             WebServer server = new WebServer(new InetSocketAddress(at.host(), at.port()), null, pages);
             String host = at.isWildcard() ? ThisHost.name() : at.host();
-            notices.accept("this machine's page is at http://" + new HostPort(host, server.port()));
+            notices.accept("this machine's page is at http://" + new HostPort(host, server.port()) + PageKey.ofProcess().path());
             return Optional.of(server);
         } catch (IOException e) {
             throw ActorSystems.cannotListen("metrics", at.host(), at.port(), e);
@@ -68,6 +70,6 @@ record MachinePages(
         MemberPages own = member.get()
                 .map(ClusterMember::pages)
                 .orElseGet(() -> new MemberPages(() -> "", isReady, beforeMember));
-        return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents()).answer(request);
+        return new MemberPages(() -> own.metrics().get() + lead.scrape(), isReady, own.contents(), PageKey.ofProcess()).answer(request);
     }
 }

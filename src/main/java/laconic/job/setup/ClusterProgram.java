@@ -1,5 +1,7 @@
 package laconic.job.setup;
 
+import laconic.process.PageKey;
+
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -75,6 +77,11 @@ public class ClusterProgram implements Program.Assembler {
     @Override
     public Optional<Supplier<String>> jobPage() {
         return jobPage;
+    }
+
+    @Override
+    public PageKey pageKey() {
+        return PageKey.ofProcess();
     }
 
     private void checkAnnounced(String text) {

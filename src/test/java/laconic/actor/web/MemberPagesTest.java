@@ -1,5 +1,7 @@
 package laconic.actor.web;
 
+import laconic.process.PageKey;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,6 +77,24 @@ class MemberPagesTest {
         assertThat(response.headers().firstValue("Content-Security-Policy").orElseThrow())
                 .startsWith("default-src 'none'; script-src 'self'");
         assertThat(response.headers().firstValue("X-Content-Type-Options")).contains("nosniff");
+    }
+
+    @Test
+    void withAKeyOnlyMetricsAndHealthAreOpen() throws Exception {
+        server.close();
+        server = new WebServer(
+                new InetSocketAddress("127.0.0.1", 0),
+                null,
+                new MemberPages(() -> "laconic_loss 0.5\n", () -> true, CONTENTS, new PageKey("k3y")));
+
+        for (String path : List.of("/metrics", "/alive", "/ready", "/k3y/metrics", "/k3y/page", "/k3y//page")) {
+            assertThat(request("GET", path).statusCode()).as(path).isEqualTo(200);
+        }
+        for (String path : List.of("/", "/page", "/k3/page", "/k3yy/page", "/K3Y/page", "/page/k3y/", "/page?k3y")) {
+            HttpResponse<String> response = request("GET", path);
+            assertThat(response.statusCode()).as(path).isEqualTo(403);
+            assertThat(response.body()).doesNotContain("a page", "k3y");
+        }
     }
 
     @Test
