@@ -7,7 +7,7 @@
 {{- define "laconic.installed" -}}
 {{- $found := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name -}}
 {{- $values := include "laconic.digest" . -}}
-{{- dig "metadata" "annotations" "laconic/installed" (dict "machines" .Values.machines "values" $values "pods" 2 | toJson) $found -}}
+{{- dig "metadata" "annotations" "laconic/installed" (dict "machines" .Values.machines "values" $values "pods" 3 | toJson) $found -}}
 {{- end }}
 
 {{/* The numbers of machines that may lead, that must train, and that may train. */}}
@@ -51,7 +51,7 @@ max: {{ ternary (max $first .Values.maxMachines) $first $isElastic }}
     {{- fail "this run has ended; helm uninstall and helm install continue it, or begin the next run after a finished one" }}
   {{- end }}
 {{- end }}
-{{- if ne (int (include "laconic.installed" . | fromJson).pods) 2 }}
+{{- if ne (int (include "laconic.installed" . | fromJson).pods) 3 }}
   {{- fail "another version of the chart has installed this run, and this one would replace all its pods; upgrade with that version" }}
 {{- end }}
 {{- range list "role" "machine" "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
