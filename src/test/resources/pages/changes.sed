@@ -34,7 +34,7 @@ s/(bench \w+) .*/\1 1000/
 # Other machines are processes here, and terminals are jobs.
 s/--invite 10\.0\.0\.1:/--invite 127.0.0.1:/ # Links on the loopback are not measured, which saves seconds.
 s/^laconic join --invite [^#]*/& >invited \& /
-s/^laconic join --token TOKEN ([^#]*)/for machine in 1 2; do laconic join --token $(token) \1 \& done; wait /
+s/^(laconic join --token TOKEN|LACONIC_TOKEN=… laconic join) ([^#]*)/for machine in 1 2; do laconic join --token $(token) \2 \& done; wait /
 s/^laconic join --server 10[^#]*/for machine in 1 2 3; do & \& done; wait /
 s/(node --config \S+)( +#.*)?$/\1 \&/
 s,/etc/laconic/tls|/srv/scripts,$PWD,
