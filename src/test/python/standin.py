@@ -206,6 +206,7 @@ class Run:
         self.x, self.dealer, self.tallies, self.sites = None, dealer or Dealer(), {}, {}
         self.gpus = {}  # by worker, all readings that it has sent
         self.sent = None  # if a test sets it to a dict: for each way out of the scripts, all bytes
+        self.asked = []  # the worker and the kind of each call, once for each attempt to serve it
         self.site_seed = "tests"
         self.posts = []  # of second moments: the site, the round, and the factors
         self.speeds = [1] * workers
@@ -468,11 +469,14 @@ class Run:
         for worker in waiting:
             worker.waited = worker.waited + 1 if worker.call[0].get("key") == "sizes" else math.inf
         for worker in sorted(waiting, key=lambda each: (-each.waited, b'"end"' in each.call[1], -each.rank)):
-            reply = (
-                self._pool(worker, *worker.call)
-                if worker.call[0]["ask"].endswith(" moments")
-                else self._reply(*worker.call)
-            )
+            ask = worker.call[0]["ask"]
+            self.asked.append((worker.rank, ask))
+            if ask == "begin gather":
+                worker.fetched, reply = self._reply({**worker.call[0], "round": -1}, b""), b""
+            elif ask == "fetched":
+                reply = worker.fetched
+            else:
+                reply = self._pool(worker, *worker.call) if ask.endswith(" moments") else self._reply(*worker.call)
             if reply is not None:
                 worker.call, worker.waited = None, 0
                 return worker.send({}, reply)

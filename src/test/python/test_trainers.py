@@ -364,13 +364,6 @@ def test_hugging_face_continues_a_stream_in_a_later_pass(new_run, rounds):
     assert run.values("row") == [[0, 2, 4, 6] * 6, [1, 3, 5, 7] * 6] and not run.warnings
 
 
-def test_hugging_face_warns_if_one_worker_has_far_more_target_tokens(finished):
-    run = finished(STREAM.replace("LABEL", "-100 * (row % 2)"))
-    assert {each.partition(". ")[0] for each in run.warnings} == {
-        "A step has 1 target tokens in one worker and 4 in another"
-    }
-
-
 def test_hugging_face_takes_an_epochs_short_last_step_after_a_restart(new_run):
     text = STREAM.replace("LABEL", "0").replace("max_steps=24", "num_train_epochs=2, gradient_accumulation_steps=2")
     text = text.replace("Rows())).train()", "[{'labels': torch.tensor([row])} for row in range(18)])).train()")

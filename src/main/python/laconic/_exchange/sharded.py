@@ -69,6 +69,12 @@ def local(tensor: Any) -> torch.Tensor:
     return rows
 
 
+def whole(tensor: Any) -> torch.Tensor:
+    """All rows, on the tensor's device. All processes must call it."""
+    rows: torch.Tensor = tensor.full_tensor() if is_sharded(tensor) else tensor
+    return rows
+
+
 def _first_row(tensor: Any) -> int:
     """As `torch.chunk` cuts."""
     mesh = tensor.device_mesh

@@ -165,7 +165,7 @@ def kinds(shared: Shared) -> list[Kind]:
                 "field tally": FIGURES,
                 "value plan": one_of(NONE, PLAN),
                 "value waiting": record({"pass": list_of(NUMBER, at_most=3)}, others=NUMBER),
-                "meeting counts": list_of(NUMBER, at_most=3),
+                "meeting counts": list_of(NUMBER, at_most=2),
                 "answer end": record(numbers("end")),
             },
         ),

@@ -9,7 +9,7 @@ from torch.optim import Optimizer
 from laconic._loop.connected_script import ConnectedScript
 from laconic._loop.parts import Parts
 from laconic._loop.tensors import Tensors
-from laconic._pace.rate_scale import RateScale
+from laconic._pace.rate_scale import RateScale, follows_gradient
 from laconic._script import optimizers
 
 
@@ -24,8 +24,9 @@ class OptimizerHooks:
     def scale_rate(self, optimizer: Optimizer) -> None:
         """Call it last before an optimizer's step."""
         script = self._script
-        if script.settings.scales_rate or script.connection.spoiling != 1:
-            self._rate_scale.apply(optimizer, script.position.step, script.settings.scales_rate)
+        weight = 1.0 if follows_gradient(optimizer) else self._parts.tokens.usual_weight
+        if script.settings.scales_rate or script.connection.spoiling != 1 or weight != 1:
+            self._rate_scale.apply(optimizer, script.position.step, script.settings.scales_rate, weight)
 
     def remove(self) -> None:
         for hook in self._hooks:

@@ -33,6 +33,7 @@ from laconic._rounds.buffer_rounds import BufferRounds
 from laconic._rounds.common_model import CommonModel, Weights
 from laconic._rounds.meetings import Meetings
 from laconic._rounds.rounds import WARM_UP_ROUNDS, Events, Rounds
+from laconic._rounds.token_weights import TokenWeights
 
 
 class Parts:
@@ -70,6 +71,7 @@ class Parts:
         self.buffer_rounds.only_at_end = self._tensors.unnamed_mirrors
         peers.topics["tensors"] = self.buffer_rounds.reply
         self.meetings = Meetings(connection, peers, self.rounds, self.buffer_rounds, script.position)
+        self.tokens = TokenWeights(connection, peers, self.rounds, self.meetings)
         site = script.sites.own_name if script.sites else str
         self.common = CommonModel(
             connection, self.rounds, exchange, script.model, buffers, self._tensors.late, evaluate, site, final_weights
@@ -113,7 +115,7 @@ class Parts:
     def _make_screen(self, yardsticks: dict[str, Yardstick]) -> None:
         script, exchange, buffers = self._script, self._tensors.exchange, self._tensors.buffers
         self.health = Health(exchange, script.objects, buffers, self._tensors.averages)
-        self.gauge = Gauge(exchange.motion, script.objects, buffers, script.logged, self.exchanged_ids)
+        self.gauge = Gauge(exchange.motion, script.objects, buffers, script.logged, self.exchanged_ids, self.tokens)
         self.screen = Screen(
             script.connection,
             script.peers,

@@ -59,6 +59,7 @@ class RoundEvents:
             parts.screen.on_common_moments(downloads)
         parts.start_comparison.publish_update(self._tensors.exchange)
         parts.health.look_at_moments(downloads)
+        parts.tokens.collect(downloads)
         numbers = script.status.collect(script.logged, script.position.step, self._tensors.trained, downloads)
         publish_buffers = parts.buffer_rounds.collect(parts.meetings.occasion, downloads)
 
@@ -110,6 +111,7 @@ class RoundEvents:
         parts.recovery.snapshots.merged_step = position.step
         parts.start_comparison.compare_update()
         script.first_steps.compare()
+        parts.tokens.on_merge()
         parts.buffer_rounds.load_for_round()
         if script.sites and not script.sites.absent:
             parts.recovery.snapshots.norms.on_merge(position.step)

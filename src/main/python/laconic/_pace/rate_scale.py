@@ -1,6 +1,6 @@
 """Multiplies the learning rate during each optimizer step, so that schedules and saved states never see it.
 
-That serves `scale_lr=True`, and the injected fault `spoil`.
+That serves `scale_lr=True`, the weights of `TokenWeights`, and the injected fault `spoil`.
 """
 
 from __future__ import annotations
@@ -21,6 +21,16 @@ NEWS, NEWS_STEPS = 0.15, 20
 """The run prints another factor once it has differed by so much from the printed one, for so many steps in a row."""
 
 
+def follows_gradient(optimizer: Optimizer) -> bool:
+    """Whether a gradient's weight reaches the update through the gradient.
+
+    Adam and its like divide by the usual size of the gradients, so their rate must have that weight. An optimizer
+    without a rate can take none.
+    """
+    inner = getattr(optimizer, "optim", optimizer)  # as of a ZeroRedundancyOptimizer
+    return "SGD" in type(inner).__name__ or any(each.get("lr") is None for each in optimizer.param_groups)
+
+
 class RateScale:
     def __init__(self, connection: Connection, trained: Iterable[torch.Tensor]) -> None:
         """trained: only the optimizers of these tensors are scaled."""
@@ -30,10 +40,10 @@ class RateScale:
         self._rates: list[tuple[dict[str, Any], Any, Any]] = []
         self._printed, self._unlike_steps = 0.0, 0
 
-    def apply(self, optimizer: Optimizer, step: int, follows_workers: bool) -> None:
+    def apply(self, optimizer: Optimizer, step: int, follows_workers: bool, weight: float = 1) -> None:
         """Call it last before a step. An optimizer that steps inside another one has its rate from that one.
 
-        follows_workers: the script's `scale_lr`.
+        follows_workers: the script's `scale_lr`. weight: this worker's.
         """
         groups = optimizer.param_groups
         if self._stepping or not any(id(p) in self._trained for each in groups for p in each["params"]):
@@ -44,7 +54,7 @@ class RateScale:
                 UsageError(f"{cause} needs a learning rate, and {type(optimizer).__name__} has none: leave it out")
             )
         factor = min(FACTOR_MAX, math.sqrt(self._connection.effective_workers)) if follows_workers else 1
-        total = factor * self._connection.spoiling
+        total = factor * min(FACTOR_MAX, weight) * self._connection.spoiling
         self._stepping, self._rates = optimizer, [(each, each["lr"], each["lr"] * total) for each in groups]
         for each, _, scaled in self._rates:
             each["lr"] = scaled

@@ -317,7 +317,9 @@ class Screen:
         return {
             "step": self._step,
             "largest": {
-                name: max(each.largest, sizes.by_name[name].whole if sizes else 0)
+                name: max(each.largest, sizes.by_name[name].whole, sizes.by_name[name].unweighted)
+                if sizes
+                else each.largest
                 for name, each in self._yardsticks.items()
             },
             "peaks": {name: each.peak for name, each in self._yardsticks.items()},

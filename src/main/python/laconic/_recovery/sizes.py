@@ -17,6 +17,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._exchange.motion import Motion, Sample
 from laconic._exchange.packing import VARIANCE
 from laconic._rounds.logged_metrics import LOSSES, LoggedMetrics
+from laconic._rounds.token_weights import TokenWeights
 from laconic._script.saved_objects import SavedObjects
 
 UPDATE, INPUTS, STATISTICS, MOMENTS, LOSS = NAMES = "update", "inputs", "statistics", "moments", "loss"
@@ -65,11 +66,13 @@ class Size(NamedTuple):
     median: float = 0
     least: float = 0
     """What the history takes in place of a smaller size."""
+    unweighted: float = 0
+    """Of a worker with few target tokens, the size that its update would have with as many as the others."""
 
     @property
     def healthy(self) -> float:
         """What the history takes. The highest loss may be an accident's first."""
-        return self.median if self.squares is None else max(self.whole, self.least)
+        return self.median if self.squares is None else max(self.whole, self.least, self.unweighted)
 
     @property
     def trimmed(self) -> float:
@@ -98,11 +101,17 @@ class Gauge:
     """Reads the sizes of this process's tensors."""
 
     def __init__(
-        self, moved: Motion, objects: SavedObjects, buffers: Buffers, logged: LoggedMetrics, exchanged: Container[int]
+        self,
+        moved: Motion,
+        objects: SavedObjects,
+        buffers: Buffers,
+        logged: LoggedMetrics,
+        exchanged: Container[int],
+        tokens: TokenWeights,
     ) -> None:
         """exchanged: the ids of the tensors whose moments count."""
         self._motion, self._objects, self._buffers, self._exchanged = moved, objects, buffers, exchanged
-        self._logged = logged
+        self._logged, self._tokens = logged, tokens
         self.losses_needed = LOSSES  # for their median
         self._matrices, self._vectors, self._variances = _Sampler(), _Sampler(), _Sampler()
 
@@ -119,7 +128,7 @@ class Gauge:
         variances = self._variances.read([self._buffers[name] for name in _spread(names)], downloads) if names else []
         if with_logged:
             self._logged.download(downloads)
-        steps = max(1, steps)
+        steps, weight = max(1, steps), self._tokens.usual_weight or 1
         at_full_rate = self._normalized_rate() * steps ** (1 - GROWTH_WITH_STEPS)
 
         def sizes() -> Sizes:
@@ -129,7 +138,8 @@ class Gauge:
                 change, weights = float(squares.sum()), float(before @ before)
                 is_far = change > max(weights, SMALL_WEIGHT**2 * len(squares))
                 has_exploded = is_far and float(after @ after) - weights > change / 2
-            update = _size(squares, change / steps ** (2 * GROWTH_WITH_STEPS))._replace(least=at_full_rate)
+            update = _size(squares, change / steps ** (2 * GROWTH_WITH_STEPS) / max(1, weight) ** 2)
+            update = update._replace(least=at_full_rate, unweighted=update.whole / min(1, weight))
             others = {
                 STATISTICS: _size_of_squares(variances),
                 LOSS: _size_of_losses(self._logged.last_losses, self.losses_needed),

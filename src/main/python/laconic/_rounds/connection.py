@@ -39,6 +39,7 @@ class Connection:
         self.first_round = 0  # -1 for a method with a dense start, such as EF21
         self.state = WorkerState()
         self.sampled = False  # whether only some workers take part in each round
+        self.awaits_all = True  # whether a round waits for all workers: it has neither a sample nor a deadline
         self.is_continued = False  # whether this script belongs to the start of a command with `--continue`
         self.site: str | None = None  # the name of this script's site
         self.result: str | None = None  # names the finished run's result, if this machine keeps a copy of that
@@ -91,6 +92,7 @@ class Connection:
                 self.channel.send(LEFT)
             else:
                 self.sampled = request.get("sampled", False)
+                self.awaits_all = not self.sampled and not request.get("deadline")
                 self.is_continued |= request.get("continues", False)
                 if self.state.joined and not self.sampled and request["round"] > self.round:
                     self.state.on_missed_rounds()

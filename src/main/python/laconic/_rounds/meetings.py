@@ -184,7 +184,9 @@ class Meetings:
         """Whether all workers have arrived here after their last reports. Then they need no further round."""
         if self._connection.ended or self._position.step == self.restored_step:
             return True
-        return len(self._awaited(leaves=False)) > len(self._peers.others) and all(self._gather({}))
+        return len(self._awaited(leaves=False)) > len(self._peers.others) and all(
+            each and each["here"] for each in self._gather({})
+        )
 
     def attendance(self) -> int:
         """After a meeting: how many workers were there, without those that have left their training."""
@@ -226,6 +228,10 @@ class Meetings:
         Call it after `average`. kind: a worker that brings another kind of value is at another place.
         """
         return [each and each.get(kind) for each in self._gather({kind: value})]
+
+    def gather_in_step(self, value: Any, kind: str) -> list[Any]:
+        """As `gather`, but during a step. A worker that waits at a meeting does not count this one as arrived."""
+        return [each and each.get(kind) for each in self._gather({kind: value, "here": False})]
 
     def _gather(self, fields: dict[str, Any]) -> list[Any]:
         """All gathers of a round are numbered in one sequence, so workers that make different calls cannot deadlock."""

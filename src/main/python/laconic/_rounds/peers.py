@@ -64,6 +64,16 @@ class Peers:
         )
         return values
 
+    def begin_gather(self, key: str, wait: bool) -> None:
+        """Has the JVM gather a brief value of the last report, while the script goes on. See `fetched`."""
+        connection = self._connection
+        connection.call({"ask": "begin gather", "key": key, "round": connection.round - 1 if wait else NO_ROUND})
+
+    def fetched(self, wait: bool) -> list[Any] | None:
+        """The result of `begin_gather`; None while it is on its way."""
+        values: list[Any] | None = json.loads(self._connection.call({"ask": "fetched", "wait": wait}) or b"[]")
+        return values
+
     def of_others(self, key: str, value: Any, wait: bool = True) -> list[Any]:
         """Publishes a value, and returns those that other workers have for the key now."""
         self.publish(key, value)

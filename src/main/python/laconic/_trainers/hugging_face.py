@@ -25,7 +25,7 @@ from laconic._trainers import versions
 from laconic._trainers.best_checkpoint import BestCheckpoint
 from laconic._trainers.final_saves import NOTE
 from laconic._trainers.run_loss import RunLoss
-from laconic._trainers.target_counts import TargetCounts
+from laconic._trainers.target_tokens import TargetTokens
 from laconic._trainers.trainer_loop import Method, TrainerLoop, override, rows_of, weights_of, wrap
 from laconic.errors import UsageError
 
@@ -44,7 +44,7 @@ class HuggingFaceLoop(TrainerLoop):
         self._state_file = ""  # from which a restarted trainer resumes
         self._tokens = 0  # the trainer's count after the last step
         self._noted: dict[str, int] = {}  # for each logged name, the `global_step` of its last value
-        self._targets, self._run_loss = TargetCounts(), RunLoss()
+        self._targets, self._run_loss = TargetTokens(self), RunLoss()
         events = {
             "on_train_begin": self._on_train_begin,
             "on_epoch_end": self._on_epoch_end,
@@ -89,6 +89,7 @@ class HuggingFaceLoop(TrainerLoop):
         own = {
             "stream": [self._epoch, self._epoch_began],
             "loss": [float(self._run_loss.total), int(self._run_loss.steps)],
+            **self._targets.saved(),
         }
         return {"state": dataclasses.asdict(self.trainer.state), "callbacks": callbacks, **own}
 
@@ -231,6 +232,7 @@ class HuggingFaceLoop(TrainerLoop):
         if hasattr(schedule, "state_dict") and not isinstance(schedule, (LRScheduler, ReduceLROnPlateau)):
             self.loop.objects.named["lr_scheduler"] = schedule
         self.on_ready()
+        self._targets.begin((self.restored or {}).get("targets"))
         if (
             getattr(self.trainer.args, "use_vllm", False)
             and hasattr(self.model(), "peft_config")
@@ -268,9 +270,7 @@ class HuggingFaceLoop(TrainerLoop):
     def _training_step(self, step: Method, model: Any, inputs: Any, *more: Any, **named: Any) -> Any:
         tokens = {"tokens": inputs["input_ids"].numel()} if "input_ids" in inputs else {}
         self.loop.logged.add({"samples": rows_of(inputs), **tokens})
-        if getattr(self.trainer.args, "average_tokens_across_devices", False):
-            self._targets.add(more[0] if more else named.get("num_items_in_batch"))
-        loss = step(model, inputs, *more, **named)
+        loss = self._targets.own_loss(step(model, inputs, *more, **named))
         self._loss = loss if self._loss is None else self._loss + loss  # It is already divided by the accumulation.
         return loss
 
@@ -304,10 +304,7 @@ class HuggingFaceLoop(TrainerLoop):
     def after_average(self) -> None:
         state = self.trainer.state
         self.trainer.store_flos()
-        counts = self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos, self._targets.mean()])
-        tokens, operations, targets = zip(*counts)
-        if warning := self._targets.warning(targets, self.site is not None):
-            self.loop.warn(warning)
+        tokens, operations = zip(*self.meeting_at("counts", [state.num_input_tokens_seen, state.total_flos]))
         self._tokens, state.total_flos = self._totals(tokens, operations)
         state.num_input_tokens_seen = self._tokens
 

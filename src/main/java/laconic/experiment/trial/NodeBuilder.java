@@ -37,6 +37,7 @@ import laconic.node.gossip.Peer;
 import laconic.node.gossip.PeerNode;
 import laconic.node.server.Barrier;
 import laconic.node.server.BufferedRounds;
+import laconic.node.server.Participation.Deadline;
 import laconic.node.server.RoundPolicy;
 import laconic.node.server.ServerNode;
 import laconic.node.server.WorkerNode;
@@ -134,6 +135,8 @@ final class NodeBuilder {
         LoopSettings settings = new LoopSettings(
                 returning,
                 experiment.participation().fraction() < 1,
+                experiment.asynchronous()
+                        || !experiment.participation().deadline().equals(Deadline.NONE),
                 experiment.workersMin(),
                 method instanceof ServerMethod server ? server.firstRound() : 0,
                 trial.durability().keeps() && trial.keepsEnd(),

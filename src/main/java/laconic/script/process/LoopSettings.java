@@ -8,6 +8,7 @@ import java.util.function.LongToDoubleFunction;
  *
  * @param returning whether the run began without this process
  * @param sampled whether only some workers take part in a round
+ * @param hasDeadline whether a round may close without a slow worker
  * @param workersMin the workers that suffice to train
  * @param firstRound 0, or -1 for a method with a dense start
  * @param checkpointsAtEnd whether the finished run can be continued with more rounds
@@ -18,6 +19,7 @@ import java.util.function.LongToDoubleFunction;
 public record LoopSettings(
         boolean returning,
         boolean sampled,
+        boolean hasDeadline,
         int workersMin,
         int firstRound,
         boolean checkpointsAtEnd,

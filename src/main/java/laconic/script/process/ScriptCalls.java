@@ -23,6 +23,9 @@ final class ScriptCalls {
     private final Peers peers;
     private final StopCheckpoint stop;
 
+    /** The gather that goes on while the script trains. */
+    private volatile CompletableFuture<byte[]> fetched = CompletableFuture.completedFuture(null);
+
     ScriptCalls(
             int worker,
             ModelProcess script,
@@ -47,6 +50,14 @@ final class ScriptCalls {
         return switch (fields.get("ask").textValue()) {
             case "gather" ->
                 peers.first(new LoopRequest.Gather(value, fields.path("brief").asBoolean()));
+            case "begin gather" -> {
+                fetched = peers.first(new LoopRequest.Gather(value, true));
+                yield CompletableFuture.completedFuture(null);
+            }
+            case "fetched" ->
+                fields.get("wait").booleanValue() || fetched.isDone()
+                        ? fetched
+                        : CompletableFuture.completedFuture("null".getBytes(StandardCharsets.UTF_8));
             case "values" -> peers.values(value);
             case "stop" -> peers.all(new LoopRequest.StopEarly()).thenApply(replies -> null);
             case "common model" ->

@@ -115,6 +115,7 @@ public final class TrainingLoop implements Loop {
         script.isRestarted |= of.returning();
         process.fields.putAll(
                 Map.of("sampled", of.sampled(), "first", of.firstRound(), "workers_min", of.workersMin()));
+        process.fields.put("deadline", of.hasDeadline());
         process.fields.compute("folder", (key, before) -> Objects.toString(of.folder(), null));
         if (machine.isContinued() && !hasTrained()) {
             process.fields.put(CONTINUES, true);

@@ -26,7 +26,7 @@
  *
  * <p>A process with a <b>training loop</b> ({@code loop} is true) belongs to one worker; begin with {@link laconic.script.process.TrainingLoop}.
  * {@code ends} is whether its script ends the run, and {@code batches} whether its rounds count batches. {@code steps} also carries whether the loop is {@code returning}, whether workers are
- * {@code sampled}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
+ * {@code sampled}, whether rounds have a {@code deadline}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
  * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has more requests, and more progress lines:
  *
@@ -51,6 +51,7 @@
  * {progress, early: a clause}; where and why the script ends before its last step
  * {progress, tally: a {@link laconic.node.event.Tally}}; the script has ended
  * {progress, ask: "values", key, round}; as "gather", but each caller gets the present values
+ * {progress, ask: "begin gather", key, round}, {progress, ask: "fetched", wait}; a brief gather in the background, and its result or null
  * {progress, understood: a sentence}, {progress, remark: a sentence}, {progress, warning: a sentence}
  * {progress, publish: key, brief, bytes}, {progress, publish: "buffers", round, bytes}
  * {progress, ask: "gather", key, brief, round}, {progress, ask: "mean", round}, {progress, ask: "state", worker, bytes}

@@ -83,7 +83,7 @@ class StopModelTest {
         Files.write(directory.resolve("vector"), new byte[4 * Float.BYTES]);
         loop = processes.loop(0);
         Path folder = Files.createDirectory(directory.resolve("state"));
-        loop.joinRun(node, calls, new LoopSettings(false, false, 1, 0, false, true, folder, nanos -> 1));
+        loop.joinRun(node, calls, new LoopSettings(false, false, false, 1, 0, false, true, folder, nanos -> 1));
         train(0);
         train(1);
     }
