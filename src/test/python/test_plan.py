@@ -139,15 +139,61 @@ def test_a_machine_that_may_differ_gets_a_warning(new_run):
     assert not run.errors and "Worker 0 plans 2 epochs, but worker 1 plans 3 epochs." in run.warnings
 
 
-def test_other_settings_and_versions_are_named_and_the_run_goes_on(new_run):
+def test_other_versions_are_named_and_the_run_goes_on(new_run):
     loop = "del loader\ntorch.__version__ = ['2.15.1+cu130', '2.15.1+cpu', '2.16.0'][toy.rank()]" + STEPS
-    configs = [{"length": 4, "smoothing": each, "data": f"/mnt/{rank}"} for rank, each in enumerate([0, 0, 0.5])]
-    run = train(machines(new_run, loop, *configs).start()).finish()
+    run = train(machines(new_run, loop, *({"length": 4, "data": f"/mnt/{rank}"} for rank in range(3))).start()).finish()
     assert not run.errors
-    assert sorted(each.partition(". ")[0] for each in run.warnings if "same update" not in each) == [
-        "Worker 0 has torch 2.15.1, but worker 2 has torch 2.16.0",
-        "config.json differs from line 3 on between worker 0 and worker 2, so they may train with different settings",
+    assert [each.partition(". ")[0] for each in run.warnings if "same update" not in each] == [
+        "Worker 0 has torch 2.15.1, but worker 2 has torch 2.16.0"
     ]
+
+
+FIRST = "if toy.rank() == 1: os.environ['LACONIC_FIRST_MACHINE'] = '1'"
+
+
+@pytest.mark.parametrize(
+    ("loop", "rates", "refused"),
+    [(EPOCHS, [1, 1, 2], {2}), (FIRST + EPOCHS, [1, 2, 2], {0}), (ONE_LINE.replace("epoch", "turn"), [1, 2], {1})],
+    ids=["the higher number", "not the first machine", "unknown loop"],
+)
+def test_only_the_machine_with_other_settings_is_refused(new_run, loop, rates, refused):
+    run = train(machines(new_run, loop, *({"length": 2, "rate": each} for each in rates)).start())
+    assert not run.rounds and set(run.errors) == refused and not run.warnings
+    for error in run.errors.values():
+        assert error["code"] == 2 and error["error"].startswith("config.json differs from line 3 on between worker")
+
+
+def test_other_epochs_cost_only_that_machine_if_the_others_suffice(new_run):
+    run = machines(new_run, EPOCHS, {"length": 2}, {"length": 2}, {"length": 3}).start()
+    assert set(run.train(folder=str(run.folder), workers_min=2).errors) == {2}
+
+
+@pytest.mark.parametrize(("first", "refused"), [("", 1), (FIRST, 0)], ids=["another machine", "the first machine"])
+def test_a_machine_returns_with_other_settings(new_run, first, refused):
+    run = train(machines(new_run, first + EPOCHS, *[{"length": 6, "rate": 1}] * 2).start(), 2)
+    run.kill(1)
+    configure(run, 1, length=6, rate=2)
+    train(run.start(1, returning=True))
+    assert set(run.errors) == {refused} and "config.json differs from line 3 on" in run.errors[refused]["error"]
+    assert not [each for each in run.rounds[2:] if all(any("rows" in one for one in own) for own in each.values())]
+
+
+def test_an_output_of_an_earlier_run_causes_no_refusal(new_run):
+    writing = '\nif len(sys.argv) > 1: open("config.json", "w")'
+    run = train(machines(new_run, EPOCHS + writing, *({"length": 2, "best": each} for each in (1, 2))).start()).finish()
+    assert not run.errors and run.warnings[0].startswith("config.json differs from line 3 on")
+
+
+@pytest.mark.parametrize(("receipt", "refused"), [("", {0}), ("received extra.json\n", set())])
+def test_a_receiver_does_not_train_with_a_stray_file(new_run, receipt, refused):
+    reading = """
+if toy.rank() == 0:
+    os.environ["LACONIC_RECEIVED_CODE"] = "machine-0"
+    open("machine-0/extra.json").close()"""
+    run = machines(new_run, FIRST + reading + EPOCHS, {"length": 2}, {"length": 2})
+    (run.folder / "machine-0/extra.json").write_text("{}")
+    (run.folder / "machine-0/.laconic-code").write_text(receipt)
+    assert set(train(run.start()).errors) == refused
 
 
 @pytest.mark.parametrize("given", [OWN_PACE, OWN_DATA])
@@ -191,6 +237,11 @@ def difference(name, one, other):
         ("a.yaml", "data: /mnt/a\nout_dir: a\nhf_token: x", "data: ~/b\nout_dir: b\nhf_token: y"),
         ("a.toml", 'train_file = "a/x.txt"\ndevice = "cpu"', "train_file = 'C:\\x.txt'\ndevice = \"cuda:1\""),
         ("a.json", '{"lr": 1, "data": "/a"}', '{\n  "data": "/b c",\n  "lr": 1\n}'),
+        (
+            "adapter_config.json",
+            '{"peft_version": "0.21.0", "_name_or_path": "a", "target_modules": ["q", "v"]}',
+            '{"peft_version": "0.22.0", "_name_or_path": "b", "target_modules": ["v", "q"]}',
+        ),
     ],
 )
 def test_what_belongs_to_a_machine_is_no_difference(name, one, other):

@@ -49,7 +49,14 @@ SUMMARY = record(dict.fromkeys(["shape", "counts", "means", "squares"], NUMBERS)
 SITE = record({"name": one_of(NONE, NAME), "weights": one_of(NUMBER, WORD), **numbers("rows", "steps", "batch_size")})
 LOADERS = list_of(record({"rows": EMPTY}, others=NUMBER))
 
-PLAN = record({"loops": dict_of(tuple_of(NUMBER, WORD, NUMBER)), "files": EMPTY, "libraries": EMPTY}, others=NUMBER)
+PLAN = record(
+    {
+        "loops": dict_of(tuple_of(NUMBER, WORD, NUMBER)),
+        **dict.fromkeys(["files", "libraries"], EMPTY),
+        **dict.fromkeys(["outputs", "accepted"], tuple_of()),
+    },
+    others=NUMBER,
+)
 
 COUNTERS: Shape = chosen(lambda _: one_of(NUMBER, WORD, list_of(COUNTERS), dict_of(COUNTERS)))
 """Nested counters of Laconic or Lightning, in which a script stores nothing."""

@@ -6,7 +6,7 @@ import os
 import sys
 
 from laconic._pinned import finders, reading
-from laconic._pinned.copies import Copies
+from laconic._pinned.copies import Copies, in_real_folder, short_name
 from laconic._pinned.packages import OwnPackages
 from laconic._pinned.writes import Writes
 
@@ -54,6 +54,14 @@ def is_module(path: str) -> bool:
     if _copies is None:
         return os.path.isfile(path)
     return _copies.find(path) is not None or os.path.isfile(path) and not _copies.is_new(path)
+
+
+def is_output(path: str) -> bool:
+    """Whether a script has written this file and the user has not edited it since, or it has come after the pin."""
+    notes = os.environ.get("LACONIC_PIN_NOTES")
+    if notes and os.path.exists(os.path.join(notes, f"{short_name(in_real_folder(path))}.note")):
+        return True
+    return _copies is not None and _copies.is_new(path)
 
 
 def is_copy(path: str) -> bool:

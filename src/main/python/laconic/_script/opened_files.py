@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import linecache
 import os
 import re
 import sys
@@ -23,10 +24,15 @@ IN_FOLDER_MAX, FOLDERS_MAX = 16, 64
 """A folder of which the script reads more files has data."""
 
 OF_MACHINE = re.compile(
-    r"(?<![a-z])(local|secret|credential|password|token|key|cache|checkpoint|log|result|history|progress|state)s?"
-    r"(?![a-z])|(^|/)(\.|(runs|out|outputs?|wandb|mlruns)/)"
+    r"(?<![a-z])(local|machine|secret|credential|password|token|key|auth|account|kaggle|rclone"
+    r"|cache|checkpoint|log|result|history|progress|state|dataset_info)s?(?![a-z])"
+    r"|(^|/)(\.|(runs|out|outputs?|wandb|mlruns)/)"
 )
 """A path with one of these words, or a hidden one, is a machine's own: a secret, a cache, or an earlier output."""
+
+
+WRITE = re.compile(r"""open\(\s*["']([^"']+)["']\s*,\s*(?:mode\s*=\s*)?["'][wax]|["']([^"']+)["']\)\.write_""")
+"""Such as `open("scores.json", "w")`, and `Path("scores.json").write_text`."""
 
 
 class OpenedFiles:
@@ -34,6 +40,7 @@ class OpenedFiles:
         """folders: a file's name is relative to the first of these that contains the file."""
         self._folders = [os.path.join(each, "") for each in dict.fromkeys(folders)]
         self._read: dict[str, bytes | None] = {}  # by name; None for a large or missing file
+        self._paths: dict[str, str] = {}  # of those files
         self.written: set[str] = set()  # the script's own outputs, also those of its earlier processes
         self._counts: Counter[str] = Counter()  # of the files that were read, by folder
         self._settings: dict[str, SettingsFile] | None = None  # from `close` on
@@ -65,6 +72,7 @@ class OpenedFiles:
             if folder in self._counts or len(self._counts) < FOLDERS_MAX:
                 self._counts[folder] += 1
                 if self._counts[folder] <= IN_FOLDER_MAX:
+                    self._paths[name] = path
                     self._read[name] = None  # The next line comes here again.
                     self._read[name] = _small_content(pin.readable(path))
 
@@ -77,6 +85,13 @@ class OpenedFiles:
             contents = [(name, content) for name in kept if (content := self._read[name]) is not None]
             files = {name: SettingsFile.of(name, content) for name, content in contents[:FILES_MAX]}
         return {name: each for name, each in files.items() if name not in self.written}
+
+    def outputs(self, names: Iterable[str]) -> list[str]:
+        """Those of these files that an earlier run or another process may have written."""
+        script = getattr(sys.modules["__main__"], "__file__", None) or ""
+        text = "".join(line for file in source.files_of(script) for line in linecache.getlines(file))
+        named = {os.path.normpath("".join(each)) for each in WRITE.findall(text)}
+        return [name for name in names if name in named or pin.is_output(self._paths[name])]
 
     def close(self) -> None:
         """The training begins. What the script reads from now on is data."""

@@ -213,10 +213,7 @@ def _change_rate(group: Group, old: Group, new: Group, index: int, schedules: li
     group.update({key: group[key] / base * wanted if base else wanted for key in RATES[1:] if key in group})
     for each in schedules:
         schedulers.set_rates(each, index, group)
-    yield (
-        f"goes on with the script's new learning rate {wanted:g}; it was {before or 0:g}. "
-        f"The rate of this step is {float(group['lr']):g}"
-    )
+    yield f"goes on with the script's new learning rate {wanted:g}; it was {before or 0:g}"
 
 
 def _base_rate(group: Group) -> float | None:

@@ -4,10 +4,10 @@ from __future__ import annotations
 
 import hashlib
 import json
-import os
 import re
 from contextlib import suppress
-from typing import NamedTuple
+from itertools import takewhile
+from typing import Any, NamedTuple
 
 LINES_MAX, LINE_DIGITS = 400, 3
 
@@ -16,7 +16,8 @@ ENTRY = re.compile(r"""(?<![\w.-])([\w.-]+["']?\s*[:=]\s*)("(?:[^"\\]|\\.)*"|'[^
 
 OWN_KEY = re.compile(
     r"(^|[_.-])(dir|directory|folder|password|secret|api_?key|(access|secret)_key|(hf|hub|api|auth|access)_token"
-    r"|device|num_workers|num_threads)$|^(token|root)$|[_.-]root$"
+    r"|device|gpu|gpu_id|hostname|run_name|pin_memory|num_workers|num_threads)$|^(token|root|_name_or_path)$"
+    r"|[_.-]root$|^(transformers|peft|trl|diffusers)_version$"
 )
 """The value of such a key is a machine's own."""
 
@@ -44,7 +45,7 @@ class SettingsFile(NamedTuple):
         whole = "\n".join(lines.values())
         if name.lower().endswith(".json"):
             with suppress(ValueError, RecursionError):
-                whole = json.dumps(json.loads(whole), sort_keys=True)
+                whole = json.dumps(json.loads(whole, object_hook=_without_order), sort_keys=True)
         numbers = list(lines)[:LINES_MAX]
         return SettingsFile([_hash(whole), "".join(_hash(lines[each])[:LINE_DIGITS] for each in numbers)], numbers)
 
@@ -52,7 +53,8 @@ class SettingsFile(NamedTuple):
         """None for an equal file. Else such as " from line 3 on", or empty if the line is unknown."""
         if self.hashes[0] == other[0]:
             return None
-        index = len(os.path.commonprefix([self.hashes[1], other[1]])) // LINE_DIGITS
+        equal = takewhile(bool, map(str.__eq__, self.hashes[1], other[1]))
+        index = sum(equal) // LINE_DIGITS
         return f" from line {self.numbers[index]} on" if index < len(self.numbers) else ""
 
 
@@ -61,6 +63,12 @@ def _shared(entry: re.Match[str]) -> str:
     key, value = entry[1].strip("\"':= \t").lower(), entry[2]
     is_own = OWN_KEY.search(key) or ABSOLUTE.match(value) or PATH_KEY.search(key) and "/" in value
     return f'{entry[1]}""' if is_own else entry[0]
+
+
+def _without_order(entries: dict[str, Any]) -> dict[str, Any]:
+    """peft writes this set as a list, in an order that changes from process to process."""
+    modules = entries.get("target_modules")
+    return {**entries, "target_modules": sorted(map(str, modules))} if isinstance(modules, list) else entries
 
 
 def _hash(text: str) -> str:

@@ -1,5 +1,6 @@
 package laconic.job.machine;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,6 +27,9 @@ import laconic.store.WorkerFolders;
 
 /** Brings a machine to the point at which its workers can join: agrees on the training with the leader, and makes the workers' member. */
 final class Admission {
+    /** Tells a script that its settings files count, if another machine has others. */
+    private static final String FIRST = "LACONIC_FIRST_MACHINE";
+
     private final Joining request;
     private final MachineNetwork network;
     private final MachineIdentity identity;
@@ -95,13 +99,17 @@ final class Admission {
             agreed.notices().accept("this machine looks for its cluster at " + server);
         }
         JoinMembers members = network.members();
+        Map<String, String> ofScripts = new HashMap<>(variables);
+        if (isFirst) {
+            ofScripts.put(FIRST, "1");
+        }
         Optional<Consumer<String>> leader = endpoint.map(
                 any -> cause -> network.reportRefusal(identity.stored().id(), cause));
         workers.complete(Optional.of(new LocalWorkers(
                 agreed,
                 isFirst ? members.workerBesideServer() : members.worker().namingServer(server),
                 new JoinWorkers(
-                        agreed, members, new JoinWorkers.Setting(isFirst, variables, this::host, leader, results)),
+                        agreed, members, new JoinWorkers.Setting(isFirst, ofScripts, this::host, leader, results)),
                 endpoint.filter(any -> network.hasFixedLeader())
                         .map(WorkerEndpoint::refusal)
                         .orElseGet(CompletableFuture::new),

@@ -18,7 +18,8 @@ import laconic.process.Scripts;
 
 /**
  * Checks that a member of {@code laconic join} runs the server's training, and chooses the script that the member starts. The server sends
- * its {@link TrainingDescription} to each member, which answers with the difference. Both then warn.
+ * its {@link TrainingDescription} to each member, which answers with the difference. Both then warn. A member with other code
+ * starts no script.
  */
 public final class TrainingCheck implements Program.Survey {
 
@@ -40,6 +41,9 @@ public final class TrainingCheck implements Program.Survey {
 
     /** Empty if the experiment's number of processes applies. */
     private volatile Optional<Integer> ownGroupSize = Optional.empty();
+
+    /** How this machine's code differs from that of the server that has asked last. */
+    private volatile Optional<String> otherCode = Optional.empty();
 
     /** @param allowed the scripts that this member may run; null for none */
     TrainingCheck(
@@ -75,10 +79,14 @@ public final class TrainingCheck implements Program.Survey {
         onToken();
         Optional<String> difference = difference(first);
         if (difference.isPresent() && !allowsDifferent) {
-            throw new BadInputException(difference.get()
-                    + "; all machines must run the same training, unless this one has --allow-different");
+            throw refusal(difference.get());
         }
         server.complete(first);
+    }
+
+    private static BadInputException refusal(String difference) {
+        return new BadInputException(
+                difference + "; all machines must run the same training, unless this one has --allow-different");
     }
 
     /** For a machine that has outlived its leader: a sentence if the next leader has corrected the script. */
@@ -105,13 +113,14 @@ public final class TrainingCheck implements Program.Survey {
         if (allowsDifferent) {
             return named.withCommandOf(script, script.arguments()).allowedToDiffer();
         }
-        if (named.file().equals(script.file())) {
-            return named;
-        }
-        boolean same = server.thenApply(own::hasScriptOf)
-                .completeOnTimeout(false, QUESTION_SECONDS, TimeUnit.SECONDS)
-                .join();
-        return same ? named.withCommandOf(script, named.arguments()) : named;
+        boolean isRenamed = !named.file().equals(script.file())
+                && server.thenApply(own::hasScriptOf)
+                        .completeOnTimeout(false, QUESTION_SECONDS, TimeUnit.SECONDS)
+                        .join();
+        otherCode.ifPresent(difference -> {
+            throw refusal(difference);
+        });
+        return isRenamed ? named.withCommandOf(script, named.arguments()) : named;
     }
 
     @Override
@@ -123,11 +132,11 @@ public final class TrainingCheck implements Program.Survey {
     public String answer(String question) {
         TrainingDescription servers =
                 TrainingDescription.parse(ScriptQuestion.parse(question).training());
+        otherCode = own.inSources(servers);
         server.complete(servers);
         String consequence = allowsDifferent && script != null
                 ? "; with --allow-different this member runs its own script and arguments, in the first machine's experiment"
-                : "; the first machine's experiment and arguments apply"
-                        + (script == null ? "" : ", to this member's own files");
+                : otherCode.isPresent() ? "" : "; the first machine's experiment and arguments apply";
         Optional<String> answer = difference(servers).map(difference -> difference + consequence);
         answer.ifPresent(this::warn);
         return answer.orElse("");

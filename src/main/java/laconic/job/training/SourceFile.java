@@ -22,7 +22,7 @@ import laconic.process.Pin;
 import laconic.process.Script;
 
 /**
- * The hashes of a Python file. The kind of line ending makes no difference.
+ * The hashes of a Python file. The kind of line ending and a byte order mark make no difference.
  *
  * @param name relative to the script's folder, or to the folder of a module's outermost package
  * @param digest of all lines; it decides whether two files are equal
@@ -36,6 +36,9 @@ public record SourceFile(String name, String digest, String lines) {
     private static final int LINES_MAX = 25_000;
 
     private static final int FILES_MAX = 500;
+
+    /** UTF-8's byte order mark, as single bytes. */
+    private static final String MARK = "\u00ef\u00bb\u00bf";
 
     /** Matches {@code import NAMES}, and {@code from DOTS MODULE import NAMES}. */
     private static final Pattern IMPORT =
@@ -104,7 +107,10 @@ public record SourceFile(String name, String digest, String lines) {
 
     private static List<String> read(Path file) {
         try {
-            return Files.readAllLines(file, StandardCharsets.ISO_8859_1);
+            String text = Files.readString(file, StandardCharsets.ISO_8859_1);
+            return text.substring(text.startsWith(MARK) ? MARK.length() : 0)
+                    .lines()
+                    .toList();
         } catch (IOException e) {
             throw new BadInputException(file + " cannot be read: " + e, e);
         }

@@ -8,10 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import laconic.experiment.BadInputException;
 import laconic.experiment.Experiment;
 import laconic.job.MemberRange;
 import laconic.job.training.ExperimentOptions;
+import laconic.job.training.SourceFile;
+import laconic.process.Pin;
 import laconic.process.Script;
 import laconic.process.Scripts;
 import org.junit.jupiter.api.BeforeEach;
@@ -77,7 +80,7 @@ class TrainingCheckTest {
 
     @Test
     void anotherNameAndOtherLineEndingsAreTheSameTraining() throws IOException {
-        write("second/copy.py", SCRIPT.replace("\n", "\r\n"));
+        write("second/copy.py", "\ufeff" + SCRIPT.replace("\n", "\r\n"));
         TrainingCheck member = member("second/copy.py", false, ARGUMENTS);
 
         assertThat(member.answer(server.question())).isEmpty();
@@ -145,19 +148,48 @@ class TrainingCheckTest {
     }
 
     @Test
-    void withoutATokenBothEndsWarnOnceAndTheServersCommandRuns() throws IOException {
-        write("second/other.py", "pass\n");
-        TrainingCheck member = member("second/other.py", false);
+    void withoutATokenBothEndsWarnOnceAndTheServersArgumentsApply() {
+        TrainingCheck member = member("second/train.py", false);
 
         server.onAnswer("host:1", member.answer(server.question()));
         server.onAnswer("host:1", member.answer(server.question()));
 
-        String sentence =
-                "the script other.py differs from the first machine's train.py in line 1; the first machine's experiment"
-                        + " and arguments apply, to this member's own files";
+        String sentence = "the script's argument 1 differs: it is not given, but \"--lr\" on the first machine;"
+                + " the first machine's experiment and arguments apply";
         assertThat(printed).containsExactly("warning: " + sentence, "warning: member host:1: " + sentence);
         assertThat(started(member).file()).isEqualTo(directory.resolve("second/train.py"));
         assertThat(started(member).arguments()).containsExactly("--lr", "0.01");
+    }
+
+    @Test
+    void withoutATokenOtherCodeDoesNotStart() throws IOException {
+        write("second/nets/layers.py", "A = 1\nB = 3\n");
+        TrainingCheck member = member("second/train.py", false, ARGUMENTS);
+
+        member.answer(server.question());
+
+        assertThatThrownBy(() -> started(member))
+                .isInstanceOf(BadInputException.class)
+                .hasMessageContainingAll("nets/layers.py differs", "--allow-different");
+    }
+
+    @Test
+    void aModuleInSrcIsComparedWithWhatItImportsFromTheWorkingFolder() throws IOException {
+        write("first/src/shop/train.py", "import helper");
+        write("first/helper.py", "");
+        Path project = directory.resolve("first").toRealPath();
+        Script script = new Script(
+                List.of("python3"),
+                project.resolve("src/shop/train.py"),
+                "shop.train",
+                List.of(),
+                project,
+                Map.of(Pin.PROJECT, project.toString()),
+                null);
+
+        assertThat(SourceFile.withImports(script))
+                .extracting(SourceFile::name)
+                .containsExactly("shop/train.py", "../helper.py");
     }
 
     @Test
