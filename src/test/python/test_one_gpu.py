@@ -152,3 +152,15 @@ def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_named(finished):
 def test_a_line_that_needs_every_step_is_named(tmp_path, text, advice):
     (tmp_path / "train.py").write_text(text)
     assert [advice in each for each in own_counts.warnings([str(tmp_path / "train.py")])] == [True] * bool(advice)
+
+
+@pytest.mark.parametrize("follows", [False, True], ids=["frozen teacher", "EMA"])
+def test_only_a_copy_that_follows_the_weights_is_said_to_decay(finished, follows):
+    block = f"""
+        for step in run.steps(20):
+            model(torch.randn(8, 4)).sum().backward()
+            toy.step(optimizer)
+            {follows} and toy.follow(teacher, model)
+    """
+    run = finished(script(block, "teacher = toy.ema_of(model)"))
+    assert not run.errors and any("decays" in each for each in run.understood) == follows

@@ -275,7 +275,6 @@ class Passes:
                 check_unshared(loop.sharing)
         exchanged, total = len(loop.tensors.trained.parameters), len(list(loop.model.parameters()))
         buffers = sum(buffer.is_floating_point() for buffer in loop.model.buffers())
-        averages = ", ".join(each.kind for each in loop.tensors.averages.all if loop.pace)
         parts = [
             (f"{loop.connection.workers_min} to " if loop.connection.workers_min < loop.sharing.workers else "")
             + f"{loop.sharing.workers} worker{'s' * (loop.sharing.workers > 1)}"
@@ -294,7 +293,6 @@ class Passes:
             "the learning rate follows the workers" if loop.settings.scales_rate else "",
             "buffers are shared if they change" if buffers else "",
             f"averaged as an EMA if it changes: {', '.join(loop.tensors.mirrors)}" if loop.tensors.mirrors else "",
-            averages and f"decays as an EMA for all workers' steps if it changes: {averages}",
             f"saved for a restart: {', '.join(loop.objects.all)}" if loop.objects.all else "",
             loop.plan.describe(),
             end,

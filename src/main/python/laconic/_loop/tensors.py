@@ -43,7 +43,7 @@ class Tensors:
         unnamed = {name: each for name, each in modules.items() if name not in self.mirrors and mirrors.is_mirror(each)}
         self.mirrors.update(unnamed)
         self.unnamed_mirrors = list(unnamed)  # those that the script has not named
-        self.averages = Averages(mirrors)
+        self.averages = Averages(mirrors, lambda text: connection.tell({"remark": text}))
         self.averages.find([*objects.named.values(), *script.script_model.modules, *unnamed.values()])
 
         outside = objects.outside if is_shared else {}

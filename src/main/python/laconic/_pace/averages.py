@@ -7,7 +7,7 @@ of any library.
 
 from __future__ import annotations
 
-from collections.abc import Iterable, Sequence
+from collections.abc import Callable, Iterable, Sequence
 from typing import Any
 
 import torch
@@ -27,19 +27,15 @@ COUNTS = "n_averaged", "num_updates", "optimization_step", "updates"
 
 
 class Average:
-    def __init__(self, owner: Any, mirror: Any, mirrors: Mirrors) -> None:
+    def __init__(self, owner: Any, mirror: Any, mirrors: Mirrors, say: Callable[[str], None]) -> None:
         """owner: the mirror, or the object of which it is an attribute."""
-        self._owner, self._mirror, self._mirrors = owner, mirror, mirrors
+        self._owner, self._mirror, self._mirrors, self._say = owner, mirror, mirrors, say
         self._is_moving = False  # A frozen reference model looks like an EMA.
         self._looks = 0
         self._kept: torch.Tensor | float = 1.0  # the share of the distance that the outstanding updates leave
         self._samples: list[torch.Tensor] = []
         self._counts: dict[str, Any] = {}
         self._pairs = mirrors.pairs(mirror)
-
-    @property
-    def kind(self) -> str:
-        return type(self._owner).__name__
 
     def pairs(self) -> list[tuple[torch.Tensor, torch.Tensor]]:
         """Each tensor, and the trained parameter that it follows.
@@ -65,6 +61,9 @@ class Average:
         self._kept = self._kept * (1 - self._share(pairs[-SAMPLED:])) ** times
         if not self._is_moving and (self._looks & (self._looks - 1) == 0 or self._looks % 32 == 0):
             self._is_moving = bool(_device.to_host(self._kept) < 1)
+            if self._is_moving:
+                kind = type(self._owner).__name__
+                self._say(f"A {kind} follows the weights as an EMA, so it decays for all workers' steps.")
         for name, before in self._counts.items():
             setattr(self._owner, name, before + (getattr(self._owner, name) - before) * (1 + times))
         if self._is_moving:
@@ -84,8 +83,9 @@ class Average:
 
 
 class Averages:
-    def __init__(self, mirrors: Mirrors) -> None:
-        self._mirrors = mirrors
+    def __init__(self, mirrors: Mirrors, say: Callable[[str], None]) -> None:
+        """say: gives the user a remark."""
+        self._mirrors, self._say = mirrors, say
         self.all: list[Average] = []
         self._skipped = self._own = 0
         self._times = 0  # the other workers' batches for each of this one's. A thread may fetch several batches at once
@@ -103,7 +103,7 @@ class Averages:
             for mirror in [owner] if is_plain else getattr(owner, "__dict__", {}).values() if has_state else ():
                 pairs = self._mirrors.pairs(mirror)
                 if pairs and not any(pairs[0][0] is mean for each in self.all for mean, _ in each.pairs()[:1]):
-                    self.all.append(Average(owner, mirror, self._mirrors))
+                    self.all.append(Average(owner, mirror, self._mirrors, self._say))
 
     def count(self, skipped: int, own: int = 1) -> None:
         """Counts the batches of the other workers, and of this one."""
