@@ -45,6 +45,16 @@ def test_a_second_model_that_was_not_given_is_averaged_with_a_warning(finished, 
     ]
 
 
+def test_a_second_model_in_a_dict_is_averaged_too(finished):
+    second = SECOND.replace("critic = nn.Linear(4, 1)", "nets = {'critic': nn.Linear(4, 1)}")
+    second = second.replace("critic.", "nets['critic'].").replace("critic(", "nets['critic'](")
+    run = finished(script(second, after="toy.record(critic=nets['critic'].weight)"))
+    (start, first), (_, other) = run.values("critic")
+    assert (
+        start != first == other and "moves nets[critic].bias, nets[critic].weight, which the model" in run.warnings[0]
+    )
+
+
 def test_a_second_model_that_may_be_meant_to_differ_is_only_a_warning(finished):
     run = finished(script(SECOND, after="toy.record(critic=critic.weight)"), split="own")
     assert run.values("critic")[0][1] != run.values("critic")[1][1]

@@ -165,12 +165,14 @@ def test_a_rate_is_that_of_many_rounds(monkeypatch):
     assert rates == [10, 100, 40]
 
 
-def test_a_schedule_for_the_whole_loader_is_a_warning(finished):
+def test_a_schedule_for_the_whole_loader_is_refused(finished):
     schedule = """
         schedule = torch.optim.lr_scheduler.CosineAnnealingLR(optimizer, 2 * len(loader))
         toy.step = lambda optimizer: (optimizer.step(), optimizer.zero_grad(), schedule.step())
     """
-    assert "CosineAnnealingLR has taken only 8 of its 16 steps" in finished(script(schedule)).warnings[0]
+    assert "CosineAnnealingLR has 16 steps, but a worker takes only 8" in finished(script(schedule)).errors[0]["error"]
+    run = finished(script(schedule.replace("2 * len(loader)", "19")))
+    assert "CosineAnnealingLR has taken only 8 of its 19 steps" in run.warnings[0]
 
 
 def test_an_error_that_the_script_catches_outside_the_block_is_a_warning(finished):

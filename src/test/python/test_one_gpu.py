@@ -113,7 +113,7 @@ def test_a_script_alone_counts_the_numbers_of_run_steps_as_its_workers_do():
         assert list(run.steps(10)) == [8, 9]
 
 
-def test_equal_batches_are_named_in_spite_of_dropout_and_a_warm_up(finished):
+def test_equal_batches_are_refused_in_spite_of_dropout_and_a_warm_up(finished):
     block = """
         for step in run.steps(20):
             optimizer.param_groups[0]["lr"] = step / 100
@@ -121,14 +121,16 @@ def test_equal_batches_are_named_in_spite_of_dropout_and_a_warm_up(finished):
             toy.step(optimizer)
     """
     run = finished(script(block, "generator = torch.Generator().manual_seed(1)"))
-    assert {each.partition(",")[0] for each in run.warnings} == {"The workers train on the same batches"}
+    assert {each["error"].partition(",")[0] for each in run.errors.values()} == {
+        "the workers train on the same batches"
+    }
 
 
-def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_named(finished):
+def test_a_schedule_of_the_scripts_own_that_counts_its_calls_is_refused(finished):
     run = finished(
         script("for step in run.steps(20):\n    optimizer.step()\n    optimizer.param_groups[0]['lr'] *= 0.9")
     )
-    assert run.warnings and all("Compute it from run.step" in each for each in run.warnings)
+    assert run.errors and all("compute it from run.step" in each["error"] for each in run.errors.values())
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 """Compares the workers' first steps under `pace="own"`.
 
-They are at different positions, so equal inputs or rates are a mistake.
+They are at different positions, so equal inputs or rates are a mistake, and the script is refused.
 """
 
 from __future__ import annotations
@@ -19,17 +19,18 @@ from laconic._exchange.trained_parameters import as_real, sample
 from laconic._rounds.connection import Connection
 from laconic._rounds.peers import Peers
 from laconic._script import optimizers
+from laconic.errors import UsageError
 
 STEPS = 4
 
 SAME_BATCHES = (
-    "The workers train on the same batches, because each draws them from its own copy of one generator or iterator. "
-    "Draw from the step, as with np.random.default_rng([seed, step]), or from the global generators, "
-    "or write run.shard(loader)."
+    "the workers train on the same batches, because each draws them from its own copy of one generator or iterator: "
+    "draw from the step, as with np.random.default_rng([seed, step]), or from the global generators, "
+    "or write run.shard(loader)"
 )
 SAME_RATES = (
-    'The learning rate follows each worker\'s own count of steps, so with pace="own" it lags behind the run. '
-    "Compute it from run.step, as in schedule.step_update(run.step), or take a schedule of torch.optim."
+    'the learning rate follows each worker\'s own count of steps, so with pace="own" it would lag behind the run: '
+    "compute it from run.step, as in schedule.step_update(run.step), or take a schedule of torch.optim"
 )
 
 
@@ -83,9 +84,12 @@ class FirstSteps:
                 and len(set(self._rates)) == STEPS
                 and other["rates"] == self._rates
             ):
-                self._connection.warn_once(SAME_RATES)
+                self._connection.fail(UsageError(SAME_RATES))
+            if other["inputs"] == inputs and len(set(inputs) - {""}) == STEPS and not is_site:
+                self._connection.fail(UsageError(SAME_BATCHES))
+            # These may also be chance, or a script whose every step takes all data.
             if other["inputs"] == inputs if len(set(inputs)) > 1 else gradient and other["gradient"] == gradient:
-                self._connection.warn_once(SAME_BATCHES)
+                self._connection.warn_once(f"{SAME_BATCHES[0].upper()}{SAME_BATCHES[1:]}.")
 
 
 def _samples(values: Iterable[Any]) -> list[torch.Tensor]:

@@ -1,4 +1,4 @@
-"""Warns of what a script trains besides the exchanged parameters, and of a schedule that does not fit a worker's
+"""Warns of what a script trains besides the exchanged parameters, and finds a schedule that does not fit a worker's
 share."""
 
 from __future__ import annotations
@@ -12,6 +12,7 @@ from laconic._exchange.buffers import Buffers
 from laconic._rounds.connection import Connection
 from laconic._script import optimizers
 from laconic._script.saved_objects import SavedObjects
+from laconic.errors import UsageError
 
 
 class ScriptChecks:
@@ -79,17 +80,36 @@ class ScriptChecks:
     def _is_added(self, p: torch.Tensor) -> bool:
         return self._shapes.get(id(p)) != p.shape
 
+    def check_planned_schedules(self, step: int, epochs: int, own: float, whole: float) -> None:
+        """Refuses a schedule by steps whose length was computed from the whole loader.
+
+        own, whole: the steps of an epoch in this worker's share, and in the whole loader.
+        """
+        for scheduler in self._objects.schedulers if whole >= own + 2 else ():
+            total = _length_of(scheduler)
+            if total and scheduler.last_epoch == step and abs(total - epochs * whole) < epochs:
+                raise UsageError(
+                    f"{type(scheduler).__name__} has {total} steps, but a worker takes only {epochs * own:.0f}, "
+                    "because it has a share of the batches: compute the length from len(run.shard(loader)), "
+                    'or add pace="own"'
+                )
+
     def check_schedules(self, step: int) -> None:
-        """Warns of a schedule whose length was computed from the whole loader."""
+        """Warns of such a schedule at the end, if the script's plan has not shown it."""
         workers = self._connection.sharing.workers
         for scheduler in self._objects.schedulers if workers > 1 else ():
-            total = getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None)
+            total = _length_of(scheduler)
             if total and scheduler.last_epoch == step and 0.75 <= scheduler.last_epoch * workers / total <= 1.25:
                 self._connection.warn(
                     f"{type(scheduler).__name__} has taken only {scheduler.last_epoch} of its {total} steps, "
                     f"because each of {workers} workers has a share of the batches. "
                     "Compute its length from that share."
                 )
+
+
+def _length_of(scheduler: object) -> int:
+    """0 if it is unknown."""
+    return int(getattr(scheduler, "total_steps", None) or getattr(scheduler, "T_max", None) or 0)
 
 
 def short_list(names: list[str]) -> str:

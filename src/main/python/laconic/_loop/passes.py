@@ -20,6 +20,7 @@ from laconic._channel import group, sigterm
 from laconic._data import generators
 from laconic._data.comparison import DataComparison, Facts
 from laconic._data.deal import END
+from laconic._data.loaders import length
 from laconic._data.pooled import Pooled
 from laconic._data.shard import Address, Consecutive, Shard, Whole, check_unshared, shard_of
 from laconic._loop.loop import Loop
@@ -41,7 +42,7 @@ class Passes:
         self._thread = threading.current_thread()
         self._newest: Shard | None = None
         self._facts: Facts = {}  # of that shard
-        self._described, self._empty = False, 0
+        self._described, self._empty, self._has_checked_schedules = False, 0, False
         # Python may close an unfinished pass when this module's names are gone.
         self._is_finalizing = sys.is_finalizing
         self.open = 0  # passes that the training thread has begun, and not ended
@@ -141,6 +142,8 @@ class Passes:
                     continue
                 if loop.ended:
                     return
+                if trains and done and position.step == 2 and not dealt:
+                    self._check_schedules(shard, done)
                 done += 1
                 position.batches[index] = done
                 if dealt and loop.pace:
@@ -173,6 +176,17 @@ class Passes:
             position.batches.pop(index, None)
             if trains and not self.open and not self._is_finalizing():
                 self.seed_common(*address, "after")
+
+    def _check_schedules(self, shard: Shard, done: int) -> None:
+        """done: the batches of the run's first two steps. Later a refusal would cost training."""
+        loop, own, whole = self._loop, shard.count(), length(shard.loader)
+        is_first_pass = loop.position.passes == 1 and not self._has_checked_schedules
+        self._has_checked_schedules = True
+        if is_first_pass and own and whole and loop.status.epochs and (loop.status.epoch or 0) < 1:
+            with loop.reporting_errors():
+                loop.parts.script_checks.check_planned_schedules(
+                    2, loop.status.epochs, 2 * own / done, 2 * whole / done
+                )
 
     def count_empty(self) -> None:
         """Limits the empty passes after the run's end, because a script with `while True` would never finish them."""

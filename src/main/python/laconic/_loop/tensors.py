@@ -31,7 +31,7 @@ class Tensors:
         self.ranges = Ranges(self.trained, connection.begin["vectors"], script.channel.send, connection.receive)
         self.exchange = Exchange(self.trained, self.ranges.common)
         self.exchange.copies.find_at_start(found[0])
-        objects.find(model, caller, found, list(self.exchange.copies.masters.values()))
+        objects.find(model, caller, found, list(self.exchange.copies.masters.values()), is_shared)
 
         mirrors = Mirrors(script.script_model.modules, held)
         self.mirrors.update(mirrors.among({} if sites else objects.named))

@@ -13,6 +13,9 @@ from torch.optim import Optimizer
 from torch.optim.lr_scheduler import LRScheduler, ReduceLROnPlateau
 from torch.optim.optimizer import register_optimizer_step_post_hook, register_optimizer_step_pre_hook
 
+ITEMS_MAX = 1000
+"""A longer list or dict has data, and no parameters."""
+
 
 def unwrapped(optimizer: Any) -> Any:
     """The optimizer inside a wrapper, such as Accelerate's or that of Opacus."""
@@ -108,6 +111,18 @@ def variable_names(frame: FrameType | None, state: Mapping[str, Any]) -> dict[in
             for name, p in value.named_parameters(prefix=variable):
                 names.setdefault(id(p), name)
     return names
+
+
+def names_in_containers(frame: FrameType | None, state: Mapping[str, Any]) -> dict[int, str]:
+    """As `variable_names`, for the items of small lists, tuples and dicts, such as `heads[0].weight`."""
+    items = {
+        f"{variable}[{key}]": each
+        for variable, value in variables(frame, state)
+        if type(value) in (list, tuple, dict) and len(value) <= ITEMS_MAX
+        for key, each in (value.items() if type(value) is dict else enumerate(value))
+        if type(key) in (str, int)
+    }
+    return variable_names(None, items)
 
 
 def variables(frame: FrameType | None, state: Mapping[str, Any]) -> Iterator[tuple[str, Any]]:

@@ -66,6 +66,7 @@ class SavedObjects:
         caller: FrameType | None,
         found: tuple[list[Optimizer], list[Any]],
         masters: list[torch.Tensor],
+        shares_data: bool,
     ) -> None:
         """found: all optimizers and schedulers of the process. masters: the tensors that optimizers hold in place of
         the model's."""
@@ -73,6 +74,9 @@ class SavedObjects:
         names = self.variable_names = optimizers.variable_names(caller, self.named)
         held = [p for optimizer in found[0] for p in optimizers.parameters(optimizer)]
         self.outside = dict(sorted({names[id(p)]: p for p in held if id(p) not in inside and id(p) in names}.items()))
+        if shares_data and (rest := [p for p in held if id(p) not in inside and id(p) not in names]):
+            further = optimizers.names_in_containers(caller, self.named)
+            self.outside.update(sorted({further[id(p)]: p for p in rest if id(p) in further}.items()))
         self.tensors = [*model.parameters(), *self.outside.values(), *masters]
         self._model = model
         self._name(*found)
