@@ -85,6 +85,13 @@ def test_a_worker_with_a_lasting_accident_is_named_and_set_aside(trained, change
     assert loss(run) < GOOD_LOSS
 
 
+def test_a_wrong_unit_that_harms_only_some_batches_stays_out_of_the_model(trained):
+    """With this factor, a batch that the model classifies correctly has no gradient."""
+    run = trained("if run.rank and step > 50: inputs *= 1000")
+    assert alarms(run) and all(each.startswith("Worker 1 has ") for each in alarms(run))
+    assert sorted(run.dealer.done) == [*range(STEPS)] and loss(run) < GOOD_LOSS and np.abs(run.x).max() < 2
+
+
 def test_after_an_accident_the_peak_excuses_no_update(trained):
     falling = f"{RATE} = 0.01 if own < 20 else 1e-5"
     run = trained(f"{falling}; {RATE} *= (1e6 if own == 70 else 1e3) if run.rank and own >= 70 else 1", ADAM, steps=200)
