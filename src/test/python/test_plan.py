@@ -175,7 +175,8 @@ def test_a_machine_returns_with_other_settings(new_run, first, refused):
     configure(run, 1, length=6, rate=2)
     train(run.start(1, returning=True))
     assert set(run.errors) == {refused} and "config.json differs from line 3 on" in run.errors[refused]["error"]
-    assert not [each for each in run.rounds[2:] if all(any("rows" in one for one in own) for own in each.values())]
+    both = [each for each in run.rounds[2:] if all(any("rows" in one for one in own) for own in each.values())]
+    assert len(both) == bool(first), "only steps that were taken before the first machine's plan came still count"
 
 
 def test_an_output_of_an_earlier_run_causes_no_refusal(new_run):
