@@ -341,6 +341,18 @@ def test_a_site_keeps_its_added_layer(new_run, local):
     assert records[len(before)]["weight"] != torch.arange(16).view(4, 4).sin().tolist()
 
 
+@pytest.mark.parametrize("condition", [ONCE, AGAIN])
+def test_a_site_without_a_later_state_must_tie_its_layers_again(new_run, condition):
+    text = epochs("tie", condition).replace("optimizer) as", "optimizer, data='own') as")
+    text = text.replace("train(number)", "train(1)").replace("shard(range(8))", "shard(DataLoader(range(4)))")
+    run = new_run(text).start().train(5)
+    run.kill(1)
+    for path in run.folder.glob("worker-1.state*"):
+        path.unlink()
+    run.start(1, returning=True).train()
+    assert ["their ties" in each["error"] for each in run.errors.values()] == [True] * (condition == ONCE)
+
+
 def test_a_compiled_step_loses_only_its_first_gradient(new_run):
     text = epochs("untie", AGAIN).replace(
         "def train(", "forward = torch.compile(lambda x: model(x), backend='eager', fullgraph=True)\ndef train("

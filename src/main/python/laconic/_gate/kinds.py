@@ -247,6 +247,7 @@ def _state(shared: Shared) -> Shape:
             **dict.fromkeys(["position", "pace", "multiples", "groups"], COUNTERS),
             "sites": list_of(SITE),
             "peaks": FIGURES,
+            "ties": PAIR,
             "loaders": LOADERS,
             "figures": dict_of(dict_of(one_of(NONE, PAIR))),
             "statistics": dict_of(SUMMARY),

@@ -279,3 +279,5 @@ class Loop(ConnectedScript):
         self.tensors.trained.release()
         self.first_steps.close()
         self.hooks.remove()
+        if self.tensors.late.wrong_at_end:  # The script's last lines would save that model.
+            raise SystemExit(f"laconic: {self.tensors.late.wrong_at_end}")

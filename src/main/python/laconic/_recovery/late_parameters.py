@@ -63,6 +63,10 @@ class LateParameters:
         self._unloaded: list[str] = []  # the objects whose saved state has not fitted yet
         self._closers: list[Callable[[], None]] = []
         self._hook: RemovableHandle | None = None
+        self.wrong_at_end: str | None = None  # why the script's model is not the run's final one
+        self._owed: list[int] | None = (
+            None  # the `ties` of a state whose layout is unknown here, until they are checked
+        )
         self._unproven: dict[int, str] = {}  # the trained parameters of modules that were rebuilt, until their step
 
     @property
@@ -104,7 +108,7 @@ class LateParameters:
     def completed(self, place: SavedState) -> SavedState:
         """A place with the layout. While the tensors wait, it has the groups and moments that wait with them."""
         if (saved := self._saved) is None:
-            return {**place, "layout": self.layout}
+            return {**place, "layout": self.layout, "ties": self._owed or [self._ties(), self._since]}
         states = dict(place["states"])
         for name, then in saved.get("states", {}).items():
             if name in saved["groups"] and name in states:
@@ -113,6 +117,11 @@ class LateParameters:
             elif name in self._unloaded or name not in states:
                 states[name] = then
         return {**place, "states": states, "groups": saved.get("groups", {}), "layout": self.layout}
+
+    def _ties(self) -> int:
+        """How many parameters the script has removed, or tied to another one. Neither leaves a tensor to save."""
+        at_start = self._layout.names_at_start() if self.slots else {}
+        return sum(not slot or at_start.get(slot["place"], name) != name for name, slot in self.slots.items())
 
     def changed(self) -> list[str]:
         """The names of the tensors to save. `Buffers` has only those that a report has seen."""
@@ -140,6 +149,8 @@ class LateParameters:
             saved.get("buffers", {}),
             saved.get("local", {}),
         )
+        ties = saved.get("ties")
+        self._owed = ties if ties and ties[0] and (layout or {}).get("since", -1) < ties[1] else None
         waiting, waits = buffers.without_room(values), True
         if layout is not None:
             owners = {name.rpartition(".")[0] for name in layout.get("names", {}).values()}
@@ -271,6 +282,11 @@ class LateParameters:
             names, self._unproven = [self._unproven[id(p)] for p in held], {}
             if all(p.grad is None for p in held):  # The change has more to it, such as a variable of the script.
                 raise UsageError(REFUSAL.format(short_list(names)))
+        if self._owed and not (self.dealt_step and self.dealt_step() < self._owed[1]):
+            (count, _), self._owed = self._owed, None
+            self.look()
+            if self._ties() < count:
+                raise UsageError(REFUSAL.format("the model's layers or their ties"))
 
     def finish(self) -> None:
         """The run is over, and the script has taken no step since its restart."""
@@ -278,10 +294,12 @@ class LateParameters:
             try:
                 self._make(trains=False)
             except UsageError:
-                self._connection.warn(
+                self.wrong_at_end = (
                     f"Worker {self._connection.sharing.worker} has taken no step since its restart, so the script's "
-                    f"model lacks the change of {short_list(self._lacking())}. Take the run's model.safetensors."
+                    f"model lacks the change of {short_list(self._lacking())}, and the script ends without its last "
+                    "lines. Take the run's model.safetensors."
                 )
+                self._connection.warn(self.wrong_at_end)
 
     def _make(self, trains: bool = True) -> None:
         """Ends the wait, or raises a UsageError."""

@@ -23,6 +23,7 @@ class SavedState(TypedDict, total=False):
     groups: dict[str, Any]  # of each optimizer
     requires_grad: list[bool]
     layout: Layout | None  # None if it is unknown how the script has changed the model's parameters
+    ties: list[int]  # how many parameters are removed or tied anew, and since which step. A site gets no layout
     places: list[str]  # the objects whose state has a place in the data
     newest_first: bool  # of `SavedObjects`
 
