@@ -150,7 +150,7 @@ class LateParameters:
             saved.get("local", {}),
         )
         ties = saved.get("ties")
-        self._owed = ties if ties and ties[0] and (layout or {}).get("since", -1) < ties[1] else None
+        self._owed = ties if ties and ties[0] and (layout or Layout()).get("since", -1) < ties[1] else None
         waiting, waits = buffers.without_room(values), True
         if layout is not None:
             owners = {name.rpartition(".")[0] for name in layout.get("names", {}).values()}

@@ -112,9 +112,9 @@ def _divides_by_count(trainer: Any) -> bool:
         return bool(declared)
     if trainer.compute_loss_func or trainer.label_smoother:
         return True
-    model = unwrapped(trainer.model)
-    kind = type(model.get_base_model() if hasattr(model, "get_base_model") else model)
-    kind = next(each for each in kind.__mro__ if "forward" in vars(each))
+    model: Any = unwrapped(trainer.model)
+    plain = type(model.get_base_model() if hasattr(model, "get_base_model") else model)
+    kind = next(each for each in plain.__mro__ if "forward" in vars(each))
     if not kind.__module__.startswith("transformers."):
         return True
     names = inspect.unwrap(vars(kind)["forward"]).__code__.co_names
