@@ -26,7 +26,8 @@
  *
  * <p>A process with a <b>training loop</b> ({@code loop} is true) belongs to one worker; begin with {@link laconic.script.process.TrainingLoop}.
  * {@code ends} is whether its script ends the run, and {@code batches} whether its rounds count batches. {@code steps} also carries whether the loop is {@code returning}, whether workers are
- * {@code sampled}, whether rounds have a {@code deadline}, and the run's {@code first} round. After its last step the loop replies {@code {left: 1}}. Its errors have an exit
+ * {@code sampled}, whether rounds have a {@code deadline}, and the run's {@code first} round.
+ * After its last step the loop replies {@code {left: 1}}. Its errors have an exit
  * {@code code}, and it then stays alive to write the model. A line with the field {@code bytes} is followed by that many bytes: for
  * {@code look}, {@code export} and {@code end}, the mean of the workers' buffers. A loop has more requests, and more progress lines:
  *
