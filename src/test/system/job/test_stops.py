@@ -139,7 +139,7 @@ def test_a_signal_to_all_machines_at_once_waits_for_no_handover(tmp_path):
 def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp_path, monkeypatch):
     monkeypatch.setenv("LACONIC_SERVER_TIMEOUT", "10s")
 
-    with Job(tmp_path, 3, OWN_LOOP, ["10"], options=IN_PARTS) as job:
+    with Job(tmp_path, 3, OWN_LOOP, ["10", "own"], options=IN_PARTS) as job:
         old, old_words = job.first, job.first_words
         job.inject([again(0, 1, 2), checkpoints, steps(30), kill(0)])
         job.await_end(job.machines)
@@ -156,7 +156,7 @@ def test_another_machine_becomes_the_first_and_the_old_one_cannot_disturb_it(tmp
         job.inject([kill(0), steps(30)])
         result = job.finish()
 
-    assert job.first.steps()[before].number >= kept > 0
+    assert min(job.first.steps()[before].number, kept) > 0  # The batches before the checkpoint are dealt again.
     assert result.exit_codes[1:] == [0, 0]
     assert result.models == 2 * [result.model_file]
     assert result.loss < task.GOOD_LOSS

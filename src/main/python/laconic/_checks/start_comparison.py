@@ -41,6 +41,7 @@ class StartComparison:
         peers.publish("start", self._own)
         peers.topics["digests"] = self._differing
         peers.offer_under("types", lambda: [self._digests, self._types])
+        self.present = 1  # the workers that have taken part in `compare`
 
     def _differing(self, request: Request) -> dict[str, Any]:
         names = [
@@ -110,6 +111,7 @@ class StartComparison:
             return
         workers = {k: each for k, each in enumerate(self._peers.gather("start", own)) if each}
         workers.setdefault(worker, own)
+        self.present = len(workers)
         for other, each in workers.items():
             if each["dealt"] != own["dealt"]:
                 raise UsageError(

@@ -35,7 +35,7 @@ from laconic._recovery import moments
 from laconic._rounds.common_model import Weights
 from laconic._rounds.connection import Request
 from laconic._rounds.logged_metrics import LoggedMetrics
-from laconic._rounds.rounds import Events
+from laconic._rounds.rounds import AUTO, Events
 from laconic._script import libraries, optimizers
 from laconic.errors import UsageError
 
@@ -106,6 +106,7 @@ class Loop(ConnectedScript):
         self._tally = Tally(self)
         self._final_weights: Weights = lambda: None
         self._is_returning = False
+        self._may_refuse_absent = False  # until the first step of a new run, or of one from `--continue`
         self._stepped_to: int | None = None  # the position after this worker's last dealt step of `run.steps`
 
     def start(
@@ -142,8 +143,30 @@ class Loop(ConnectedScript):
                 if deals:
                     deals.accept()
                 self._join(request)
+                connection = self.connection
+                self._may_refuse_absent = connection.round <= connection.first_round or connection.is_continued
+                if self.pace:
+                    self.refuse_absent()
             self.rounds.start_clock()
             self._is_returning = self.state.target is not None
+
+    def refuse_absent(self) -> None:
+        """Raises a `UsageError` if the run begins without a worker whose batches nobody else would take."""
+        connection, workers = self.connection, self.sharing.workers
+        here, is_dealt = self.parts.start_comparison.present, self.pace and self.rounds.delay == AUTO
+        if not self._may_refuse_absent or max(here, connection.workers_min) == workers:
+            return
+        if is_dealt or self.sharing.split == "own":
+            return
+        without = "with fixed settings" if self.pace else 'without pace="own"'
+        if connection.is_continued:
+            remedy = f"type --members {workers}, and if a machine is gone, run a further laconic join on another one"
+        else:
+            other = "take the automatic settings" if self.pace else 'add pace="own" to the script'
+            remedy = f"{other}, or give --members a single number"
+        raise UsageError(
+            f"only {here} of {workers} workers are here, and {without} nobody would train the others' rows: {remedy}"
+        )
 
     def _events_of(self, parts: Parts) -> Events:
         return RoundEvents(self, self.tensors, parts, self._tally, self.depart, self.leave).callbacks()
@@ -186,6 +209,7 @@ class Loop(ConnectedScript):
         if self.channel.disconnected:
             self.connection.interrupted()
         self.plan.on_step()
+        self._may_refuse_absent = False
         # The way to a later step, and the libraries that a first step loads, would look like a slow machine.
         if self._is_returning:
             self._is_returning = False

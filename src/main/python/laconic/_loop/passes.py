@@ -79,6 +79,7 @@ class Passes:
                     "leave that sampler out"
                 )
             if self._loop.started and not self._loop.ended:
+                self._loop.refuse_absent()
                 if not any(each["own"] for each in self._loop.position.verdicts) or isinstance(shard, Whole):
                     self._facts = self._loop.admission.check(shard, begins_pass)
                     self._facts["open"] |= begins_pass
