@@ -54,5 +54,5 @@ code=$?
 if [[ -n $stopped ]] && ((code > 2)) && scontrol requeue "$SLURM_JOB_ID"; then
     exit "$code"
 fi
-((code == 0)) || echo "unless Slurm requeues this job, $advice" >&2
+((code == 0)) || echo "unless the run has finished, or Slurm requeues this job, $advice" >&2
 exit "$code"

@@ -52,7 +52,7 @@ class Supervisor:
         if state in ("finished", "stopped"):
             self.ended_at = now if self.ended_at is None else self.ended_at
             if not names:
-                return self._conclude(f"{reason} (exit code {code})" if code else self.cause)
+                return self._conclude(f"{reason} (exit code {code})" if code else self.cause, state == "finished")
             if now - self.ended_at >= DELIVERY_SECONDS and not self.cause:
                 self._give_up(f"the keeper has the run directory, but may lack the files of {', '.join(names)}")
         elif self.cause and not names:
@@ -144,15 +144,17 @@ class Supervisor:
                 say(f"warning: {text}")
         self.warnings.update(warnings)
 
-    def _conclude(self, failure: str) -> int:
-        if not failure:
+    def _conclude(self, failure: str, has_result: bool = False) -> int:
+        if has_result or not failure:
             fetch = f"kubectl exec deploy/{self.release.name}-keeper -- tar -c result | tar -x"
             say(f"the run has finished; this fetches its model and its report: {fetch}")
+        if not failure:
             return 0
         self.release.record_failure(failure)
         self.release.allow_no_retry()
         say(f"the job has failed: {failure}")
-        say("helm uninstall and helm install continue an unfinished run from the keeper's checkpoint, if there is one")
+        if not has_result:
+            say("helm uninstall and helm install continue an unfinished run from the keeper's checkpoint, if any")
         return 1
 
 

@@ -67,6 +67,15 @@ def test_a_machine_is_freed_only_after_it_has_delivered(cluster):
     assert cluster.after(1) == 0
 
 
+def test_a_result_that_has_suffered_fails_the_job_and_nothing_starts_again(cluster, capsys):
+    cluster.status = "finished 1 done"
+    cluster.exit("abc", 1)
+    assert cluster.machines() == []
+    assert cluster.after(1) == 1 and not cluster.may_retry
+    said = capsys.readouterr().out
+    assert "this fetches its model" in said and "continue" not in said
+
+
 def test_the_last_copy_waits_for_the_keeper(cluster):
     cluster.status = ""
     cluster.exit("bc", 0)

@@ -299,9 +299,11 @@ def judge(options, members, code, began, struck):
         "joins": text.count(": joined"),
         "criteria": criteria,
     }
-    criterion("exit code of submit", code, 0, code == 0)
+    # The last fault may keep a worker away until the end.
+    is_finished = code == 0 or code == 1 and "its model is incomplete" in text
+    criterion("exit code of submit", code, "0, or 1 for a missing worker", is_finished)
     criterion("digest mismatches", text.count("digest mismatch"), 0, "digest mismatch" not in text)
-    if code == 0:
+    if is_finished:
         replay = laconic(options, "simulate", "--replay", run)
         said = replay.stdout.strip() or replay.stderr.strip()
         criterion("replay of the participation", said, "as recorded", replay.returncode == 0)

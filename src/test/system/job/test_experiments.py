@@ -105,7 +105,8 @@ def test_a_ring_goes_on_while_peers_leave_and_return_and_after_a_stop_and_a_powe
         result = job.run([steps(40), *faults])
 
     print(result)
-    assert result.exit_codes == [0, 0, 0, -signal.SIGKILL]
+    assert result.exit_codes == [1, 1, 1, -signal.SIGKILL]
+    assert all("so the peers' mean lacks its last steps" in each.printed() for each in job.machines[:3])
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
     assert len(result.rows) == 16 * task.ROWS

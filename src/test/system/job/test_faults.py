@@ -60,7 +60,8 @@ def test_gossip_survives_a_peer_that_stays_away_one_that_returns_and_a_power_cut
         result = job.run([steps(40), *faults])
 
     print(result)
-    assert result.exit_codes == [0, 0, 0, -signal.SIGKILL]
+    assert result.exit_codes == [1, 1, 1, -signal.SIGKILL]
+    assert all("nobody has trained its share of the data" in each.printed() for each in job.machines[:3])
     assert result.models == 3 * [result.model_file]
     assert result.loss < task.GOOD_LOSS
     assert "returns to its checkpoint" in job.first.printed()

@@ -2,10 +2,10 @@ package laconic.command;
 
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import laconic.experiment.Experiment;
 import laconic.job.pin.PinnedCode;
 import laconic.job.pin.WrittenFiles;
-import laconic.process.ExitCodes;
 import laconic.store.WorkerFolders;
 
 /** Pins the code of a run whose workers are all on this machine. */
@@ -19,14 +19,14 @@ final class LocalCode {
 
     private LocalCode() {}
 
-    static int run(Experiment experiment, Run run) throws Exception {
+    static int run(Experiment experiment, BooleanSupplier isFinished, Run run) throws Exception {
         if (!experiment.hasScript()) {
             return run.with(Map.of());
         }
         WrittenFiles written = WrittenFiles.of(stateFolder(), Path.of(""));
         try (PinnedCode code = PinnedCode.of(experiment.scriptIn(experiment.scripts()), written)) {
             int exitCode = run.with(code.variables());
-            if (exitCode == ExitCodes.DONE) {
+            if (isFinished.getAsBoolean()) {
                 written.forgetOriginals();
             }
             return exitCode;

@@ -43,8 +43,8 @@ import picocli.CommandLine.IVersionProvider;
         versionProvider = Main.Provider.class,
         footer = {
             "",
-            "Exit codes: 0 a stop criterion was met; 1 the run diverged, or a claim, invariant",
-            "or target failed, with --strict also missing nodes or a loss that rose;",
+            "Exit codes: 0 a stop criterion was met; 1 the run diverged, its model lacks rows,",
+            "a site or a peer, or a claim, invariant or target failed; --strict adds further cases;",
             "2 bad input; 3 the run could not finish. A training script that fails gives its own."
         })
 public final class Main {

@@ -98,7 +98,8 @@ final class ResumeCommand extends Subcommand {
             throws Exception {
         Experiment experiment = withMovedScript(stored);
         LocalTraining training = new LocalTraining(experiment, folder, console(options));
-        return LocalCode.run(experiment, code -> training.withCode(code).resume(preparation));
+        return LocalCode.run(
+                experiment, training::hasResult, code -> training.withCode(code).resume(preparation));
     }
 
     /** Finds a moved script. Starting it later verifies that its model and initial parameters are the run's. */

@@ -110,7 +110,10 @@ final class RunCommand extends Subcommand {
                 ProgressLine.notices(output.quiet(), err()).accept(MetricsOption.sentence(address));
                 training.watchWith(served::follow);
             }
-            return LocalCode.run(checked, code -> training.withCode(code).run());
+            return LocalCode.run(
+                    checked,
+                    training::hasResult,
+                    code -> training.withCode(code).run());
         }
     }
 

@@ -89,6 +89,7 @@ final class SimulateCommand extends Subcommand {
         Training training = new Training(checked, output.folder(checked.name()), console(output));
         return LocalCode.run(
                 checked,
+                training::hasResult,
                 code -> training.withCode(code).run(trial -> {
                     if (checked.faults().odds().loss() > 0) {
                         ProgressLine.notices(output.quiet() || output.json(), err())

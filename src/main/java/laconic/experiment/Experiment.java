@@ -395,6 +395,11 @@ public final class Experiment {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.OWN_DATA));
     }
 
+    /** Whether each worker's script brings its own rows, by {@code problem.split = own}. */
+    public boolean hasOwnSplit() {
+        return hasScript() && ProcessProblem.hasOwnSplit(problem().settings());
+    }
+
     /** Whether the script's training loop exchanges its parameters as float64. */
     public boolean hasFloat64Loop() {
         return hasScript() && Boolean.TRUE.equals(problem().settings().get(ProcessProblem.FLOAT64));

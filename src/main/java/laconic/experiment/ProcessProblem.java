@@ -438,4 +438,8 @@ public final class ProcessProblem {
                         .settings()
                         .with(ExperimentKeys.EVALUATE, evaluate.with(ExperimentKeys.SEND_MODEL, false, null), null));
     }
+
+    static boolean hasOwnSplit(Settings problem) {
+        return problem.get(SPLIT) == ScriptSetup.Split.OWN;
+    }
 }

@@ -9,7 +9,6 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import laconic.job.AttemptsPort.Source;
-import laconic.process.ExitCodes;
 import laconic.process.Timeouts;
 
 /**
@@ -252,7 +251,7 @@ public final class Attempts implements StateMachine<Void> {
                 steps.watch(port.run()),
                 outcome -> {
                     Ending ending = Ending.ofRun(outcome.exitCode(), "").withoutReason();
-                    if (outcome.exitCode() == ExitCodes.DONE || outcome.wasSignalled() || version.isEmpty()) {
+                    if (outcome.isFinished() || outcome.wasSignalled() || version.isEmpty()) {
                         end(ending);
                     } else {
                         awaitCorrection(ending);

@@ -19,8 +19,11 @@ public interface AttemptsPort {
     /** @param silence makes a sentence on why nobody has answered, from words such as " yet" */
     record Answers(List<Source> sources, UnaryOperator<String> silence) {}
 
-    /** @param wasSignalled whether the process is ending */
-    record Outcome(int exitCode, boolean wasSignalled) {}
+    /**
+     * @param isFinished whether the run has its result, so that no correction can follow
+     * @param wasSignalled whether the process is ending
+     */
+    record Outcome(int exitCode, boolean isFinished, boolean wasSignalled) {}
 
     /** A reception has broken off, and another may succeed. */
     final class Interrupted extends Failure {

@@ -25,10 +25,26 @@ public record Ending(int exitCode, DismissalCause cause, String reason) {
      */
     public static Ending ofRun(int exitCode, String failure) {
         if (exitCode == ExitCodes.DONE) {
-            return new Ending(exitCode, DismissalCause.FINISHED, "the run has ended");
+            return finished(exitCode);
         }
         String reason = failure.isEmpty() ? "; the first machine says why" : ": " + failure;
         return new Ending(exitCode, DismissalCause.FAILED, "the run has ended with exit code " + exitCode + reason);
+    }
+
+    /** The run has its result, and nothing continues it. That result may have suffered. */
+    public static Ending finished(int exitCode) {
+        String reason = exitCode == ExitCodes.DONE
+                ? "the run has ended"
+                : "the run has finished with exit code " + exitCode + ", and its summary.json says why";
+        return new Ending(exitCode, DismissalCause.FINISHED, reason);
+    }
+
+    public boolean isFinished() {
+        return exitCode == ExitCodes.DONE || cause == DismissalCause.FINISHED;
+    }
+
+    public Ending withReason(String sentence) {
+        return new Ending(exitCode, cause, sentence);
     }
 
     Ending withoutReason() {

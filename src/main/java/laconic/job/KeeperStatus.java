@@ -24,7 +24,8 @@ public record KeeperStatus(State state, int exitCode, String reason) {
     public static final KeeperStatus UNFINISHED = new KeeperStatus(State.UNFINISHED, 0, "");
 
     static KeeperStatus finished(int exitCode) {
-        return new KeeperStatus(State.FINISHED, exitCode, "the run has finished, and its keeper has the result");
+        String flaw = exitCode == ExitCodes.DONE ? "" : ", whose summary.json says how it has suffered";
+        return new KeeperStatus(State.FINISHED, exitCode, "the run has finished, and its keeper has the result" + flaw);
     }
 
     /** Empty if the text is damaged. */
@@ -40,8 +41,8 @@ public record KeeperStatus(State state, int exitCode, String reason) {
 
     /** For a machine that has missed the run's end. */
     Ending ending() {
-        return new Ending(
-                exitCode, exitCode == ExitCodes.DONE ? DismissalCause.FINISHED : DismissalCause.OTHER, reason);
+        boolean isFinished = state == State.FINISHED || exitCode == ExitCodes.DONE;
+        return new Ending(exitCode, isFinished ? DismissalCause.FINISHED : DismissalCause.OTHER, reason);
     }
 
     /** Whether a machine that a scheduler starts again has nothing to do. */

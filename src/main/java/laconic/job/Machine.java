@@ -151,6 +151,9 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** The first reason to end. A leader's term goes on in spite of it. */
     private Optional<Ending> dismissal = Optional.empty();
 
+    /** The leader's own words on a finished run. The election's entry comes sooner, but has only the exit code. */
+    private Optional<Ending> verdict = Optional.empty();
+
     private Optional<Ending> workersEnd = Optional.empty();
     private Optional<Ending> termEnd = Optional.empty();
 
@@ -210,7 +213,7 @@ public final class Machine implements StateMachine<Machine.Event> {
         } else {
             terminal.notice("nothing is trained: this invitation's run has finished, with its result in " + copy.where()
                     + "; " + Job.ANOTHER_RUN);
-            dismissal = Optional.of(Ending.ofRun(copy.exitCode(), "").withoutReason());
+            dismissal = Optional.of(Ending.finished(copy.exitCode()));
         }
         deliver(stored.version().leader().equals(job.machine()));
     }
@@ -225,7 +228,10 @@ public final class Machine implements StateMachine<Machine.Event> {
         switch (event) {
             case Observed observed -> onStanding(observed.standing());
             case Signalled signal -> onSignal(signal.patience());
-            case Dismissed dismissed -> dismiss(dismissed.why());
+            case Dismissed dismissed -> {
+                verdict = verdict.or(() -> Optional.of(dismissed.why()).filter(Ending::isFinished));
+                dismiss(dismissed.why());
+            }
             case Excluded excluded -> abort(excluded.why());
             case Progress shared -> {
                 if (phases.is(Phase.FOLLOWING)) {
@@ -308,9 +314,7 @@ public final class Machine implements StateMachine<Machine.Event> {
     /** Workers that have joined watch the server themselves, because they have a model to save. */
     private Optional<Ending> reasonToEnd() {
         if (copy.state().isOver()) {
-            int code = copy.exitCode();
-            return Optional.of(
-                    new Ending(code, DismissalCause.ofEnd(code), "the run has ended with exit code " + code));
+            return Optional.of(Ending.finished(copy.exitCode()));
         }
         if (standing.isForeign()) {
             return Optional.of(
@@ -575,7 +579,8 @@ public final class Machine implements StateMachine<Machine.Event> {
         if (termEnd.isPresent() || isSignalled) {
             return termEnd.orElse(Ending.unfinished("")).withoutReason();
         }
-        return workersEnd.or(() -> dismissal).orElseThrow();
+        Ending own = workersEnd.or(() -> dismissal).orElseThrow();
+        return own.isFinished() ? verdict.orElse(own) : own;
     }
 
     private void finish(Ending result) {

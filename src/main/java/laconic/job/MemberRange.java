@@ -45,6 +45,13 @@ public record MemberRange(int min, int max) {
         return List.of("workers-min=" + min * (workers / max));
     }
 
+    /** Why a run whose workers have fixed shares of the rows cannot begin with fewer than all members. */
+    public String lossOfShares(int present) {
+        return "only " + present + " of " + max
+                + " machines are here, and nobody would train the others' shares of the rows; type --members "
+                + present + ", or wait for all with --members " + max;
+    }
+
     @Override
     public String toString() {
         return grows() ? min + ".." + max : Integer.toString(min);

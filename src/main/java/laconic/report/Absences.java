@@ -1,7 +1,9 @@
 package laconic.report;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +21,15 @@ final class Absences {
     static final Set<String> LOST = Set.of("worker_lost", "peer_lost");
     static final Set<String> RETURNED = Set.of("worker_returned", "peer_returned");
 
+    /** The kind of the mark of a round in which a node was there, but had no update. */
+    private static final String DECLINED = "declined";
+
+    /** The rounds from one up to another, in which a node has trained nothing. */
+    record Gap(double from, double until) {}
+
+    private final List<Gap> gaps = new ArrayList<>();
+    private final Set<Integer> declined = new HashSet<>();
+
     /** The newest mark of each node that has ever been absent. */
     private final Map<Integer, IncidentMark> newest = new HashMap<>();
 
@@ -34,7 +45,14 @@ final class Absences {
     }
 
     private void add(IncidentMark mark) {
-        if (RETURNED.contains(mark.kind())) {
+        if (mark.kind().equals(DECLINED)) {
+            declined.add(mark.node());
+            gaps.add(new Gap(mark.round(), mark.round()));
+        } else if (RETURNED.contains(mark.kind())) {
+            IncidentMark left = newest.get(mark.node());
+            if (left != null && !RETURNED.contains(left.kind()) && mark.round() > left.round()) {
+                gaps.add(new Gap(left.round(), mark.round()));
+            }
             count(mark.node(), (long) mark.round(), missed);
             newest.put(mark.node(), mark);
         } else if (mark.kind().equals(VACANT) || LOST.contains(mark.kind()) && !isLost(mark.node())) {
@@ -44,6 +62,16 @@ final class Absences {
 
     private boolean isLost(int node) {
         return newest.containsKey(node) && LOST.contains(newest.get(node).kind());
+    }
+
+    /** Whether a node that is missing at the end is lost or has no updates, and is not just late. */
+    boolean hasFailed(int node) {
+        return isLost(node) || declined.contains(node);
+    }
+
+    /** Those that have ended. */
+    List<Gap> gaps() {
+        return gaps;
     }
 
     private void count(int node, long until, Map<Integer, Long> into) {
@@ -66,6 +94,10 @@ final class Absences {
     /** The number of workers that have never come. */
     int vacancies() {
         return (int) newest.keySet().stream().filter(this::hasNeverCome).count();
+    }
+
+    boolean hasLostAny() {
+        return vacancies() < newest.size();
     }
 
     boolean isEmpty() {

@@ -352,6 +352,9 @@ public final class Recorder implements Consumer<Report> {
         for (Warning warning : verdict.warnings()) {
             log.add("warning: " + warning.text());
         }
+        if (verdict.incomplete().isPresent()) {
+            log.add(verdict.incomplete().get());
+        }
         Reach reach = last == null ? null : Reach.of(last, modelRound(), RunDirectory.progress(directory));
         boolean isDeserted = finished != null && finished.cause() == Report.Finished.Cause.DESERTED;
         log.add((last == null ? "" : TextLog.at(Math.round(1e9 * reach.seconds()))) + "ended: "
@@ -399,6 +402,7 @@ public final class Recorder implements Consumer<Report> {
         summary.put("rows_trained", setbacks().rowsTrained());
         summary.put(RunReport.FAULTS, faultCosts());
         summary.put("suffered", setbacks().suffered().stream().map(names()::in).toList());
+        verdict.incomplete().ifPresent(sentence -> summary.put("incomplete", sentence));
         summary.put("warnings", verdict.warnings());
         SummaryJson.write(directory.resolve("summary.json"), summary);
         RunReport.write(
@@ -407,6 +411,11 @@ public final class Recorder implements Consumer<Report> {
                 script.validations.all(),
                 curves,
                 directory.resolve("report.html"));
+    }
+
+    /** Why the model of a finished run lacks rows, a site or a peer; else empty. Valid once closed. */
+    public synchronized Optional<String> incomplete() {
+        return verdict.incomplete();
     }
 
     /** Whether a run that ended as planned is degraded: a node was absent, failures cost work, or the loss rose. Valid once closed. */

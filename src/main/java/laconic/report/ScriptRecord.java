@@ -62,6 +62,7 @@ final class ScriptRecord {
     private String refusal;
     private Tally tally;
     private RunEvent.Untrained untrained = new RunEvent.Untrained(0, 0);
+    private RunEvent.Lacking lacking = RunEvent.Lacking.NOBODY;
     private SiteSummary sites = new SiteSummary(List.of());
     private int exitCode;
 
@@ -101,6 +102,8 @@ final class ScriptRecord {
             tally = ofAll;
         } else if (event instanceof RunEvent.Untrained counted) {
             untrained = counted;
+        } else if (event instanceof RunEvent.Lacking found) {
+            lacking = lacking.and(found);
         } else if (event instanceof RunEvent.Output && !trial.runsScripts()) { // Else the scripts write these files.
             append(RunDirectory.scriptOutputOf(report.worker()), event.text());
         } else if (event instanceof RunEvent.Refused) {
@@ -172,6 +175,10 @@ final class ScriptRecord {
 
     RunEvent.Untrained untrained() {
         return untrained;
+    }
+
+    RunEvent.Lacking lacking() {
+        return lacking;
     }
 
     /** As {@link RunEvent.Refused}; null for none. */

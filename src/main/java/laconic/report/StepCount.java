@@ -19,8 +19,14 @@ record StepCount(long asked, long trained, List<String> causes) {
     /**
      * @param rowsTrained as in {@link Setbacks}
      * @param isEarly whether the scripts have chosen to end before their last step
+     * @param hasLostWorker whether a worker was lost in this run directory
      */
-    static StepCount of(Tally tally, RunEvent.Untrained untrained, OptionalDouble rowsTrained, boolean isEarly) {
+    static StepCount of(
+            Tally tally,
+            RunEvent.Untrained untrained,
+            OptionalDouble rowsTrained,
+            boolean isEarly,
+            boolean hasLostWorker) {
         List<String> causes = new ArrayList<>();
         long late = (long) Math.ceil(untrained.lost() / tally.numbersInStep());
         long bad = (long) Math.ceil(untrained.leftOut() / tally.numbersInStep());
@@ -29,7 +35,12 @@ record StepCount(long asked, long trained, List<String> causes) {
                 causes,
                 isEarly ? 0 : tally.asked() - tally.reached(),
                 "never taken, because the scripts have ended at step " + tally.reached());
-        add(causes, late, "lost with a worker that failed or was cut off, too late for the others to repeat");
+        add(
+                causes,
+                late,
+                hasLostWorker
+                        ? "lost with a worker that failed or was cut off, too late for the others to repeat"
+                        : "not dealt again after a stop or a bad update, because the scripts had left that loop");
         add(causes, bad, "left out for a NaN, an infinity or far too large a change");
         add(causes, spoiled, "not finite or far too large");
         return new StepCount(

@@ -6,21 +6,28 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import laconic.experiment.Decimal;
 import laconic.experiment.Experiment;
+import laconic.experiment.FaultsConfig;
 import laconic.experiment.trial.Trial;
 import laconic.math.Vectors;
 import laconic.node.Column;
 import laconic.node.Report;
 import laconic.node.Row;
+import laconic.node.event.LoopProgress;
+import laconic.node.event.Tally;
 import laconic.report.directory.IncidentMark;
 import laconic.report.directory.MeanModel;
 import laconic.report.directory.RunDirectory;
 import laconic.report.directory.Warning;
 
-/** Judges a run at its end: its warnings, what failures have cost it, and whether it is degraded. */
+/** Judges a run at its end: its warnings, what failures have cost it, and whether it is incomplete or degraded. */
 final class Verdict {
 
     private final Path directory;
@@ -42,6 +49,8 @@ final class Verdict {
     /** Null unless the scripts have ended the run. */
     private StepCount steps;
 
+    private Optional<String> incomplete = Optional.empty();
+
     Verdict(Path directory, Trial trial, ScriptRecord script, IncidentRecord incidents) {
         this.directory = directory;
         this.trial = trial;
@@ -61,7 +70,7 @@ final class Verdict {
     void judge(String why, Report.Finished finished, List<Row> rows, Row last, MeanModel mean, long modelRound)
             throws IOException {
         if (finished == null || finished.outcome() == Report.Outcome.FAILED) {
-            warnings.add(new Warning("The run did not end: " + why + "."));
+            warnings.add(new Warning("The run did not finish: " + why + "."));
         } else if (finished.outcome() == Report.Outcome.DIVERGED) {
             warnings.add(new Warning("The run diverged: " + why + "."));
         }
@@ -83,6 +92,11 @@ final class Verdict {
                     + ". The last evaluation is of round " + last.round() + "."));
         }
         warnOfLosses(finished, last, modelRound);
+        if (isWhole && last != null) {
+            incomplete = shortfall(finished, Math.max(last.round(), modelRound))
+                    .sentence(this::isInjected, !trial.experiment().faults().none())
+                    .map(script.names()::in);
+        }
         warnings.replaceAll(
                 each -> named.contains(each) ? each : new Warning(script.names().in(each.text()), each.nodes()));
     }
@@ -94,12 +108,13 @@ final class Verdict {
         }
         Row first = rows.get(0);
         Row end = rows.getLast();
-        // The directory of --continue has no row of the start. With own data a row has only one site's loss.
-        worse = first.round() == 0
-                && end.loss() > first.loss()
-                && script.sites().entries().isEmpty();
+        // The directory of --continue begins with a trained model, whose loss may rise a little by chance.
+        double margin = first.round() == 0 ? 0 : Math.abs(first.loss());
+        // With own data a row has only one site's loss.
+        worse = end.loss() > first.loss() + margin && script.sites().entries().isEmpty();
         if (worse) {
-            warnings.add(new Warning("The loss is higher than at the start: a smaller step may help."));
+            String than = first.round() == 0 ? "higher than at the start" : "far higher than in round " + first.round();
+            warnings.add(new Warning("The loss is " + than + ": a smaller step may help."));
         }
         // The hub of training loops warns by itself.
         boolean grown = end.get(Column.CONSENSUS_DISTANCE) > first.get(Column.CONSENSUS_DISTANCE);
@@ -135,7 +150,8 @@ final class Verdict {
                             script.tally(),
                             script.untrained(),
                             setbacks.rowsTrained(),
-                            finished.cause() == Report.Finished.Cause.EARLY)
+                            finished.cause() == Report.Finished.Cause.EARLY,
+                            absences.hasLostAny())
                     .without(script.sites());
             setbacks = setbacks.and(steps.shortfall());
         }
@@ -152,6 +168,64 @@ final class Verdict {
         }
     }
 
+    private Shortfall shortfall(Report.Finished finished, long rounds) throws IOException {
+        Experiment experiment = trial.experiment();
+        LoopProgress progress = RunDirectory.progress(directory);
+        Epochs epochs = new Epochs(progress, rounds);
+        Absences absences = incidents.absences();
+        int spare = trial.n() - experiment.workersMin();
+        var sharing = new Shortfall.Sharing(rows(progress, epochs), experiment.hasLoop(), experiment.gossips(), spare);
+        Tally tally = script.tally();
+        // Nobody takes the steps that were dealt before a break.
+        boolean isBreak = finished.cause() == Report.Finished.Cause.EARLY && !absences.hasLostAny();
+        long lost = isBreak ? 0 : script.untrained().lost();
+        return new Shortfall(
+                sharing,
+                absences,
+                epochs,
+                finished.absent(),
+                script.lacking(),
+                tally == null ? 0 : (long) Math.ceil(lost / tally.numbersInStep() + tally.lost()),
+                script.sites().entries().stream()
+                        .mapToLong(site -> Objects.requireNonNullElse(site.skipped(), 0L))
+                        .sum(),
+                script.untrained().leftOut());
+    }
+
+    private Shortfall.Rows rows(LoopProgress progress, Epochs epochs) {
+        Experiment experiment = trial.experiment();
+        if (progress.isDealt()) {
+            return Shortfall.Rows.DEALT;
+        }
+        if (experiment.hasOwnSplit() && !experiment.hasOwnData()) {
+            return Shortfall.Rows.BROUGHT;
+        }
+        boolean isFixed = experiment.hasOwnData() || epochs.areKnown() || trial.hasFixedShares();
+        return isFixed ? Shortfall.Rows.FIXED : Shortfall.Rows.UNKNOWN;
+    }
+
+    /** A fault of the messages, of the server or of the worker beside it may hit any node. Another hits the workers of one machine. */
+    private boolean isInjected(int node) {
+        FaultsConfig faults = trial.experiment().faults();
+        Set<Integer> hit = Stream.of(
+                        faults.crashes().stream().map(FaultsConfig.Crash::worker),
+                        faults.pauses().stream().map(FaultsConfig.Pause::worker),
+                        faults.spoils().stream().map(FaultsConfig.Spoil::worker),
+                        faults.partitions().stream().flatMap(each -> each.workers().stream()),
+                        faults.limits().stream().flatMap(each -> each.workers().stream()),
+                        faults.slow().stream().flatMap(each -> each.workers().stream()))
+                .flatMap(workers -> workers)
+                .collect(Collectors.toSet());
+        String machine = script.names().of(node);
+        return !faults.odds().none()
+                || faults.queue() > 0
+                || hit.stream()
+                        .anyMatch(each -> each <= 0
+                                || each == node
+                                || machine != null
+                                        && machine.equals(script.names().of(each)));
+    }
+
     private void warnOfLateFault(IncidentMark fault, double end) {
         String text = "faults has a %s at %s s, but the run ended at %.3g s.";
         warnings.add(new Warning(String.format(Locale.ROOT, text, fault.kind(), Decimal.exact(fault.timeS()), end)));
@@ -163,6 +237,11 @@ final class Verdict {
 
     List<Warning> unprintedWarnings() {
         return List.copyOf(warnings.subList(printed, warnings.size()));
+    }
+
+    /** As {@link Shortfall#sentence}; empty for a run that has not finished. */
+    Optional<String> incomplete() {
+        return incomplete;
     }
 
     boolean isDegraded() {

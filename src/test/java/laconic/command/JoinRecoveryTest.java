@@ -219,8 +219,22 @@ class JoinRecoveryTest {
 
     @Test
     @Tag("slow")
+    void aRangeThatWouldLeaveRowsOutIsRefusedBeforeTheFirstRound() throws Exception {
+        members = "1..4";
+
+        assertEndsWith(2, server("mine.conf"));
+
+        assertThat(log("server")).contains("only 1 of 4 machines are here, and nobody would train the others' shares");
+    }
+
+    @Test
+    @Tag("slow")
     void aRunOfARangeEndsBelowItsQuorumAndContinuesWithItsFewestMembers() throws Exception {
         members = "2..4";
+        // A problem without rows, of which absent workers have no share.
+        Files.writeString(
+                directory.resolve("mine.conf"),
+                EXPERIMENT.replaceFirst("problem .*", "problem { type = quadratic, dimension = 8 }"));
         Process server = join("server", Map.of("LACONIC_MEMBERS_TIMEOUT", "30s"), "--strict", "mine.conf");
         await().atMost(TIMEOUT).until(() -> log("server").contains("a server at"));
         Process worker = worker("mine.conf");

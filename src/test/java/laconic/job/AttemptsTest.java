@@ -39,7 +39,7 @@ class AttemptsTest {
     }
 
     private void endMachine(int exitCode, boolean wasSignalled) {
-        machine.complete(new AttemptsPort.Outcome(exitCode, wasSignalled));
+        machine.complete(new AttemptsPort.Outcome(exitCode, exitCode == 0, wasSignalled));
         host.pass(MOMENT);
     }
 
@@ -94,6 +94,15 @@ class AttemptsTest {
         host.pass(WAIT.plus(MOMENT));
         assertThat(exit.getNow(null).reason()).endsWith("reset; the same command goes on with the rest");
         assertThat(calls).doesNotContain("install", "run");
+    }
+
+    @Test
+    void aFinishedRunWithAnIncompleteModelAwaitsNoCorrection() {
+        start(Attempts.Code.SHARED);
+        machine.complete(new AttemptsPort.Outcome(1, true, false));
+        host.pass(MOMENT);
+
+        assertThat(exit.getNow(null).exitCode()).isEqualTo(1);
     }
 
     @Test

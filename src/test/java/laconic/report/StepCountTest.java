@@ -14,7 +14,7 @@ class StepCountTest {
     void aShortfallNamesEachCause() {
         Tally tally = Tally.of(List.of(new Tally(600, 580, 1, 4, false), new Tally(600, 90, 0, 1, true)));
 
-        assertThat(StepCount.of(tally, new RunEvent.Untrained(9, 0), OptionalDouble.empty(), false)
+        assertThat(StepCount.of(tally, new RunEvent.Untrained(9, 0), OptionalDouble.empty(), false, true)
                         .shortfall())
                 .containsExactly(
                         "Only 576 of 600 steps have reached the model: 20 were never taken, because the scripts have ended at step 580;"
@@ -22,9 +22,22 @@ class StepCountTest {
     }
 
     @Test
+    void noWorkerIsBlamedIfNoneWasLost() {
+        Tally tally = new Tally(600, 600, 0, 1, false);
+
+        assertThat(StepCount.of(tally, new RunEvent.Untrained(2, 0), OptionalDouble.empty(), false, false)
+                        .shortfall())
+                .singleElement()
+                .asString()
+                .startsWith("Only 598 of 600 steps")
+                .doesNotContain("worker");
+    }
+
+    @Test
     void earlyStoppingIsCountedButIsNoSetback() {
-        assertThat(StepCount.of(
-                        new Tally(600, 200, 0, 1, false), new RunEvent.Untrained(0, 0), OptionalDouble.empty(), true))
+        Tally tally = new Tally(600, 200, 0, 1, false);
+
+        assertThat(StepCount.of(tally, new RunEvent.Untrained(0, 0), OptionalDouble.empty(), true, false))
                 .isEqualTo(new StepCount(600, 200, List.of()));
     }
 }

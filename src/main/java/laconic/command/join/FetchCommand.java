@@ -55,6 +55,6 @@ public final class FetchCommand extends Subcommand {
         offer.lines().forEach(out()::println);
         out().println("the files are in this folder; after your review, add " + CodeOptions.ACCEPT + "=" + offer.hash()
                 + " to laconic join");
-        return new AttemptsPort.Outcome(ExitCodes.DONE, false);
+        return new AttemptsPort.Outcome(ExitCodes.DONE, true, false);
     }
 }

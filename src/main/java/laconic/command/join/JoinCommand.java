@@ -28,6 +28,7 @@ import laconic.experiment.Topologies;
 import laconic.job.Attempts;
 import laconic.job.AttemptsPort;
 import laconic.job.Failure;
+import laconic.job.Ending;
 import laconic.job.Job;
 import laconic.job.MemberRange;
 import laconic.job.code.LocalAttempts;
@@ -55,7 +56,6 @@ import laconic.network.auth.Token;
 import laconic.network.call.Caller;
 import laconic.network.routing.WorkerEndpoint;
 import laconic.network.socket.HostPort;
-import laconic.process.ExitCodes;
 import laconic.report.terminal.ProgressLine;
 import laconic.script.process.doctor.PythonChecks;
 import laconic.store.WorkerFolders;
@@ -238,15 +238,15 @@ public final class JoinCommand extends Subcommand {
                 MachineCode pinned = newCode()) {
             signals = own;
             ownCode = pinned;
-            int exitCode = join(token);
-            if (exitCode == ExitCodes.DONE) {
+            Ending end = join(token);
+            if (end.isFinished()) {
                 pinned.onFinished();
             }
-            return new AttemptsPort.Outcome(exitCode, own.hasCome());
+            return new AttemptsPort.Outcome(end.exitCode(), end.isFinished(), own.hasCome());
         }
     }
 
-    private int join(Token token) throws Exception {
+    private Ending join(Token token) throws Exception {
         checkOptions(token != null);
         CodeOptions.misplaced(arguments).ifPresent(notices);
         MemberRange members = typedMembers();
@@ -380,7 +380,7 @@ public final class JoinCommand extends Subcommand {
         return state;
     }
 
-    private int joinByAddress(JoinTraining asked) throws Exception {
+    private Ending joinByAddress(JoinTraining asked) throws Exception {
         ExperimentOptions.refusingCrashes(asked.read()); // Each machine validates its own input.
         JoinMembers members = new JoinMembers(place.server, place.tls, place.plaintext, metricsAddress, notices);
         JoinSetup setup = checked(asked);
@@ -398,7 +398,7 @@ public final class JoinCommand extends Subcommand {
         }
     }
 
-    private int invite(JoinTraining typed) throws Exception {
+    private Ending invite(JoinTraining typed) throws Exception {
         RunChoice.Meant meant = choice().decide(typed);
         if (meant.resumed() != null && meant.resumed().record().firstTrains() != trains()) {
             throw new BadInputException(
@@ -424,17 +424,17 @@ public final class JoinCommand extends Subcommand {
                     ? place.listen
                     : HostPort.parse(place.invite).port();
             publishContact(token, stored.file(), port);
-            int exitCode = joining(setup, Optional.of(state))
+            Ending end = joining(setup, Optional.of(state))
                     .withLinks(
                             token,
                             Optional.of(stored.invitation().identity()),
                             port,
                             Optional.of(stored),
                             () -> printCommandOfOthers(setup.asked(), token));
-            if (exitCode == ExitCodes.DONE) {
+            if (end.isFinished()) {
                 stored.expire();
             }
-            return exitCode;
+            return end;
         }
     }
 
@@ -461,7 +461,7 @@ public final class JoinCommand extends Subcommand {
         }
     }
 
-    private int joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
+    private Ending joinWith(SharedInvitation invitation, JoinSetup setup) throws Exception {
         setup.asked().options(List.of()).changeOfChoice().ifPresent(notices);
         Optional<SharedInvitation> usable = Optional.of(invitation).filter(any -> place.mayLead());
         publishContact(invitation.token(), place.invitation.file().orElse(null), place.listen);
@@ -475,7 +475,7 @@ public final class JoinCommand extends Subcommand {
     }
 
     /** @param guessed the command with any number of members, so that bad input is refused before a wait */
-    private int joinWith(Token token, JoinTraining guessed) throws Exception {
+    private Ending joinWith(Token token, JoinTraining guessed) throws Exception {
         JoinSetup setup = withCode(JoinSetup.of(guessed, place.name(), false, notices));
         publishContact(token, null, null);
         return joining(setup, Optional.empty())

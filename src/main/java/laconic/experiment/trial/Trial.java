@@ -185,6 +185,11 @@ public final class Trial implements NodeFactory {
         return workload.rows();
     }
 
+    /** Whether each worker has a fixed share of common rows. A training loop decides that itself, so this is false for a loop. */
+    public boolean hasFixedShares() {
+        return rows().isPresent() || experiment.hasScript() && !experiment.hasLoop() && !experiment.hasOwnSplit();
+    }
+
     /** How exact the optimum is, or why there is none, in one sentence. */
     public String optimumNote() {
         return workload.optimumNote();

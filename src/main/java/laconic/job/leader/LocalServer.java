@@ -302,7 +302,8 @@ public final class LocalServer implements ServerPort {
 
     @Override
     public CompletableFuture<Ending> train() {
-        return calls.get(() -> run.orElseThrow().train(complete, line::leads, access));
+        return calls.get(
+                () -> run.orElseThrow().train(complete, members().names().size(), line::leads, access));
     }
 
     @Override

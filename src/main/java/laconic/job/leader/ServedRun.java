@@ -13,6 +13,7 @@ import laconic.actor.member.ClusterMember;
 import laconic.actor.protocol.Control;
 import laconic.experiment.Experiment;
 import laconic.job.Ending;
+import laconic.job.Failure;
 import laconic.job.Job;
 import laconic.job.MemberRange;
 import laconic.job.ServerPort;
@@ -95,8 +96,11 @@ final class ServedRun {
         return hub.join();
     }
 
-    /** @param leads as {@link TermLine#leads} */
-    Ending train(Experiment complete, BooleanSupplier leads, Tokens tokens) throws Exception {
+    /**
+     * @param present the members that are here
+     * @param leads as {@link TermLine#leads}
+     */
+    Ending train(Experiment complete, int present, BooleanSupplier leads, Tokens tokens) throws Exception {
         Training run = new Training(complete, state.folder(), seat.console())
                 .withCode(setup.setting().variables())
                 .asMember(scripts::newestModel, setup.experiment().script(), () -> warnings(tokens));
@@ -106,7 +110,11 @@ final class ServedRun {
         run.timeWritesWith(writes);
         training.complete(run);
         ClusterSubmission.Client client = members.client(program.localClient());
-        int code = state.isResumed() ? resume(run, client) : submit(run, complete, client);
+        int code = state.isResumed() ? resume(run, client) : submit(run, complete, present, client);
+        if (run.hasResult() && !isInterrupted) {
+            Ending end = Ending.finished(code);
+            return run.incomplete().map(end::withReason).orElse(end);
+        }
         if (run.cause() == Report.Finished.Cause.AFTER_TRAINING) { // The workers have their last checkpoint.
             record.enter(RunRecord.State.STOPPED);
         } else if (code != ExitCodes.DONE && !isInterrupted) {
@@ -132,17 +140,21 @@ final class ServedRun {
         return code;
     }
 
-    private int submit(Training run, Experiment complete, ClusterSubmission.Client client) throws Exception {
+    private int submit(Training run, Experiment complete, int present, ClusterSubmission.Client client)
+            throws Exception {
         MemberRange range = setup.asked().members();
         if (range.max() > complete.workers()) {
             setup.notices().accept("at most " + complete.workers() + " of the members get a worker or peer");
         }
         String cluster = members.seed();
         boolean isTied = !members.isPersistent();
-        return run.onCluster(
-                cluster,
-                trial -> ClusterSubmission.submit(
-                        cluster, client, range.min(), trial.experiment().text(), isTied, noticesOf(run)));
+        return run.onCluster(cluster, trial -> {
+            if (range.grows() && present < range.max() && trial.hasFixedShares()) {
+                throw Failure.shared(Ending.badInput(range.lossOfShares(present)));
+            }
+            return ClusterSubmission.submit(
+                    cluster, client, range.min(), trial.experiment().text(), isTied, noticesOf(run));
+        });
     }
 
     private Consumer<String> noticesOf(Training run) {
@@ -186,7 +198,7 @@ final class ServedRun {
         boolean isOver = training().filter(Training::hasResult).isPresent();
         hub().ifPresent(ClusterMember::stopRuns);
         if (training.isDone()) {
-            lastScrape = end.exitCode() == ExitCodes.DONE
+            lastScrape = end.isFinished()
                     ? hub.join().nextScrape().completeOnTimeout(null, GOOD_END_SECONDS, TimeUnit.SECONDS)
                     : hub.join().nextScrape();
         }
@@ -204,7 +216,7 @@ final class ServedRun {
             own.ifPresent(workers -> workers.keepServer(new RunLogs(state.server())));
         }
         hub().ifPresent(each -> each.dismissAll(new Control.Dismiss(why.exitCode(), why.reason(), why.cause())));
-        if (!lastScrape.isDone() && why.exitCode() != ExitCodes.DONE) {
+        if (!lastScrape.isDone() && !why.isFinished()) {
             setup.notices()
                     .accept("waiting up to a minute until the metrics are read once more, so that an alert can fire");
         }

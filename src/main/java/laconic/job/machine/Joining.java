@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.Optional;
 import java.util.function.Function;
 import laconic.job.CodeVersion;
+import laconic.job.Ending;
 import laconic.job.RunCopy;
 import laconic.job.code.SharedCode;
 import laconic.job.leader.TermDirectory;
@@ -47,7 +48,7 @@ public record Joining(
         Signals signals) {
 
     /** @param server as {@code --server} names it */
-    public int withServer(String server, JoinMembers members) throws IOException, ClusterException {
+    public Ending withServer(String server, JoinMembers members) throws IOException, ClusterException {
         try (MachineIdentity identity =
                         MachineIdentity.underFixedLeader(WorkerFolders.NONE, setup.machine(), setup.notices());
                 CopyGuard guard = new CopyGuard()) {
@@ -62,7 +63,7 @@ public record Joining(
      * @param stored present on the machine of {@code --invite}
      * @param onListening runs when the port is bound
      */
-    public int withLinks(
+    public Ending withLinks(
             Token token,
             Optional<TlsIdentity> key,
             Integer port,

@@ -160,8 +160,8 @@ final class LocalMachine implements MachinePort, Terminal {
         return new KeeperFiles(client, folders, request.setup().machine(), stored -> stored.isOf(setup()), calls);
     }
 
-    /** Takes part until the run ends, or until a signal comes. Returns the exit code. */
-    static int run(Joining request, MachineIdentity identity, CopyGuard guard, MachineNetwork network)
+    /** Takes part until the run ends, or until a signal comes. Prints why the run has ended. */
+    static Ending run(Joining request, MachineIdentity identity, CopyGuard guard, MachineNetwork network)
             throws IOException, ClusterException {
         try (JobSystem system = new JobSystem()) {
             LocalMachine local = new LocalMachine(request, identity, guard, network, system);
@@ -180,9 +180,10 @@ final class LocalMachine implements MachinePort, Terminal {
                 local.ownWorkers()
                         .flatMap(own -> own.program().concludeResult())
                         .ifPresent(local::notice);
-                return end.exitCode() == ExitCodes.DONE
-                        ? ExitCodes.DONE
-                        : Failures.print(new Failure(end), request.console().err());
+                if (end.exitCode() != ExitCodes.DONE) {
+                    Failures.print(new Failure(end), request.console().err());
+                }
+                return end;
             } finally {
                 pages.ifPresent(WebServer::close);
                 local.close();

@@ -43,6 +43,11 @@ public final class LocalTraining {
         return this;
     }
 
+    /** As {@link Training#hasResult}. */
+    public boolean hasResult() {
+        return training.hasResult();
+    }
+
     /** Adds a consumer of the run's reports. */
     public void watchWith(Function<Trial, Consumer<Report>> consumer) {
         training.watchWith(consumer);

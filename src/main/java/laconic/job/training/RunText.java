@@ -77,7 +77,7 @@ final class RunText {
         String node = resolved.gossips() ? "peer" : "worker";
         return least + " of the " + all + " " + node + (least == 1 ? "s suffices. " : "s suffice. ")
                 + (resolved.hasLoop()
-                        ? "With pace=\"own\" the others take an absent " + node + "'s batches; else they are skipped"
+                        ? "With pace=\"own\" the others take an absent " + node + "'s batches"
                         : "An absent worker's data are left out");
     }
 
@@ -226,7 +226,7 @@ final class RunText {
         }
         String bits = Units.bits(row.totalBits()) + (experiment.hasLoop() ? " of updates" : "");
         // A run in slices that gives up has counted its bits only until the last evaluation.
-        if (row.round() >= recorder.modelRound() && (row.round() > 0 || !experiment.hasLoop())) {
+        if (row.round() >= recorder.modelRound() && (row.round() > 0 || !experiment.hasLoop() && !diverged)) {
             parts.add(bits);
         } else if (row.round() > 0) {
             parts.add(bits + " until round " + row.round());

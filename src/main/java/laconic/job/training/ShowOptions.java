@@ -6,7 +6,7 @@ import picocli.CommandLine.Option;
 public class ShowOptions {
 
     public static final String STRICT =
-            "Exit code 1 if workers or peers were missing at the end, a failure cost work, or the loss rose.";
+            "Exit code 1 also if any worker was missing at the end, any failure cost work, or the loss rose.";
 
     @Option(names = "--quiet", description = "Prints only warnings and the path of the report.")
     private boolean quiet;

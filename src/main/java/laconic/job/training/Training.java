@@ -250,6 +250,11 @@ public final class Training {
                 && !ClusterRun.isIn(folder);
     }
 
+    /** After the run: why its result lacks rows, a site or a peer; else empty. */
+    public Optional<String> incomplete() {
+        return recorder.incomplete();
+    }
+
     /** After the run: why it has failed or diverged; else empty. */
     public String failure() {
         Report.Finished end = recorder.finished();
@@ -371,7 +376,10 @@ public final class Training {
         }
         text.conclude(recorder, progress.seconds(), virtual);
         int code = recorder.scriptExitCode() == 0 ? exitCode(recorder.finished()) : recorder.scriptExitCode();
-        return code == ExitCodes.DONE && options.strict() && recorder.isDegraded() ? ExitCodes.FAILED : code;
+        incomplete().ifPresent(sentence -> err.println("laconic: " + sentence));
+        err.flush();
+        boolean hasSuffered = incomplete().isPresent() || options.strict() && recorder.isDegraded();
+        return code == ExitCodes.DONE && hasSuffered ? ExitCodes.FAILED : code;
     }
 
     private static int exitCode(Report.Finished finished) {

@@ -10,6 +10,7 @@ public sealed interface RunEvent
                 RunEvent.Exit,
                 RunEvent.Refused,
                 RunEvent.Untrained,
+                RunEvent.Lacking,
                 RunEvent.Accident,
                 RunEvent.LossAlarm,
                 RunEvent.Awaited,
@@ -42,6 +43,21 @@ public sealed interface RunEvent
 
     /** The dealers' numbers that the final model lacks, over the whole run. */
     record Untrained(long lost, long leftOut) implements RunEvent {}
+
+    /**
+     * Whom the final model may lack.
+     *
+     * @param clause on the sites that the model may have forgotten, or the peers that their mean lacks; null for none
+     * @param vanished the workers at their own pace that have fallen silent without handing over their last steps
+     */
+    record Lacking(String clause, List<Integer> vanished) implements RunEvent {
+
+        public static final Lacking NOBODY = new Lacking(null, List.of());
+
+        public Lacking and(Lacking later) {
+            return new Lacking(later.clause == null ? clause : later.clause, later.vanished);
+        }
+    }
 
     /** A worker's state was not finite, or its update was far too large. A warning has the words. */
     record Accident(boolean isSetAside) implements RunEvent {}

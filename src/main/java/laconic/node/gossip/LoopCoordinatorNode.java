@@ -225,6 +225,8 @@ public final class LoopCoordinatorNode extends Coordinator {
         List<Integer> lacking = FinalMean.lacking(last, results);
         if (!lacking.isEmpty()) {
             warn("The final mean lacks the last model of " + Fault.names(lacking) + ", lost at the very end.", out);
+            String clause = "the peers' mean lacks " + Fault.names(lacking) + ", lost at the very end";
+            out.report(new Report.Script(plan.hub(), granted, new RunEvent.Lacking(clause, List.of())));
         }
     }
 

@@ -381,6 +381,9 @@ public final class LoopHub extends NodeWrapper {
             if (end.isDeserted()) {
                 board.onEnd();
             }
+            if (end.outcome() == Report.Outcome.STOPPED && board.deals()) {
+                tell(board.lacking());
+            }
             board.report(ended);
             earlier.onEnd(end.outcome() == Report.Outcome.DIVERGED);
             Optional.ofNullable(board.tally()).ifPresent(this::tell);

@@ -39,6 +39,10 @@ final class Noticeboard {
     private final Map<Integer, WorkerNames.Name> names = new TreeMap<>();
     private final SortedMap<Integer, Logged> logged = new TreeMap<>();
     private final Map<Integer, List<Gpus.Gpu>> gpus = new TreeMap<>();
+
+    /** The workers whose scripts took numbers at their last note. */
+    private final BitSet drawing = new BitSet();
+
     private final SiteWatch sites;
     private final MixingWatch mixing;
     private volatile boolean isStopping;
@@ -82,6 +86,9 @@ final class Noticeboard {
                 waits.onAwaited(worker, hand.stride().host(), nanos);
             }
         });
+        if (!note.hands().isEmpty()) {
+            drawing.set(worker, note.hands().values().stream().noneMatch(Hand.Note::hasLeft));
+        }
         sites.hear(worker, note);
         dealers.values().stream()
                 .map(Dealer::turnout)
@@ -155,6 +162,12 @@ final class Noticeboard {
                     dealers.values().stream().mapToLong(Dealer::lost).sum(),
                     dealers.values().stream().mapToLong(Dealer::leftOut).max().orElse(0)));
         }
+    }
+
+    /** Valid when the scripts have ended. */
+    RunEvent.Lacking lacking() {
+        String clause = sites.lack() == null ? null : sites.lack() + ", so the model may have forgotten these rows";
+        return new RunEvent.Lacking(clause, drawing.stream().boxed().toList());
     }
 
     /** Whether the workers train at their own pace. */

@@ -197,7 +197,7 @@ final class Receiver implements AttemptsPort, Terminal {
                 this + " starts with the versions " + Arrays.toString(folder.versions) + " of its files");
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         attempt = computer.run(reviewed, folder.versions[0], (command, ending) -> {
-            outcome.complete(new Outcome(ending.exitCode(), command.isSignalled));
+            outcome.complete(new Outcome(ending.exitCode(), ending.isFinished(), command.isSignalled));
             onExit.accept(command, ending);
         });
         return outcome;
