@@ -190,7 +190,9 @@ class Accidents:
         self._is_set_aside = counted >= ACCIDENTS_MAX or len(earlier) >= BLAMES_MAX
         what = excess or "a NaN or an infinity in its weights or moments"
         found = f"Worker {self._connection.sharing.worker} has {what} at step {self._position.step}"
-        if not self._is_set_aside and not is_in_series:
+        if not self._is_set_aside and not is_in_series and self._rounds.takes_gradients:
+            self._connection.warn(f"{found}. That step is left out. If the run diverges, lower the learning rate.")
+        elif not self._is_set_aside and not is_in_series:
             self._connection.warn(f"{found}. It has returned to the common model and to healthy moments, and {fate}.")
         elif self._is_set_aside:
             left_out = "Such updates are" if excess else "Its updates are"

@@ -92,9 +92,14 @@ class Rounds:
         self.start_clock()
         self._open(request, merges=False, observer=self.residual_check.see_initial if self.residual_check else None)
 
+    @property
+    def takes_gradients(self) -> bool:
+        """Whether the loop reports its closure's gradients, so that its weights are always the common model."""
+        return self._exchange.gradients is not None
+
     def describe(self, steps: str) -> str:
         """The exchange schedule as a phrase for the user. steps: what a round counts."""
-        if self._exchange.gradients:
+        if self.takes_gradients:
             return "as the gradients of each step's closure"
         if self.delay == AUTO:
             return f"while the loop goes on; rounds count {steps}, and follow the link"

@@ -161,9 +161,11 @@ class ScriptMistakesTest {
     void duringTheRunAreReportedAtItsEndAndInItsReport(String mistake, int code, String sentence) throws IOException {
         Cli ran = run(script("x.any()", mistake));
 
-        String failed = "in round 1 only 0 of 1 workers had an answer: " + sentence;
-        String warning =
-                (code == 1 ? "Worker 0 had no answer in round 1: " + sentence : "The run did not end: " + failed) + ".";
+        String failed = "in round 1, " + sentence;
+        String warning = (code == 1
+                        ? "Worker 0 had no answer in round 1: " + sentence
+                        : "The run did not finish: " + failed)
+                + ".";
         assertThat(ran.code()).isEqualTo(code);
         if (code == 1) {
             assertThat(ran.out()).contains("diverged: in round 1 only 0 of 1 workers had a finite gradient in");

@@ -379,7 +379,10 @@ public final class ServerNode implements Node {
                 if (lastFailure == null) {
                     hub.finish(Report.Outcome.DIVERGED, prefix + "a finite gradient", out);
                 } else {
-                    hub.finish(lastFailure.outcome(), prefix + "an answer: " + lastFailure.reason(), out);
+                    String reason = round.counted() == 0
+                            ? "in round " + round.number() + ", " + lastFailure.reason()
+                            : prefix + "an answer: " + lastFailure.reason();
+                    hub.finish(lastFailure.outcome(), reason, out);
                 }
             }
         }

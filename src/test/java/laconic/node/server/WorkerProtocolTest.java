@@ -107,9 +107,7 @@ class WorkerProtocolTest {
         fixture.server.onMessage(0, out.next(Message.Uplink.class), fixture.out);
         Report.Finished end = fixture.out.of(Report.Finished.class).get(0);
         assertThat(end.outcome()).isEqualTo(Report.Outcome.FAILED);
-        assertThat(end.reason())
-                .isEqualTo(
-                        "in round 0 only 0 of 1 workers had an answer: worker 0 cannot take the state that the server sent whole");
+        assertThat(end.reason()).isEqualTo("in round 0, worker 0 cannot take the state that the server sent whole");
     }
 
     private interface Change {
