@@ -20,23 +20,26 @@ final class AskedFiles {
 
     private static final int MAX_FILES = 1_000_000;
 
-    /** A larger file of a folder is data, and is not searched for secrets. */
-    private static final long MAX_SEARCHED_BYTES = 1_000_000;
-
     private final Path root;
     private final Set<String> named;
     private final Set<Path> leftOut;
     private final Secrets secrets;
+    private final LargeFiles large;
     private final SortedMap<String, Reason> files = new TreeMap<>();
     private final Map<String, Omission> omissions = new TreeMap<>();
     private final Set<String> folders = new HashSet<>();
 
-    /** All paths are real paths. */
-    AskedFiles(Path root, Set<String> named, Set<Path> leftOut, Secrets secrets) throws IOException {
+    /**
+     * All paths are real paths.
+     *
+     * @param large gets the files whose search for secrets may take long
+     */
+    AskedFiles(Path root, Set<String> named, Set<Path> leftOut, Secrets secrets, LargeFiles large) throws IOException {
         this.root = root;
         this.named = named;
         this.leftOut = leftOut;
         this.secrets = secrets;
+        this.large = large;
         for (String name : named) {
             add(name);
         }
@@ -189,7 +192,11 @@ final class AskedFiles {
         private void addFound(String name, Path file, long size) throws IOException {
             addFile(name, file);
             refuseCredentials(name);
-            Optional<String> secret = size > MAX_SEARCHED_BYTES ? Optional.empty() : secrets.in(name, file);
+            if (LargeFiles.includes(name, size)) {
+                large.add(name, file, false);
+                return;
+            }
+            Optional<String> secret = secrets.in(name, file);
             if (secret.isPresent()) {
                 throw oversight(name, "holds " + secret.get());
             }

@@ -4,8 +4,10 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Tells settings from rows in the formats that hold both, such as JSON and YAML. A file counts as rows unless it shows a sign of settings.
@@ -20,6 +22,9 @@ final class Rows {
     private static final int MAX_KEYS_WITHOUT_SIGN = 30;
     private static final int FEW_REPEATS = 3;
     private static final int FEW_VALUES = 8;
+
+    /** A file without any word of settings may have so many keys and values. */
+    private static final int MAX_UNKNOWN_VALUES = 3;
 
     private static final Pattern PIECE = Pattern.compile("(?:" + Texts.QUOTED + "|[^,\\n{}\\[\\]])++");
     private static final Pattern KEY = Pattern.compile("[\\s-]*+(" + Texts.QUOTED + "|[^\"':=]++)\\s*+[:=]");
@@ -53,18 +58,45 @@ final class Rows {
                     + "|trainer|training|epochs|max.steps|seed|hidden|layers|heads|dim|dropout|warmup|momentum|betas?|dtype|[bf]p?f?16"
                     + "|accelerator|wandb|logger|logging|lora|peft|checkpoint|tokenizer|vocab|augment(ations?)?|transforms?|dir|path)([._-].*)?");
 
+    /** Words that settings may repeat, as for each layer or each data set. */
+    private static final Pattern USUAL = words(
+            "name|prob|probability|weight|size|shape|width|depth|channel|filter|unit|feature|kernel|stride|padding|dilation"
+                    + "|act|activation|norm|bias|block|stage|layer|conv|head|lambda|alpha|gamma|eps|rate|ratio|factor|scale|decay"
+                    + "|step|epoch|interval|every|num|min|max|mean|std|limit|range|mode|method|level|format|class|key|args|kwargs"
+                    + "|split|shuffle|batch|worker|dataset|data|root|file|url|host|port|timeout|project|tag|device|loss|metric"
+                    + "|monitor|threshold|init|use|debug|verbose|output|log|eval|task|version|description|distribution|value|target");
+
+    /** Long lists that no site's rows are called. */
+    private static final Pattern LONG_LIST = words("module|milestone|layer|classes|class.name|feature|column|dim|size|token|channel");
+
+    private static final Pattern PERSONAL = words(
+            "age|sex|gender|dob|birth|birthday|birthdate|ssn|mrn|iban|email|phone|salary|income|diagnosis|diagnoses"
+                    + "|surname|(first|last|full).?name|(patient|customer|subject|person).?id");
+
     private final Map<String, Integer> keys = new HashMap<>();
     private int bareValues;
 
+    /** The bare values under a key of {@link #LONG_LIST}. */
+    private int listedSettings;
+
     private Rows(String text) {
+        boolean isLongList = false;
         for (Matcher piece = PIECE.matcher(text); piece.find(); ) {
             Matcher key = KEY.matcher(piece.group());
             if (key.lookingAt()) {
-                keys.merge(key.group(1).replaceAll("[\"']", "").strip().toLowerCase(Locale.ROOT), 1, Integer::sum);
+                String word = key.group(1).replaceAll("[\"']", "").strip().toLowerCase(Locale.ROOT);
+                keys.merge(word, 1, Integer::sum);
+                isLongList = LONG_LIST.matcher(word).matches();
             } else if (piece.group().chars().anyMatch(Character::isLetterOrDigit)) {
                 bareValues++;
+                listedSettings += isLongList ? 1 : 0;
             }
         }
+    }
+
+    /** Matches a key that has one of these words, also in the plural or with a number. */
+    private static Pattern words(String alternatives) {
+        return Pattern.compile("(.*[ ._-])?(" + alternatives + ")s?\\d*([ ._-].*)?");
     }
 
     static boolean mayBeIn(String name, Path file, long size) {
@@ -83,12 +115,20 @@ final class Rows {
     }
 
     private boolean areSettings(String name) {
-        int repeats = repeats();
-        if (repeats > MAX_REPEATS || bareValues > MAX_BARE_VALUES) {
+        int repeats = repeats(key -> true);
+        int personal = repeats(PERSONAL.asMatchPredicate());
+        if (repeats > MAX_REPEATS || repeats(key -> !isKnown(key)) > FEW_REPEATS || personal > 1) {
             return false;
         }
         if (keys.keySet().stream().anyMatch(SURE_SIGN.asMatchPredicate())) {
-            return true;
+            return bareValues - listedSettings <= MAX_BARE_VALUES;
+        }
+        boolean hasKnownWord = Stream.concat(keys.keySet().stream(), Stream.of(name.split("/")))
+                .anyMatch(word -> isKnown(word) && !word.matches("name|data(set)?s?"));
+        if (bareValues > MAX_BARE_VALUES
+                || personal > 0
+                || !hasKnownWord && keys.size() + bareValues > MAX_UNKNOWN_VALUES) {
+            return false;
         }
         boolean hasSign = keys.keySet().stream()
                 .anyMatch(key -> keys.get(key) == 1 && SIGN.matcher(key).matches());
@@ -107,11 +147,17 @@ final class Rows {
         return isCalledData ? hasSign && isPlain : hasSign || isPlain;
     }
 
-    /** How often the most frequent key occurs. {@code p1} and {@code p2} count as one key. */
-    private int repeats() {
+    private static boolean isKnown(String key) {
+        return key.equals("p")
+                || Stream.of(STRUCTURE, SURE_SIGN, SIGN, USUAL)
+                        .anyMatch(each -> each.matcher(key).matches());
+    }
+
+    /** How often the most frequent of some keys occurs. {@code p1} and {@code p2} count as one key. */
+    private int repeats(Predicate<String> counted) {
         Map<String, Integer> counts = new HashMap<>();
         keys.forEach((key, count) -> {
-            if (!STRUCTURE.matcher(key).matches()) {
+            if (counted.test(key) && !STRUCTURE.matcher(key).matches()) {
                 counts.merge(NUMBER.matcher(key).replaceAll("0"), count, Integer::sum);
             }
         });

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** Recognises keys, credentials, invitations and tokens, by the name of a file or by its content. */
 final class Secrets {
@@ -85,7 +86,7 @@ final class Secrets {
                     "ghr_",
                     "github_pat_",
                     "glpat-"),
-            new Form("a key of AWS", "(?<![\\w+/])A[KS]IA[A-Z0-9]{16}(?![\\w+/])", "AKIA", "ASIA"),
+            new Form("a key of AWS", "(?<![\\w+/])A[KS]IA[A-Z0-9]{16}(?<!EXAMPLE)(?![\\w+/])", "AKIA", "ASIA"),
             new Form(
                     "a key of OpenAI or Anthropic",
                     "(?<![\\w-])sk-((proj|ant|svcacct|admin)-[\\w-]{20}|[A-Za-z0-9]{32})",
@@ -106,11 +107,20 @@ final class Secrets {
                     "\\bxox[abeprs]-\\d[\\w-]{15}|hooks\\.slack\\.com/services/T\\w+/B\\w+/\\w{20}",
                     "xox",
                     "hooks.slack"),
-            new Form("a token of PyPI", "\\bpypi-AgE[\\w-]{40}", "pypi-AgE"),
-            new Form(
-                    "a password in an address",
-                    "://[^\\s/:@\"']{0,200}+:" + NO_PLACEHOLDER + "[^\\s/@\"']{1,2000}+@\\w",
-                    "://"));
+            new Form("a token of PyPI", "\\bpypi-AgE[\\w-]{40}", "pypi-AgE"));
+
+    private static final Form ADDRESS = new Form(
+            "a password in an address",
+            "://[^\\s/:@\"']{0,200}+:" + NO_PLACEHOLDER + "[^\\s/@\"']{1,2000}+@\\w",
+            "://");
+
+    /** A string in triple quotes that begins a file or a block. */
+    private static final Pattern DOCSTRING = Pattern.compile(
+            "((?:\\A|:[ \\t\\r]*+\\n)\\s*+(?:#.*+\\s*+)*+)[rR]?(\"{3}|'{3})(?s:(.*?))\\2");
+
+    /** No password of an example, such as {@code hunter2}, has so many digits and letters. */
+    private static final Pattern UNLIKE_EXAMPLE =
+            Pattern.compile("\\b(?=\\w*?\\d)(?=\\w*?[A-Za-z])[A-Za-z0-9]{12}");
 
     /** {@link #KEY} is slow, and is tried only around these words. */
     private static final List<String> KEY_WORDS = List.of("passw", "key", "secret", "token");
@@ -146,29 +156,50 @@ final class Secrets {
     /** The kind of secret that a file holds, in words. In a binary file, this looks only at the start, and only for the run's secret. */
     Optional<String> in(String name, Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
-            String text = bytewise(in.readNBytes(OVERLAP));
-            if (text.contains("\0")) {
-                return ofRunIn(text);
-            }
-            while (true) {
-                byte[] chunk = text.length() < OVERLAP ? new byte[0] : in.readNBytes(CHUNK_BYTES);
-                text += bytewise(chunk);
-                Optional<String> secret = in(name, text);
-                if (secret.isPresent() || chunk.length < CHUNK_BYTES) {
-                    return secret;
-                }
-                text = text.substring(text.length() - OVERLAP);
-            }
+            return in(name, in, true);
         }
     }
 
-    private Optional<String> in(String name, String text) {
+    /** @param mayHavePasswords false for a corpus or a published package, which are full of examples */
+    Optional<String> in(String name, InputStream in, boolean mayHavePasswords) throws IOException {
+        String text = bytewise(in.readNBytes(OVERLAP));
+        if (text.contains("\0")) {
+            return ofRunIn(text);
+        }
+        while (true) {
+            byte[] chunk = text.length() < OVERLAP ? new byte[0] : in.readNBytes(CHUNK_BYTES);
+            String part = text + bytewise(chunk);
+            Optional<String> secret =
+                    keyIn(part).or(() -> mayHavePasswords ? passwordIn(name, part) : Optional.empty());
+            if (secret.isPresent() || chunk.length < CHUNK_BYTES) {
+                return secret;
+            }
+            text = part.substring(part.length() - OVERLAP);
+        }
+    }
+
+    private Optional<String> keyIn(String text) {
         return ofRunIn(text)
                 .or(() -> FORMS.stream()
                         .filter(form -> form.isIn(text))
                         .map(Form::words)
-                        .findFirst())
-                .or(() -> Optional.of("a password or a key").filter(words -> assignsPassword(name, text)));
+                        .findFirst());
+    }
+
+    private static Optional<String> passwordIn(String name, String content) {
+        String text = FileKinds.isPython(name) ? withoutExamples(content) : content;
+        return ADDRESS.isIn(text)
+                ? Optional.of(ADDRESS.words())
+                : Optional.of("a password or a key").filter(words -> assignsPassword(name, text));
+    }
+
+    private static String withoutExamples(String python) {
+        return DOCSTRING
+                .matcher(python)
+                .replaceAll(found -> Matcher.quoteReplacement(found.group(3)
+                        .lines()
+                        .filter(UNLIKE_EXAMPLE.asPredicate())
+                        .collect(Collectors.joining("\n", found.group(1), "\n"))));
     }
 
     private Optional<String> ofRunIn(String text) {

@@ -49,7 +49,8 @@ final class Selection {
                         + " is outside the shared folder " + root + "; start in a folder that contains the script"));
         Set<Path> leftOut = leftOut(root, request.leftOut());
         Secrets secrets = new Secrets(request.secrets());
-        AskedFiles asked = new AskedFiles(root, askedNames(request), leftOut, secrets);
+        LargeFiles large = new LargeFiles(secrets, LargeFiles.SEARCHED_BYTES);
+        AskedFiles asked = new AskedFiles(root, askedNames(request), leftOut, secrets, large);
         FolderScan scan = new FolderScan(root, leftOut, request.written(), git);
         DefaultFiles defaults = new DefaultFiles(scan, asked, script, request.module(), request.words());
         for (String name : defaults.files().keySet()) {
@@ -58,12 +59,19 @@ final class Selection {
                 throw new BadInputException(name + " holds " + secret.get() + "; take that out, or add --share " + name
                         + " to send the file as meant");
             }
+            if (LargeFiles.isArchive(name) && !asked.files().containsKey(name)) {
+                large.add(name, scan.path(name), true);
+            }
         }
         // No copy, because there may be a million names.
         files = asked.files();
         files.putAll(defaults.files());
         requireDistinctNames();
         omissionLines = new ArrayList<>(OmissionLines.of(scan, defaults, asked, files.keySet()));
+        Set<String> unsearched = large.search();
+        if (!unsearched.isEmpty()) {
+            omissionLines.add("not searched for secrets, for their size or format: " + Listing.names(unsearched));
+        }
         if (git.hasFailed()) {
             omissionLines.add("git ls-files has failed or git is missing, so no file counts as tracked");
         }

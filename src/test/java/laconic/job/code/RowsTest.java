@@ -35,7 +35,13 @@ class RowsTest {
                 "conf/a.yaml {ann: {age: 61}, bob: {age: 34}, cy: {age: 5}, di: {age: 7}}",
                 "conf/patients.yaml ann:\n  age: 61\nbob:\n  age: 34\n",
                 "a.toml [[x]]\nage = 61\n[[x]]\nage = 34\n",
-                "a.cfg age,ill\n61,1\n"
+                "a.cfg age,ill\n61,1\n",
+                "a.yaml ann: 1\nbob: 0\ncy: 1\ndi: 1\n",
+                "a.yaml name: Ann\nage: 61\n",
+                "conf/a.yaml bmi: [21, 34, 25, 19, 28, 31, 22, 27]",
+                "a.yaml lr: 1\nx: [{age: 61, ill: 1}, {age: 34, ill: 0}]",
+                "a.json {\"lr\": 1, \"x\": [{\"bmi\": 21}, {\"bmi\": 34}, {\"bmi\": 25}, {\"bmi\": 19}]}",
+                "a.yaml lr: 1\nx: {p1: 21, p2: 34, p3: 25, p4: 19}"
             })
     void rows(String file) {
         assertThat(mayHoldRows(file)).isTrue();
@@ -56,6 +62,10 @@ class RowsTest {
                 "settings.json {\"factor\": 2}",
                 "ds.json {\"train_batch_size\": \"auto\", \"fp16\": {\"enabled\": true}, \"bf16\": {\"enabled\": false}}",
                 "a.ini [shop]\n; a, b\nfactor = 2\n",
+                "a.yaml lr: 1\nnet: [{out_channels: 8}, {out_channels: 16}, {out_channels: 32}, {out_channels: 64}]",
+                "a.yaml lr: 1\nflips: [{name: a, p: 1}, {name: b, p: 1}, {name: c, p: 1}, {name: d, p: 1}]",
+                "a.yaml lr: 1\ninputs: {age: numeric, sex: category}",
+                "conf/model/a.yaml foo: 1\nbar: 2\nbaz: 3\nqux: 4\n",
                 "a.gin import shop\ntrain.lr = 0.1\n"
             })
     void settings(String file) {
@@ -68,5 +78,11 @@ class RowsTest {
             String rows = IntStream.range(0, 70).mapToObj(row::formatted).collect(Collectors.joining());
             assertThat(mayHoldRows("config.yaml lr: 1\nx:\n" + rows)).as(row).isTrue();
         }
+    }
+
+    @Test
+    void aRecipeMayListManyModules() {
+        assertThat(mayHoldRows("recipe.yaml lr: 1\ntarget_modules:\n" + "  - q_proj\n".repeat(200)))
+                .isFalse();
     }
 }

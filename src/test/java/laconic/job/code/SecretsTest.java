@@ -110,4 +110,17 @@ class SecretsTest {
                     .isPresent();
         }
     }
+
+    @Test
+    void aDocstringMayShowAnExample() throws IOException {
+        String function = "def connect(url):\n    \"\"\"Such as:\n\n    %s\n    \"\"\"\n    %s\n";
+        String example = "connect('db://scott:tiger@localhost', password='hunter2')";
+        assertThat(in("a.py", function.formatted(example, "pass"))).isEmpty();
+        assertThat(in("a.py", "#!/usr/bin/python\n'''" + example + "'''")).isEmpty();
+
+        assertThat(in("a.py", function.formatted("", example))).isPresent();
+        assertThat(in("a.py", function.formatted("password='" + RANDOM + "'", "pass")))
+                .isPresent();
+        assertThat(in("a.py", "SETTINGS = '''\n" + example + "'''")).isPresent();
+    }
 }

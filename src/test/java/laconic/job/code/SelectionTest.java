@@ -1,5 +1,6 @@
 package laconic.job.code;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static laconic.job.code.Reason.ASKED;
 import static laconic.job.code.Reason.EXPERIMENT;
 import static laconic.job.code.Reason.MARKER;
@@ -19,6 +20,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
 import laconic.experiment.BadInputException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -61,12 +64,13 @@ class SelectionTest {
         project.write("settings.yaml", "label: plain\n");
         project.create(
                 "requirements.txt", "patients.csv", "other.yaml", "start.sh", ".env", "secrets.yaml", "data/a.npy");
+        project.write("final.pt", "");
         Selection selection = project.select();
         assertThat(selection.files())
                 .isEqualTo(Map.of("train.py", SCRIPT, "settings.yaml", NAMED_SETTINGS, "requirements.txt", PACKAGING));
         assertThat(selection.omissionLines())
                 .containsExactly(
-                        "left out (data and other files, which --share PATH sends): data/, patients.csv, start.sh",
+                        "left out (data and other files, which --share PATH sends): data/, patients.csv, start.sh, final.pt",
                         "left out (code or settings that the script does not seem to use): other.yaml",
                         "left out (named like credentials): secrets.yaml",
                         "left out (hidden): .env");
@@ -425,5 +429,56 @@ class SelectionTest {
         }
         assertThat(project.files()).containsOnlyKeys("train.py", "images/a.yaml");
         assertThat(with(ASKED, "images")).hasSize(FolderScan.MAX_FOLDER_ENTRIES);
+    }
+
+    @Test
+    void aSecretIsFoundInALargeFileAndInArchives() throws Exception {
+        project.write("data/log.txt", "a line of text\n".repeat(200_000) + TOKEN);
+        assertRefused(List.of("data"), "data/log.txt holds a token of Hugging Face", "--share data/log.txt");
+        project.write("data/log.txt", "see ftp://ann:letmein@example.org\n".repeat(100_000));
+        project.write("old/a.bin", "\0".repeat(5001));
+        project.write("old/hub.py", "login('" + TOKEN + "')");
+        Folders.run(project.folder, "tar", "czf", "data/old.tgz", "old/a.bin", "old/hub.py");
+        assertRefused(List.of("data"), "old/hub.py in data/old.tgz holds a token", "--share data/old.tgz");
+
+        zip("data/old.zip", "a.tar.gz", Files.readAllBytes(project.folder.resolve("data/old.tgz")));
+        assertRefused(List.of("data", "data/old.tgz"), "old/hub.py in data/old.zip holds a token");
+        zip("data/old.zip", "shop/.env", new byte[1]);
+        assertRefused(List.of("data", "data/old.tgz"), "shop/.env in data/old.zip is named like credentials");
+
+        project.create("data/rows.xz", "data/damaged.gz");
+        assertThat(project.select("data", "data/old.tgz", "data/old.zip").omissionLines())
+                .contains("not searched for secrets, for their size or format: data/damaged.gz, data/rows.xz");
+    }
+
+    @Test
+    void aWheelIsRefusedForATokenButNotForItsNames() throws IOException {
+        project.write("requirements.txt", "a-1-py3-none-any.whl");
+        zip("a-1-py3-none-any.whl", "a/credentials.py", "password = 'default'".getBytes(UTF_8));
+        assertThat(project.files()).containsKey("a-1-py3-none-any.whl");
+        zip("a-1-py3-none-any.whl", "a/hub.py", TOKEN.getBytes(UTF_8));
+        assertRefused(List.of(), "a/hub.py in a-1-py3-none-any.whl holds a token");
+    }
+
+    @Test
+    void theSearchOfLargeFilesEndsAndSaysWhere() throws IOException {
+        project.write("corpus.txt", "x".repeat(3_000_000));
+        project.write("notes.txt", "x".repeat(1_100_000));
+        zip("small.zip", "zeros", new byte[50_000_000]);
+        LargeFiles large = new LargeFiles(new Secrets(List.of()), 2_000_000);
+        large.add("corpus.txt", project.folder.resolve("corpus.txt"), false);
+        large.add("notes.txt", project.folder.resolve("notes.txt"), false);
+        assertThat(large.search()).containsExactly("corpus.txt");
+
+        large = new LargeFiles(new Secrets(List.of()), 2_000_000);
+        large.add("small.zip", project.folder.resolve("small.zip"), false);
+        assertThat(large.search()).containsExactly("small.zip");
+    }
+
+    private void zip(String name, String entry, byte[] content) throws IOException {
+        try (ZipOutputStream zip = new ZipOutputStream(Files.newOutputStream(project.folder.resolve(name)))) {
+            zip.putNextEntry(new ZipEntry(entry));
+            zip.write(content);
+        }
     }
 }
