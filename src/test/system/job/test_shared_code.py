@@ -15,7 +15,7 @@ from rig.project import FILES, MODULE, Project
 from rig.user import PATIENCE, User, await_line, await_token, is_alive, wait
 
 WAITS = "until the command with --share-code is typed again"
-OF_RECEPTION = {".laconic-code", ".laconic-lock"}
+OF_RECEPTION = {".laconic-code"}
 
 
 @pytest.fixture

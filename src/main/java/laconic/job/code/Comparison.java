@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,9 @@ final class Comparison {
     private final Set<String> written;
     private final Digests digests;
     private final List<CodeFile> toWrite = new ArrayList<>();
+
+    /** The files of this machine that stand in the way, with the conflict of each. */
+    private final Map<String, String> conflicts = new LinkedHashMap<>();
 
     /** By name, the digests. */
     private final Map<String, String> toDelete = new TreeMap<>();
@@ -48,6 +52,7 @@ final class Comparison {
         for (CodeFile file : offered.files()) {
             decide(file);
         }
+        refuseConflicts();
     }
 
     Receipt receipt() {
@@ -95,7 +100,7 @@ final class Comparison {
             toDelete.put(name, digest);
             foldedToDelete.put(FileNames.folded(name), name);
         } else if (FileNames.isCodeOrSettings(name) && !written.contains(name)) {
-            throw ofThisMachine(name, "is no longer shared");
+            conflicts.put(name, "is no longer shared");
         }
     }
 
@@ -115,16 +120,25 @@ final class Comparison {
                     + folder.resolve(link.get()) + "; remove the link, or start in an empty folder");
         }
         if (isPresent && !isReceived && !written.contains(name)) {
-            throw ofThisMachine(name, "differs from the shared file");
+            conflicts.put(name, "differs from the shared file");
+            return;
         }
         requireRoom(name);
         requireWritable(name);
         toWrite.add(file);
     }
 
-    private BadInputException ofThisMachine(String name, String conflict) {
-        return new BadInputException(folder.resolve(name) + " was made or edited on this machine, and " + conflict
-                + "; move the file away, or start in an empty folder");
+    private void refuseConflicts() {
+        List<String> names = List.copyOf(conflicts.keySet());
+        if (names.size() == 1) {
+            throw new BadInputException(folder.resolve(names.getFirst()) + " was made or edited on this machine, and "
+                    + conflicts.get(names.getFirst()) + "; move the file away, or start in an empty folder");
+        }
+        if (names.size() > 1) {
+            throw new BadInputException(names.size() + " files in " + folder
+                    + " were made or edited on this machine, and are not as the run shares them: "
+                    + Listing.names(names) + "; move them away, or start in an empty folder");
+        }
     }
 
     private Optional<String> firstLink(String name) {

@@ -17,6 +17,7 @@ import laconic.job.pin.WrittenFiles;
 import laconic.job.setup.JoinMembers;
 import laconic.job.status.Refusals;
 import laconic.job.training.Failures;
+import laconic.job.training.Training;
 import laconic.network.call.Caller;
 import laconic.process.ExitCodes;
 import laconic.process.Scripts;
@@ -62,6 +63,7 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
 
     private volatile Optional<Offer> offer = Optional.empty();
     private volatile Optional<Path> python = Optional.empty();
+    private volatile boolean isReceiving;
     private volatile boolean isInstalling;
     private CompletableFuture<Void> announcement = CompletableFuture.completedFuture(null);
 
@@ -89,7 +91,24 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
                             Timeouts.current(),
                             port,
                             end::complete));
-            return Failures.print(new Failure(system.await(end)), request.err());
+            Thread hook = new Thread(port::onSignal, "laconic-signal");
+            Runtime.getRuntime().addShutdownHook(hook);
+            try {
+                return Failures.print(new Failure(system.await(end)), request.err());
+            } finally {
+                Training.removed(hook);
+                port.reception.ifPresent(Reception::close);
+            }
+        }
+    }
+
+    /** A machine that trains has its own words for a signal. */
+    private void onSignal() {
+        if (isReceiving) {
+            meter.end();
+            notice("laconic: interrupted; the same command goes on with the rest of the shared files");
+        } else if (isInstalling) {
+            notice("laconic: interrupted; the same command installs the packages again");
         }
     }
 
@@ -128,10 +147,12 @@ public final class LocalAttempts implements AttemptsPort, Terminal {
     @Override
     public CompletableFuture<Void> receive(Source source) {
         return calls.run(() -> {
+            isReceiving = true;
             WrittenFiles written = WrittenFiles.of(state.orElse(null), folder);
             reception
                     .orElseThrow()
                     .receive(source, offer.orElseThrow(), written.names(), request.code() != Attempts.Code.FOR_REVIEW);
+            isReceiving = false;
         });
     }
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import laconic.compress.coding.DecodeException;
 import laconic.compress.coding.Records;
@@ -11,6 +12,8 @@ import laconic.compress.coding.Sha256;
 import laconic.experiment.BadInputException;
 import laconic.job.MemberRange;
 import laconic.job.setup.SharedSettings;
+import laconic.job.training.ExperimentOptions;
+import laconic.job.training.ModuleOption;
 import laconic.report.terminal.RemoteProgress;
 
 /**
@@ -85,8 +88,11 @@ public record Offer(
     /** The part of the command that the hash covers, for a terminal. */
     public String command() {
         List<String> words = new ArrayList<>();
-        consentedOverrides().forEach(each -> words.addAll(List.of("--set", each)));
-        words.add(file);
+        Optional<String> module = ExperimentOptions.of(file, overrides).module();
+        consentedOverrides().stream()
+                .filter(each -> module.isEmpty() || !each.startsWith(ExperimentOptions.MODULE))
+                .forEach(each -> words.addAll(List.of("--set", each)));
+        words.add(module.map(name -> ModuleOption.NAME + " " + name).orElse(file));
         words.addAll(arguments);
         return RemoteProgress.printable(String.join(" ", words));
     }

@@ -427,4 +427,23 @@ class ProjectFolderTest {
         travel();
         assertThat(top.resolve("victim.txt")).hasContent("x");
     }
+
+    @Test
+    void allDifferingFilesAreNamedAtOnce() throws IOException {
+        write(here, "train.py", "mine");
+        write(here, "lib/model.py", "mine");
+        assertRefusedWithoutWriting(this::travel, "not as the run shares them: lib/model.py, train.py;");
+    }
+
+    @Test
+    void theLastCommandDeletesTheLockAndTheNextOneLocksANewFile() throws IOException {
+        travel();
+        try (FolderLock next = new FolderLock(here)) {
+            receiver.close();
+            assertThat(here.resolve(FolderLock.FILE)).doesNotExist();
+            assertThat(next.holdForWriting()).isTrue();
+            assertThat(here.resolve(FolderLock.FILE)).exists();
+        }
+        assertThat(here.resolve(FolderLock.FILE)).doesNotExist();
+    }
 }
